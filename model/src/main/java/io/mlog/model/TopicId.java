@@ -4,6 +4,7 @@ import java.nio.ByteBuffer;
 import java.util.Base64;
 import java.util.Objects;
 import java.util.UUID;
+import org.jspecify.annotations.Nullable;
 
 /**
  * The permanent identity of a topic: a topic that is deleted and created again under its old name
@@ -38,5 +39,18 @@ public record TopicId(long mostSignificantBits, long leastSignificantBits) {
         byte[] bytes = new byte[16];
         ByteBuffer.wrap(bytes).putLong(mostSignificantBits).putLong(leastSignificantBits);
         return Base64.getUrlEncoder().withoutPadding().encodeToString(bytes);
+    }
+
+    // Written out for the same reason as TopicPartition's.
+    @Override
+    public boolean equals(@Nullable Object other) {
+        return other instanceof TopicId id
+                && mostSignificantBits == id.mostSignificantBits
+                && leastSignificantBits == id.leastSignificantBits;
+    }
+
+    @Override
+    public int hashCode() {
+        return 31 * Long.hashCode(mostSignificantBits) + Long.hashCode(leastSignificantBits);
     }
 }

@@ -1,6 +1,7 @@
 package io.mlog.model;
 
 import java.util.Objects;
+import org.jspecify.annotations.Nullable;
 
 /**
  * A partition by its topic's name and its index.
@@ -27,5 +28,23 @@ public record TopicPartition(String topic, int partition) implements Comparable<
     @Override
     public String toString() {
         return topic + "-" + partition;
+    }
+
+    // Written out: those that a record gets are slow until they are compiled well, which a start
+    // with thousands of partitions feels.
+    @Override
+    public boolean equals(@Nullable Object other) {
+        return other instanceof TopicPartition name
+                && partition == name.partition
+                && topic.equals(name.topic);
+    }
+
+    /**
+     * The hashes of names like {@code orders-1} and {@code orders-2} are neighbours, so they are
+     * spread first.
+     */
+    @Override
+    public int hashCode() {
+        return topic.hashCode() * 0x9e3779b9 + partition;
     }
 }

@@ -56,22 +56,16 @@ public record PartitionName(TopicPartition topicPartition, TopicId topicId) {
         return topicPartition.topic().getBytes(StandardCharsets.UTF_8);
     }
 
-    // Written out: those that a record gets are slow until they are compiled well, which a start
-    // with thousands of partitions feels.
+    // Written out for the same reason as TopicPartition's.
     @Override
     public boolean equals(@Nullable Object other) {
         return other instanceof PartitionName name
-                && topicPartition.partition() == name.topicPartition.partition()
-                && topicId.mostSignificantBits() == name.topicId.mostSignificantBits()
-                && topicId.leastSignificantBits() == name.topicId.leastSignificantBits()
-                && topicPartition.topic().equals(name.topicPartition.topic());
+                && topicPartition.equals(name.topicPartition)
+                && topicId.equals(name.topicId);
     }
 
     @Override
     public int hashCode() {
-        int id =
-                31 * Long.hashCode(topicId.mostSignificantBits())
-                        + Long.hashCode(topicId.leastSignificantBits());
-        return 31 * (31 * topicPartition.topic().hashCode() + topicPartition.partition()) + id;
+        return topicPartition.hashCode() + topicId.hashCode();
     }
 }
