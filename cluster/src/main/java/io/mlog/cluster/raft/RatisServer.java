@@ -89,7 +89,7 @@ final class RatisServer {
     }
 
     void start() throws IOException {
-        server.start();
+        NoRatisBean.start(server, division);
         RatisInternals.takeConfiguredRole(division);
     }
 

@@ -18,6 +18,7 @@ import io.mlog.model.HostPort;
 import io.mlog.model.MlogException;
 import io.mlog.model.TopicId;
 import java.io.IOException;
+import java.lang.management.ManagementFactory;
 import java.net.ServerSocket;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -26,10 +27,13 @@ import java.util.Collections;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.Stream;
+import javax.management.MBeanServer;
+import javax.management.ObjectName;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -67,6 +71,18 @@ class RatisMetadataLogTest {
             assertThat(result).isInstanceOf(Refused.class);
             assertThat(((Refused) result).code()).isEqualTo(ErrorCode.INVALID_REPLICATION_FACTOR);
             assertThat(node.log.image().topicsByName()).isEmpty();
+        }
+    }
+
+    @Test
+    void ratisRegistersNothingWithTheManagementServer() throws Exception {
+        MBeanServer beans = ManagementFactory.getPlatformMBeanServer();
+        ObjectName ofRatis = new ObjectName("?atis*:*");
+        Set<ObjectName> before = beans.queryNames(ofRatis, null);
+        try (Node node = Node.start(Node.settings(directory)).found()) {
+            node.createTopic("orders");
+
+            assertThat(beans.queryNames(ofRatis, null)).isSubsetOf(before);
         }
     }
 
