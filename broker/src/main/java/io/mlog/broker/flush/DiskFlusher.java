@@ -110,13 +110,9 @@ public final class DiskFlusher implements Flusher {
                 }
                 if (next == null) {
                     quick = trials.isQuickAgain();
-                } else if (quick && !trials.isCrowded()) {
+                } else if (quick) {
                     round(next);
                 } else {
-                    if (quick) {
-                        trials.givenUp(false);
-                        quick = false;
-                    }
                     files.add(next);
                 }
             }
@@ -139,6 +135,12 @@ public final class DiskFlusher implements Flusher {
         FlushRound round = FlushRound.begin(targets, files, this::add, meter);
         if (round.size() == 0) {
             round.end(files, this::add);
+            return;
+        }
+        if (round.size() > 1 && trials.isCrowded()) {
+            trials.givenUp(false);
+            quick = false;
+            round.giveTo(files);
             return;
         }
         begins(round);
@@ -173,7 +175,9 @@ public final class DiskFlusher implements Flusher {
         watch.ends();
         waiting = null;
         if (!taken) {
-            trials.won();
+            if (round.size() > 1) { // One file's flush leaves what others wrote in memory.
+                trials.won();
+            }
             quick = true;
         } else if (round.isOpen()) {
             quick = true;

@@ -28,7 +28,7 @@ final class DiskTrials {
     private final LongSupplier nanoTime;
     private long lookedNanos;
     private long unwritten;
-    private long usual = -1;
+    private long usual;
     private boolean slower;
     private long pauseNanos = FIRST_PAUSE_NANOS;
     private long sinceNanos;
@@ -44,6 +44,7 @@ final class DiskTrials {
         this.longNanos = longNanos;
         this.nanoTime = nanoTime;
         this.lookedNanos = nanoTime.getAsLong() - LOOK_NANOS;
+        this.usual = look();
     }
 
     /**
@@ -55,7 +56,6 @@ final class DiskTrials {
         if (now - lookedNanos >= LOOK_NANOS) {
             lookedNanos = now;
             unwritten = look();
-            usual = usual < 0 ? unwritten : usual;
         }
         return unwritten > usual + MOST_MORE_BYTES;
     }

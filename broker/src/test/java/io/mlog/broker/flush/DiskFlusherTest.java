@@ -42,10 +42,11 @@ class DiskFlusherTest {
         volatile boolean holds;
         volatile boolean fails;
         volatile boolean closed;
+        volatile long unwritten;
 
         @Override
         public long unwrittenBytes() {
-            return 0;
+            return unwritten;
         }
 
         @Override
@@ -177,6 +178,23 @@ class DiskFlusherTest {
 
         assertThat(one.getFirst().forced).hasValue(1);
         assertThat(disk.begun.availablePermits()).isZero();
+    }
+
+    @Test
+    void whatOthersWroteWhileOneLogWasFlushedAloneIsNotSyncedWithTheNextRound() throws Exception {
+        List<Log> one = logs(1);
+        for (int step = 1; step <= 8; step++) {
+            disk.unwritten = step * DiskTrials.MOST_MORE_BYTES / 4;
+            append(one);
+            awaitDurable(one);
+        }
+        List<Log> many = logs(10);
+
+        appendTogether(many);
+        awaitDurable(many);
+
+        assertThat(disk.begun.availablePermits()).isZero();
+        assertThat(many).allMatch(log -> log.forced.get() == 1);
     }
 
     @Test
