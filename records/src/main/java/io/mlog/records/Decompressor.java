@@ -17,6 +17,7 @@ import org.xerial.snappy.Snappy;
  * {@link StreamedRecords} does.
  */
 final class Decompressor {
+    private static final long MOST_HELD_BYTES = Runtime.getRuntime().maxMemory() / 3;
     private static final int GZIP_BUFFER_BYTES = 8 * 1024;
 
     private Decompressor() {}
@@ -82,5 +83,20 @@ final class Decompressor {
 
     private static InputStream input(byte[] bytes, int offset, int length) {
         return new ByteArrayInputStream(bytes, offset, length);
+    }
+
+    /**
+     * Refuses to hold so many decompressed bytes at once when the heap could run out, which ends a
+     * broker: while an array grows its predecessor is there too.
+     *
+     * @throws MlogException MESSAGE_TOO_LARGE
+     */
+    static void requireRoom(int bytes) {
+        if (bytes > MOST_HELD_BYTES) {
+            throw new MlogException(
+                    ErrorCode.MESSAGE_TOO_LARGE,
+                    "a record or block decompresses to %d bytes, and this process holds %d at once: raise its MLOG_HEAP, or read the record with a client that decompresses itself"
+                            .formatted(bytes, MOST_HELD_BYTES));
+        }
     }
 }

@@ -28,6 +28,9 @@ final class SnappyBlocks extends InputStream {
     private static final int MAGIC_HEAD = (int) (MAGIC >>> 32);
     private static final int HEADER_BYTES = 16;
 
+    /** Snappy's densest element copies 64 bytes by 3. */
+    private static final int MOST_GROWTH = 22;
+
     private final byte[] compressed;
     private final ByteBuffer rest;
     private final boolean framed;
@@ -104,6 +107,10 @@ final class SnappyBlocks extends InputStream {
                             + maxBytes
                             + " that are read");
         }
+        if (length > (long) size * MOST_GROWTH) {
+            throw new IOException("a snappy block of " + size + " bytes cannot hold " + length);
+        }
+        Decompressor.requireRoom(length);
         byte[] next = new byte[length];
         int written = Snappy.uncompress(compressed, rest.position(), size, next, 0);
         if (written != length) {

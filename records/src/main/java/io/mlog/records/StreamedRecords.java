@@ -72,6 +72,7 @@ final class StreamedRecords implements RecordBodies {
             }
             int count = Math.min(length - copied, filled - at);
             if (copied + count > taken.length) {
+                Decompressor.requireRoom(length);
                 long doubled = Math.max(2L * taken.length, copied + (long) count);
                 taken = Arrays.copyOf(taken, (int) Math.min(length, doubled));
             }

@@ -208,4 +208,14 @@ class RecordReaderTest {
                         MlogException.class, e -> assertThat(e.code()).isEqualTo(code))
                 .hasMessageContaining(part);
     }
+
+    @Test
+    void aSnappyBlockGetsNoMemoryThatItsBytesCannotFill() {
+        byte[] claims = HexFormat.of().parseHex("80800400");
+
+        refused(
+                () -> Batches.read(Batches.raw(Codec.SNAPPY, 1, claims)),
+                ErrorCode.CORRUPT_MESSAGE,
+                "4 bytes cannot hold 65536");
+    }
 }
