@@ -83,7 +83,7 @@ public final class DataDirectory implements AutoCloseable {
         this.bootEpoch = metadata.nextBootEpoch(clock.millis());
         this.stoppedCleanly = metadata.takeCleanStop();
         this.checkpoints = new Checkpoints(store, root);
-        this.opener = new LogOpener(store, checkpoints, buffers, stoppedCleanly);
+        this.opener = new LogOpener(store, root, checkpoints, stoppedCleanly);
         this.diskSpace = new DiskSpace(store, root, marginBytes);
         checkpoints.read(fresh);
         directories.deleteLeftOvers(children);

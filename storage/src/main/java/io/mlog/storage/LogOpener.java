@@ -12,13 +12,13 @@ import io.mlog.storage.recovery.LogRecovery;
 import io.mlog.storage.recovery.RecoveryPoint;
 import io.mlog.storage.segment.LogConfig;
 import io.mlog.storage.segment.LogContext;
-import io.mlog.storage.segment.ScanBuffers;
 import io.mlog.storage.segment.Segment;
-import io.mlog.storage.segment.SegmentSearch;
 import java.io.IOException;
+import java.nio.file.Path;
 import java.util.List;
 import java.util.concurrent.Executor;
 import java.util.concurrent.atomic.AtomicInteger;
+import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -38,8 +38,8 @@ final class LogOpener {
     private static final long MOST_UNWRITTEN_BYTES = 256 << 20;
 
     private final FileStore store;
+    private final Path root;
     private final Checkpoints checkpoints;
-    private final ScanBuffers buffers;
     private final boolean stoppedCleanly;
 
     private record Opened(OpenedLog log, LogRecovery.@Nullable Recovered recovered) {}
@@ -49,11 +49,10 @@ final class LogOpener {
      *
      * @param stoppedCleanly whether the life before did
      */
-    LogOpener(
-            FileStore store, Checkpoints checkpoints, ScanBuffers buffers, boolean stoppedCleanly) {
+    LogOpener(FileStore store, Path root, Checkpoints checkpoints, boolean stoppedCleanly) {
         this.store = store;
+        this.root = root;
         this.checkpoints = checkpoints;
-        this.buffers = buffers;
         this.stoppedCleanly = stoppedCleanly;
     }
 
@@ -67,12 +66,13 @@ final class LogOpener {
             OpenProgress progress,
             @Nullable WholeDisk disk) {
         WholeDisk together = disk != null && isQuick(disk) ? disk : null;
+        Predicate<Path> synced = together == null ? _ -> false : store.onDiskOf(root);
         AtomicInteger done = new AtomicInteger();
         List<Opened> opened =
                 InParallel.map(
                         wanted,
                         next -> {
-                            boolean byItself = together == null || !next.context.sharesDisk();
+                            boolean byItself = !synced.test(next.context.directory());
                             Opened one = open(next, byItself);
                             progress.opened(done.incrementAndGet(), wanted.size(), one.log);
                             return one;
@@ -194,7 +194,7 @@ final class LogOpener {
         ProducerSnapshots snapshots =
                 new ProducerSnapshots(store, context.directory(), recovered.files());
         Segment[] segments = recovered.segments().toArray(new Segment[0]);
-        new ProducerReplay(snapshots, new SegmentSearch(buffers))
+        new ProducerReplay(snapshots, context.buffers())
                 .run(segments, recovered.logStartOffset(), producers);
         CleanerOffset cleaned =
                 checkpoints.cleanedTo(

@@ -4,9 +4,9 @@ import io.mlog.model.ErrorCode;
 import io.mlog.services.Refusals;
 import java.util.Collection;
 import java.util.Comparator;
-import java.util.EnumMap;
 import java.util.List;
 import java.util.Map;
+import java.util.TreeMap;
 
 /**
  * Counts a partition's refusals, and keeps the last one of each kind, for {@code mlog why}. It has
@@ -15,7 +15,7 @@ import java.util.Map;
  * <p>Requests that went to the wrong broker are not kept: clients find leaders by them.
  */
 final class RefusalCounters {
-    private final Map<ErrorCode, Refusals> byCode = new EnumMap<>(ErrorCode.class);
+    private final Map<ErrorCode, Refusals> byCode = new TreeMap<>();
 
     synchronized void note(ErrorCode code, String message, long nowMs) {
         if (code != ErrorCode.NOT_LEADER && code != ErrorCode.NONE) {
@@ -29,8 +29,10 @@ final class RefusalCounters {
     /** All kinds of refusals, the latest first. */
     synchronized List<Refusals> all() {
         Collection<Refusals> kinds = byCode.values();
-        return kinds.stream()
-                .sorted(Comparator.comparingLong(Refusals::lastMs).reversed())
-                .toList();
+        return kinds.isEmpty()
+                ? List.of()
+                : kinds.stream()
+                        .sorted(Comparator.comparingLong(Refusals::lastMs).reversed())
+                        .toList();
     }
 }

@@ -12,11 +12,10 @@ import io.mlog.core.replication.PartitionView;
 import io.mlog.model.TopicPartition;
 import io.mlog.storage.file.FileFailure;
 import java.io.IOException;
+import java.util.BitSet;
 import java.util.Comparator;
 import java.util.Map;
-import java.util.Set;
 import java.util.TreeMap;
-import java.util.TreeSet;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -67,7 +66,7 @@ final class HostedPartitionDiff {
         }
         Map<String, String> present = store.topicDefaults();
         boolean configured = !present.equals(defaults);
-        Map<TopicImage, Set<Integer>> changed =
+        Map<TopicImage, BitSet> changed =
                 changed(delta, image, configured || !delta.brokers().isEmpty());
         changed.forEach((topic, partitions) -> change(image, topic, partitions, configured));
         defaults = present;
@@ -82,10 +81,8 @@ final class HostedPartitionDiff {
     }
 
     /** Indexes of the partitions to check, in an order that is the same on every broker. */
-    private Map<TopicImage, Set<Integer>> changed(
-            ImageDelta delta, MetadataImage image, boolean all) {
-        Map<TopicImage, Set<Integer>> changed =
-                new TreeMap<>(Comparator.comparing(TopicImage::name));
+    private Map<TopicImage, BitSet> changed(ImageDelta delta, MetadataImage image, boolean all) {
+        Map<TopicImage, BitSet> changed = new TreeMap<>(Comparator.comparing(TopicImage::name));
         for (ImageDelta.Replica replica : delta.changed()) {
             add(changed, replica.topic(), replica.partition().partition());
         }
@@ -102,9 +99,8 @@ final class HostedPartitionDiff {
         return changed;
     }
 
-    private static void add(
-            Map<TopicImage, Set<Integer>> changed, TopicImage topic, int partition) {
-        changed.computeIfAbsent(topic, first -> new TreeSet<>()).add(partition);
+    private static void add(Map<TopicImage, BitSet> changed, TopicImage topic, int partition) {
+        changed.computeIfAbsent(topic, first -> new BitSet()).set(partition);
     }
 
     /**
@@ -113,12 +109,12 @@ final class HostedPartitionDiff {
      * @param otherDefaults whether this broker's values for what the topic does not set are others
      */
     private void change(
-            MetadataImage image, TopicImage topic, Set<Integer> partitions, boolean otherDefaults) {
+            MetadataImage image, TopicImage topic, BitSet partitions, boolean otherDefaults) {
         TopicSettings settings = store.settings(topic);
         TopicImage before = acted.topic(topic.id()).orElse(null);
         boolean configured =
                 otherDefaults || before == null || !before.configs().equals(topic.configs());
-        for (int index : partitions) {
+        for (int index : partitions.stream().toArray()) {
             TopicPartition name = new TopicPartition(topic.name(), index);
             PartitionImage partition = topic.partitions().get(index);
             PartitionView view = views.of(image, topic, partition);

@@ -16,7 +16,7 @@ import java.util.OptionalLong;
 public final class WaitingProduces<T> {
     private record Waiting<T>(long endOffset, long deadlineMs, T request) {}
 
-    private final ArrayDeque<Waiting<T>> waiting = new ArrayDeque<>();
+    private final ArrayDeque<Waiting<T>> waiting = new ArrayDeque<>(0);
     private final int limit;
 
     /** At most {@code limit} requests wait at a time. */

@@ -16,8 +16,10 @@ import java.nio.file.attribute.FileTime;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
+import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.function.Predicate;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
@@ -77,16 +79,17 @@ public final class RealFileStore implements FileStore {
     }
 
     @Override
-    public boolean isSameDisk(Path one, Path other) {
-        try {
-            return device(one).equals(device(other));
-        } catch (IOException | UnsupportedOperationException | IllegalArgumentException e) {
-            return false; // The system does not tell.
-        }
+    public Predicate<Path> onDiskOf(Path directory) {
+        Optional<Object> own = device(directory);
+        return other -> own.isPresent() && own.equals(device(other));
     }
 
-    private static Object device(Path path) throws IOException {
-        return Files.getAttribute(path, "unix:dev");
+    private static Optional<Object> device(Path path) {
+        try {
+            return Optional.of(Files.getAttribute(path, "unix:dev"));
+        } catch (IOException | UnsupportedOperationException | IllegalArgumentException e) {
+            return Optional.empty(); // The system does not tell.
+        }
     }
 
     @Override

@@ -21,7 +21,7 @@ final class DroppedSegments {
     private record Dropped(Segment segment, boolean unlink) {}
 
     private final LogContext context;
-    private final Deque<Dropped> waiting = new ArrayDeque<>();
+    private final Deque<Dropped> waiting = new ArrayDeque<>(0);
 
     DroppedSegments(LogContext context) {
         this.context = context;

@@ -25,7 +25,7 @@ final class LogHealth {
 
     private final String name;
     private final AtomicBoolean anyUnsound;
-    private final Deque<Damage> damages = new ArrayDeque<>();
+    private final Deque<Damage> damages = new ArrayDeque<>(0);
     private volatile @Nullable MlogException refusal;
     private volatile boolean damaged;
 

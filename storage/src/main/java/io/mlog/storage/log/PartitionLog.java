@@ -521,7 +521,7 @@ public final class PartitionLog {
         try {
             action.run();
             flush.exclusively(() -> snapshots.endAt(logEndOffset()));
-            new ProducerReplay(snapshots, log.search())
+            new ProducerReplay(snapshots, log.context().buffers())
                     .run(log.segments().list(), logStartOffset(), producers);
         } catch (IOException e) {
             throw log.health().fail(what + " that failed", e);

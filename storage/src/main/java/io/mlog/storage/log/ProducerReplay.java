@@ -3,6 +3,7 @@ package io.mlog.storage.log;
 import io.mlog.storage.segment.BatchBoundary;
 import io.mlog.storage.segment.BatchWalk;
 import io.mlog.storage.segment.CorruptBatchException;
+import io.mlog.storage.segment.ScanBuffers;
 import io.mlog.storage.segment.Segment;
 import io.mlog.storage.segment.SegmentSearch;
 import java.io.IOException;
@@ -18,14 +19,13 @@ import org.slf4j.LoggerFactory;
  */
 public final class ProducerReplay {
     private static final Logger LOGGER = LoggerFactory.getLogger(ProducerReplay.class);
-    private static final int WINDOW_BYTES = 256 << 10;
 
     private final ProducerSnapshots snapshots;
-    private final SegmentSearch search;
+    private final ScanBuffers buffers;
 
-    public ProducerReplay(ProducerSnapshots snapshots, SegmentSearch search) {
+    public ProducerReplay(ProducerSnapshots snapshots, ScanBuffers buffers) {
         this.snapshots = snapshots;
-        this.search = search;
+        this.buffers = buffers;
     }
 
     /**
@@ -50,12 +50,13 @@ public final class ProducerReplay {
         if (from >= end.offset()) {
             return;
         }
-        ByteBuffer window = ByteBuffer.allocate(Math.min(WINDOW_BYTES, end.position()));
+        ByteBuffer window = buffers.take(end.position());
         try {
             BatchBoundary at =
                     from == segment.baseOffset()
                             ? segment.first()
-                            : search.locate(segment, from, segment.boundaries(), end);
+                            : new SegmentSearch(buffers)
+                                    .locate(segment, from, segment.boundaries(), end);
             BatchWalk walk =
                     new BatchWalk(segment.file(), segment.path(), at, end.position(), window);
             while (walk.next()) {
@@ -63,6 +64,8 @@ public final class ProducerReplay {
             }
         } catch (CorruptBatchException e) {
             LOGGER.warn("producer state misses the batches behind damage: {}", e.damage());
+        } finally {
+            buffers.giveBack(window);
         }
     }
 }

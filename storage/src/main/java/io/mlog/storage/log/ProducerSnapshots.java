@@ -88,7 +88,9 @@ public final class ProducerSnapshots {
     OptionalLong restore(long end, ProducerState state) throws IOException {
         OptionalLong restored = OptionalLong.empty();
         endAt(end);
-        for (long candidate : saved.descendingSet()) {
+        for (Long candidate = saved.floor(end);
+                candidate != null;
+                candidate = saved.lower(candidate)) {
             ByteBuffer body = read(candidate);
             if (body != null && restored.isEmpty()) {
                 restored = restored(candidate, body, state);

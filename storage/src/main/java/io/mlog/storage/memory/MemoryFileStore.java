@@ -16,6 +16,7 @@ import java.util.HashSet;
 import java.util.List;
 import java.util.Set;
 import java.util.function.LongSupplier;
+import java.util.function.Predicate;
 import java.util.random.RandomGenerator;
 import org.jspecify.annotations.Nullable;
 
@@ -130,8 +131,8 @@ public final class MemoryFileStore implements FileStore {
     }
 
     @Override
-    public boolean isSameDisk(Path one, Path other) {
-        return faults.isElsewhere(one) == faults.isElsewhere(other);
+    public Predicate<Path> onDiskOf(Path directory) {
+        return other -> faults.isElsewhere(directory) == faults.isElsewhere(other);
     }
 
     @Override

@@ -37,7 +37,7 @@ public record LogContext(
     /** Whether a sync of the data directory's disk covers this log, too. */
     public boolean sharesDisk() {
         Path root = directory.getParent();
-        return root != null && store.isSameDisk(root, directory);
+        return root != null && store.onDiskOf(root).test(directory);
     }
 
     public SegmentFiles files(long baseOffset) {

@@ -14,8 +14,9 @@ import java.util.OptionalLong;
  * @param baseOffset of the segment
  * @param stage ending of a segment that is not part of the log yet: {@link #CLEANED}, {@link
  *     #SWAP}; else empty
+ * @param log follows from the others; kept, since every walk and every start asks for it often
  */
-public record SegmentFiles(Path directory, long baseOffset, String stage) {
+public record SegmentFiles(Path directory, long baseOffset, String stage, Path log) {
     public static final String LOG = ".log";
     public static final String INDEX = ".idx";
     public static final String TIME_INDEX = ".timeidx";
@@ -34,8 +35,8 @@ public record SegmentFiles(Path directory, long baseOffset, String stage) {
         this(directory, baseOffset, "");
     }
 
-    public Path log() {
-        return path(LOG);
+    private SegmentFiles(Path directory, long baseOffset, String stage) {
+        this(directory, baseOffset, stage, directory.resolve(digits(baseOffset) + LOG + stage));
     }
 
     public Path index() {

@@ -24,6 +24,9 @@ public record SegmentLoad(
         @Nullable Damage damage) {
     private static final int WINDOW_BYTES = 256 << 10;
 
+    /** Behind the last entry of a whole index lie few headers, however large their batches are. */
+    private static final int HEADERS_WINDOW_BYTES = 1 << 10;
+
     /** Receives each batch that was checked. */
     public interface Listener {
         /** The walk is at the checked batch. */
@@ -76,7 +79,10 @@ public record SegmentLoad(
         BatchBoundary end = from;
         Damage damage = null;
         int wanted = size - from.position();
-        ByteBuffer window = ByteBuffer.allocate(Math.min(WINDOW_BYTES, Math.max(wanted, 64)));
+        boolean fewHeaders = index.count() > 0 && checkFrom >= size && wanted <= WINDOW_BYTES;
+        ByteBuffer window =
+                ByteBuffer.allocate(
+                        Math.clamp(wanted, 64, fewHeaders ? HEADERS_WINDOW_BYTES : WINDOW_BYTES));
         BatchWalk walk = new BatchWalk(file, index.files().log(), from, size, window);
         try {
             while (walk.next()) {

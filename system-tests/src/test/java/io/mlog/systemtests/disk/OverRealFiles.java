@@ -9,6 +9,7 @@ import java.nio.ByteBuffer;
 import java.nio.channels.FileChannel;
 import java.nio.file.Path;
 import java.util.List;
+import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /** Real files; a disk that misbehaves overrides what it does differently. Any thread. */
@@ -16,8 +17,8 @@ abstract class OverRealFiles implements FileStore {
     final RealFileStore real = new RealFileStore();
 
     @Override
-    public boolean isSameDisk(Path one, Path other) {
-        return real.isSameDisk(one, other);
+    public Predicate<Path> onDiskOf(Path directory) {
+        return real.onDiskOf(directory);
     }
 
     @Override

@@ -23,6 +23,7 @@ public final class LogEntries {
     static final int HEADER_BYTES = 8;
     static final long MOST_FILE_BYTES = 64 << 20;
 
+    private static final ByteBuffer ZEROS = ByteBuffer.allocate(4096);
     private static final int CRC_BYTES = 4;
     private static final byte TAG_OF_TERM = 0x08;
     private static final int LEAST_ENTRY_BYTES = 2 + CRC_BYTES;
@@ -71,6 +72,9 @@ public final class LogEntries {
 
     /** Position of the first whole entry after a broken one, 0 when there is none. */
     static int wholeBehind(ByteBuffer bytes, int broken) {
+        if (isZero(bytes, broken)) {
+            return 0;
+        }
         for (int later = broken + 1; later <= bytes.limit() - LEAST_ENTRY_BYTES; later++) {
             if (mayBegin(bytes, later) && sizeAt(bytes, later) > 0) {
                 return later;
@@ -80,8 +84,9 @@ public final class LogEntries {
     }
 
     static boolean isZero(ByteBuffer bytes, int from) {
-        for (int i = from; i < bytes.limit(); i++) {
-            if (bytes.get(i) != 0) {
+        for (int at = from; at < bytes.limit(); at += ZEROS.limit()) {
+            int count = Math.min(ZEROS.limit(), bytes.limit() - at);
+            if (!bytes.slice(at, count).equals(ZEROS.slice(0, count))) {
                 return false;
             }
         }

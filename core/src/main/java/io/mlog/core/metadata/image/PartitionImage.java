@@ -140,6 +140,7 @@ public record PartitionImage(
     public boolean hasCandidate(LiveBrokers live) {
         return !hasLeader()
                 && lostDirectory == null
+                && !logs.isEmpty()
                 && logs.stream().anyMatch(log -> log.canLead(live) && mayHaveAll(log.brokerId()));
     }
 
