@@ -7,6 +7,7 @@ import io.mlog.broker.metrics.Samples;
 import io.mlog.broker.partition.HostedPartitions;
 import io.mlog.broker.partition.Partition;
 import io.mlog.broker.partition.UnopenedReplica;
+import io.mlog.broker.topics.FromImage;
 import io.mlog.core.metadata.image.MetadataImage;
 import io.mlog.core.metadata.image.PartitionImage;
 import io.mlog.core.metadata.image.TopicImage;
@@ -18,12 +19,15 @@ import io.mlog.services.Health.Problem;
 import io.mlog.storage.DataDirectory;
 import io.mlog.storage.file.DiskSpace;
 import java.util.ArrayList;
+import java.util.Collection;
 import java.util.EnumSet;
 import java.util.List;
 import java.util.Locale;
+import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.function.Supplier;
+import java.util.stream.Collectors;
 
 /**
  * Reports the problems of this broker to {@code /ready}, {@code mlog cluster} and {@code mlog why},
@@ -40,6 +44,7 @@ final class SelfCheck implements MetricSource {
     private final HostedPartitions hosted;
     private final FencingRecordService records;
     private final Supplier<MetadataImage> metadata;
+    private final FromImage<List<Problem>> ofPartitions = new FromImage<>(this::partitions);
 
     /**
      * A check of this broker.
@@ -71,7 +76,7 @@ final class SelfCheck implements MetricSource {
                             "nothing is written here, since nothing was heard of the cluster's metadata for some seconds"));
         }
         boolean serves = replicas(problems);
-        partitions(problems);
+        problems.addAll(ofPartitions.of(metadata.get()));
         return new Health(serves, problems);
     }
 
@@ -95,7 +100,10 @@ final class SelfCheck implements MetricSource {
     private boolean replicas(List<Problem> problems) {
         TreeMap<String, String> offline = new TreeMap<>();
         for (Partition each : hosted.all()) {
-            each.offline().ifPresent(why -> offline.put(each.name().toString(), why));
+            Optional<String> why = each.offline();
+            if (why.isPresent()) {
+                offline.put(each.name().toString(), why.get());
+            }
         }
         for (UnopenedReplica each : hosted.unopened()) {
             offline.put(each.name().toString(), each.reason());
@@ -111,25 +119,18 @@ final class SelfCheck implements MetricSource {
                                 .formatted(
                                         offline.size(),
                                         all,
-                                        names(List.copyOf(offline.keySet())),
+                                        names(offline.keySet()),
                                         offline.firstEntry().getValue())));
         return offline.size() < all;
     }
 
-    private void partitions(List<Problem> problems) {
-        List<String> leaderless = new ArrayList<>();
-        List<String> tooFew = new ArrayList<>();
-        for (TopicImage topic : new TreeMap<>(metadata.get().topicsByName()).values()) {
-            for (PartitionImage partition : topic.partitions()) {
-                TopicPartition name = new TopicPartition(topic.name(), partition.partition());
-                int least = topic.minInsyncReplicas(partition.replicationFactor());
-                if (!partition.hasLeader() && partition.replicas().contains(self)) {
-                    leaderless.add(name.toString());
-                } else if (partition.leader() == self && partition.isr().size() < least) {
-                    tooFew.add(name.toString());
-                }
-            }
+    private List<Problem> partitions(MetadataImage image) {
+        List<TopicPartition> leaderless = new ArrayList<>();
+        List<TopicPartition> tooFew = new ArrayList<>();
+        for (TopicImage topic : image.topicsByName().values()) {
+            partitions(topic, leaderless, tooFew);
         }
+        List<Problem> problems = new ArrayList<>();
         if (!leaderless.isEmpty()) {
             problems.add(
                     new Problem(
@@ -144,10 +145,29 @@ final class SelfCheck implements MetricSource {
                             "acks=all is refused for want of in-sync replicas of %s"
                                     .formatted(names(tooFew))));
         }
+        return problems;
     }
 
-    private static String names(List<String> all) {
-        String some = String.join(", ", all.subList(0, Math.min(all.size(), MOST_NAMED)));
+    private void partitions(
+            TopicImage topic, List<TopicPartition> leaderless, List<TopicPartition> tooFew) {
+        for (PartitionImage partition : topic.partitions()) {
+            if (!partition.hasLeader() && partition.replicas().contains(self)) {
+                leaderless.add(new TopicPartition(topic.name(), partition.partition()));
+            } else if (partition.leader() == self
+                    && partition.isr().size()
+                            < topic.minInsyncReplicas(partition.replicationFactor())) {
+                tooFew.add(new TopicPartition(topic.name(), partition.partition()));
+            }
+        }
+    }
+
+    private static <T extends Comparable<T>> String names(Collection<T> all) {
+        String some =
+                all.stream()
+                        .sorted()
+                        .limit(MOST_NAMED)
+                        .map(Object::toString)
+                        .collect(Collectors.joining(", "));
         return all.size() > MOST_NAMED
                 ? some + " and " + (all.size() - MOST_NAMED) + " more"
                 : some;

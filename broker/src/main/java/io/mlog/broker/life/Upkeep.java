@@ -1,5 +1,6 @@
 package io.mlog.broker.life;
 
+import io.mlog.broker.topics.FromImage;
 import io.mlog.core.controller.ElectionWait;
 import io.mlog.core.controller.MissingCopies;
 import io.mlog.core.metadata.command.CommandResult;
@@ -46,6 +47,9 @@ final class Upkeep {
     private final ElectionWait wait;
     private final MissingCopies copies;
     private final Set<Duty> underWay = EnumSet.noneOf(Duty.class);
+    private final FromImage<List<TopicPartition>> awaiting =
+            new FromImage<>(MetadataImage::awaitingTheRest);
+    private final FromImage<Boolean> canReturn = new FromImage<>(PreferredLeaders::anyCanReturn);
     private long lookedMs;
     private long preferredMs;
 
@@ -86,7 +90,7 @@ final class Upkeep {
         }
         if (nowMs - preferredMs >= PREFERRED_MS) {
             preferredMs = nowMs;
-            if (PreferredLeaders.anyCanReturn(image)) {
+            if (canReturn.of(image)) {
                 submit(
                         Duty.PREFERRED,
                         new ElectLeaders(Election.PREFERRED, List.of(), ELECTIONS_AT_ONCE));
@@ -106,7 +110,7 @@ final class Upkeep {
     }
 
     private void electLongestLogs(MetadataImage image, long nowMs) {
-        List<TopicPartition> over = wait.over(image.awaitingTheRest(), nowMs);
+        List<TopicPartition> over = wait.over(awaiting.of(image), nowMs);
         if (!over.isEmpty() && !underWay.contains(Duty.LONGEST_LOG)) {
             LOG.warn(
                     "{} partitions get the longest log that is there, since others of their last in-sync sets have not come back: {}",

@@ -1,5 +1,6 @@
 package io.mlog.broker.rpc;
 
+import io.mlog.broker.topics.FromImage;
 import io.mlog.core.metadata.image.BrokerImage;
 import io.mlog.core.metadata.image.MetadataImage;
 import io.mlog.core.metadata.image.PartitionImage;
@@ -31,9 +32,8 @@ final class ClusterHandler {
     private final RpcServices services;
 
     /** Counting takes milliseconds of an event loop, and an open console asks again and again. */
-    private volatile @Nullable Counted counted;
-
-    private record Counted(MetadataImage image, Map<Integer, ReplicaCounts> byBroker) {}
+    private final FromImage<Map<Integer, ReplicaCounts>> replicaCounts =
+            new FromImage<>(ReplicaCounts::byBroker);
 
     ClusterHandler(RpcServices services) {
         this.services = services;
@@ -89,7 +89,7 @@ final class ClusterHandler {
         MetadataImage image = services.topics().metadata();
         BrokerService broker = services.broker();
         AdvertisedNodes nodes = nodes(image, call);
-        Map<Integer, ReplicaCounts> counts = counts(image);
+        Map<Integer, ReplicaCounts> counts = replicaCounts.of(image);
         Map<Integer, Long> lags = image.brokers().size() > 1 ? services.records().lags() : Map.of();
         call.answer(
                 new DescribeCluster.Response(
@@ -108,16 +108,6 @@ final class ClusterHandler {
                                 broker.raftLeaderNodeId(),
                                 broker.raftTerm(),
                                 broker.raftVoters())));
-    }
-
-    @SuppressWarnings("ReferenceEquality") // To compare images costs as much as to count.
-    private Map<Integer, ReplicaCounts> counts(MetadataImage image) {
-        Counted known = counted;
-        if (known == null || known.image != image) {
-            known = new Counted(image, ReplicaCounts.byBroker(image));
-            counted = known;
-        }
-        return known.byBroker;
     }
 
     void describeQuorum(DescribeQuorum.Request request, Call call) {
