@@ -54,11 +54,14 @@ final class GroupLags {
                 .forEach(node -> incomplete.add(node.id()));
         lists.forEach((node, listed) ->
                 describe(node, listed.groups()).forEach(group -> groups.put(group.group(), group)));
+        record Ranked(GroupLag lag, long waitingMs, long records) {}
         return lags(groups.values()).stream()
+                .map(lag -> new Ranked(lag, lag.waitingMs(), lag.records()))
                 .sorted(
-                        Comparator.<GroupLag>comparingLong(GroupLag::waitingMs)
-                                .thenComparingLong(GroupLag::records)
+                        Comparator.comparingLong(Ranked::waitingMs)
+                                .thenComparingLong(Ranked::records)
                                 .reversed())
+                .map(Ranked::lag)
                 .toList();
     }
 

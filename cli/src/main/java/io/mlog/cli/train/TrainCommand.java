@@ -36,6 +36,8 @@ public final class TrainCommand implements Callable<Integer> {
     private static final int LARGE_BATCHES = 200;
     private static final int LARGE_BATCH_BYTES = 64 << 10;
     private static final int LIMIT_SECONDS = 120;
+    private static final List<String> PAGES =
+            List.of("/health", "/ready", "/metrics", "/", "/api/visitor", "/api/overview");
 
     @Parameters(index = "0", paramLabel = "DIR", description = "An empty directory for the data.")
     private String directory = "";
@@ -76,10 +78,10 @@ public final class TrainCommand implements Callable<Integer> {
 
     private void work(HostPort broker) throws IOException {
         commands(broker);
-        for (String path : List.of("/health", "/ready", "/metrics", "/")) {
+        kafka(broker);
+        for (String path : PAGES) {
             get(broker, path);
         }
-        kafka(broker);
     }
 
     /** Runs the training of the commands' own cache beside this broker. */
