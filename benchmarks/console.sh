@@ -8,8 +8,5 @@ case ${1:-7} in
   [1-9] | [1-9][0-9]) ;;
   *) echo "ROUNDS is a whole number from 1 to 99, not '$1'" >&2 && exit 2 ;;
 esac
-JAVA_HOME=$(NEED_JAVAC=1 "$root/bin/find-jdk") && export JAVA_HOME
-make -s -C "$root" build >&2
-mvn -q -f "$root/pom.xml" -pl benchmarks -am -DskipTests package dependency:copy-dependencies -DincludeScope=runtime >&2
-exec "$JAVA_HOME/bin/java" -XX:TieredStopAtLevel=1 -cp "$root/benchmarks/target/classes:$root/benchmarks/target/dependency/*" \
+exec "$root/benchmarks/run-class" -XX:TieredStopAtLevel=1 \
   io.mlog.benchmarks.ConsoleCost "${1:-7}" "${TMPDIR:-/tmp}" "$root"

@@ -16,8 +16,5 @@ if [ -n "$2" ]; then
   [ -d "$2/dist/lib" ] || refuse "there is no folder '$2/dist/lib': run 'make build' in that checkout"
   "$2/bin/aot-cache" make
 fi
-JAVA_HOME=$(NEED_JAVAC=1 "$root/bin/find-jdk") && export JAVA_HOME
-make -s -C "$root" build >&2
-mvn -q -f "$root/pom.xml" -pl benchmarks -am -DskipTests package dependency:copy-dependencies -DincludeScope=runtime >&2
-exec "$JAVA_HOME/bin/java" -XX:TieredStopAtLevel=1 -cp "$root/benchmarks/target/classes:$root/benchmarks/target/dependency/*" \
+exec "$root/benchmarks/run-class" -XX:TieredStopAtLevel=1 \
   io.mlog.benchmarks.ManyPartitions "${1:-5}" "${TMPDIR:-/tmp}" ${2:+"$2"} "$root"

@@ -19,7 +19,7 @@ record ClientProgram(String classPath, String mainClass, Arguments arguments) {
     private static final long LIMIT_MINUTES = 10;
     private static final Pattern SUMMARY =
             Pattern.compile(
-                    "^(\\d+) records sent, ([0-9.]+) records/sec.* ([0-9.]+) ms 50th,.* ([0-9.]+) ms 99th");
+                    "^(\\d+) records sent, ([0-9.]+) records/sec.* ([0-9.]+) ms max latency, ([0-9.]+) ms 50th,.* ([0-9.]+) ms 99th");
 
     /**
      * What is to be written.
@@ -102,8 +102,9 @@ record ClientProgram(String classPath, String mainClass, Arguments arguments) {
         }
         return new Seen(
                 Double.parseDouble(last.group(2)),
-                Double.parseDouble(last.group(3)),
-                Double.parseDouble(last.group(4)));
+                Double.parseDouble(last.group(4)),
+                Double.parseDouble(last.group(5)),
+                Double.parseDouble(last.group(3)));
     }
 
     private static IOException failed(List<String> command, String how, Path output)

@@ -7,6 +7,7 @@ import java.util.Map;
 import java.util.Random;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.concurrent.locks.LockSupport;
+import java.util.stream.IntStream;
 import org.apache.kafka.clients.producer.KafkaProducer;
 import org.apache.kafka.clients.producer.ProducerRecord;
 import org.apache.kafka.common.serialization.ByteArraySerializer;
@@ -15,21 +16,23 @@ import org.jspecify.annotations.Nullable;
 /**
  * A program: Kafka's Java producer writes to the partitions of a topic in turn, and tells latencies
  * to the microsecond. Kafka's ProducerPerformance does neither. A latency counts from when the
- * record was due, so that a pause counts for every record it delayed. With a {@code
- * transactional.id} every ten records are a transaction, and their latency is the time from its
- * begin to its commit.
+ * record was due, so that a pause counts for every record it delayed. At a fixed rate the first
+ * {@value #WARMING_PERCENT} % do not count: they wait for this program's own compiler. With a
+ * {@code transactional.id} every ten records are a transaction, and their latency is the time from
+ * its begin to its commit.
  *
  * <p>Arguments: topic, partitions, records, bytes of a record, records a second (0 for as fast as
  * it goes), then the producer's settings as name=value.
  */
 final class InTurnProducer {
     private static final int TRANSACTION_RECORDS = 10;
+    private static final int WARMING_PERCENT = 30;
 
     private final long perSecond;
     private final int[] latencyMicros;
     private final AtomicReference<@Nullable Exception> failure = new AtomicReference<>();
 
-    private InTurnProducer(int records, long perSecond) {
+    InTurnProducer(int records, long perSecond) {
         this.perSecond = perSecond;
         this.latencyMicros = new int[records];
     }
@@ -39,11 +42,7 @@ final class InTurnProducer {
                 new InTurnProducer(Integer.parseInt(arguments[2]), Long.parseLong(arguments[4]));
         byte[] value = new byte[Integer.parseInt(arguments[3])];
         new Random(1).nextBytes(value);
-        Map<String, Object> settings = new HashMap<>();
-        for (String setting : Arrays.copyOfRange(arguments, 5, arguments.length)) {
-            String[] parts = setting.split("=", 2);
-            settings.put(parts[0], parts[1]);
-        }
+        Map<String, Object> settings = settings(Arrays.copyOfRange(arguments, 5, arguments.length));
         try (KafkaProducer<byte[], byte[]> producer =
                 new KafkaProducer<>(
                         settings, new ByteArraySerializer(), new ByteArraySerializer())) {
@@ -51,9 +50,19 @@ final class InTurnProducer {
             if (settings.containsKey("transactional.id")) {
                 writer.transact(producer, arguments[0], partitions, value);
             } else {
-                writer.write(producer, arguments[0], partitions, value);
+                writer.print(writer.write(producer, arguments[0], partitions, value));
             }
         }
+    }
+
+    /** Of words like name=value. */
+    static Map<String, Object> settings(String... words) {
+        Map<String, Object> settings = new HashMap<>();
+        for (String setting : words) {
+            String[] parts = setting.split("=", 2);
+            settings.put(parts[0], parts[1]);
+        }
+        return settings;
     }
 
     private void transact(
@@ -74,7 +83,8 @@ final class InTurnProducer {
         print((System.nanoTime() - begun) / 1e9);
     }
 
-    private void write(
+    /** Returns the seconds until all were acknowledged. */
+    double write(
             KafkaProducer<byte[], byte[]> producer, String topic, int partitions, byte[] value) {
         producer.partitionsFor(topic); // asks for the metadata before the clock runs
         long begun = System.nanoTime();
@@ -91,7 +101,11 @@ final class InTurnProducer {
         if (first != null) {
             throw new IllegalStateException("a record was not acknowledged", first);
         }
-        print(seconds);
+        return seconds;
+    }
+
+    IntStream latenciesMicros() {
+        return Arrays.stream(latencyMicros);
     }
 
     /** Waits until the record is due and answers when that was. */
@@ -114,17 +128,25 @@ final class InTurnProducer {
     }
 
     private void print(double seconds) {
-        Arrays.sort(latencyMicros);
+        int[] counted =
+                latenciesMicros()
+                        .skip(
+                                perSecond == 0
+                                        ? 0
+                                        : (long) latencyMicros.length * WARMING_PERCENT / 100)
+                        .sorted()
+                        .toArray();
         System.out.printf(
                 Locale.ROOT,
-                "%d records sent, %.1f records/sec, %.3f ms 50th, %.3f ms 99th%n",
+                "%d records sent, %.1f records/sec, %.3f ms max latency, %.3f ms 50th, %.3f ms 99th%n",
                 latencyMicros.length,
                 latencyMicros.length / seconds,
-                percentileMs(50),
-                percentileMs(99));
+                percentileMs(counted, 100),
+                percentileMs(counted, 50),
+                percentileMs(counted, 99));
     }
 
-    private double percentileMs(int percent) {
-        return latencyMicros[(int) ((latencyMicros.length - 1L) * percent / 100)] / 1000.0;
+    static double percentileMs(int[] sortedMicros, int percent) {
+        return sortedMicros[(int) ((sortedMicros.length - 1L) * percent / 100)] / 1000.0;
     }
 }

@@ -79,6 +79,9 @@ public final class KafkaComparison {
         Candidate.Mlog usual = new Candidate.Mlog("mlog group", checkout, "group");
         all.add(usual);
         if (!options.brokers().isEmpty()) {
+            all.add(
+                    new Candidate.Mlog(
+                            "mlog files", checkout, "group", List.of("--flush-method=files")));
             all.add(new UnderAcls("mlog acls", usual));
             all.add(new OverTls("kafka tls", all.getFirst()));
             all.add(new OverTls("mlog tls", usual));

@@ -31,10 +31,10 @@ record Options(
               ROUNDS             how often each broker is measured (3)
               SCALE              of the number of records; 0.05 is a quick check (1.0)
               --rows NAME,…      only these: start, small, large, single, steady, consume, memory;
-                                 partitions; transactions;
+                                 partitions; neighbour; transactions;
                                  large-3, single-3, steady-3, transactions-3 (three brokers)
               --brokers NAME,…   only these: kafka, before os, before group, mlog os, mlog group;
-                                 only when named: mlog acls, kafka tls, mlog tls;
+                                 only when named: mlog files, mlog acls, kafka tls, mlog tls;
                                  ratios refer to the first that runs
               --with CHECKOUT    another checkout of mlog with its dist/ runs too, as "before"
               --data FOLDER      where the brokers' data goes, to choose the file system

@@ -21,12 +21,14 @@ record Rows(ClientProgram kafkaTool, ClientProgram inTurn, double scale) {
     private static final Records WARM_UP = new Records("warm-up", 1, 300_000, 100, 0, "acks=1");
     private static final Records SMALL =
             new Records("small", 1, 3_000_000, 100, 0, "acks=1 batch.size=16384 linger.ms=5");
-    private static final Records LARGE = new Records("large", 1, 1_000_000, 1024, 0, BATCHED);
-    private static final Records SINGLE =
+    static final Records LARGE = new Records("large", 1, 1_000_000, 1024, 0, BATCHED);
+    static final Records SINGLE =
             new Records("single", 1, 200_000, 100, 0, "acks=1 batch.size=0 linger.ms=0");
-    private static final Records STEADY =
+    static final Records STEADY =
             new Records("steady", 1, 20_000, 1024, 2_000, "acks=all linger.ms=0");
 
+    private static final Records NEIGHBOUR =
+            new Records("neighbour", 6, 30_000, 1024, 2_000, "acks=all linger.ms=0");
     private static final Records PARTITIONS =
             new Records("partitions", 1_000, 1_000_000, 200, 0, "acks=all");
 
@@ -42,7 +44,7 @@ record Rows(ClientProgram kafkaTool, ClientProgram inTurn, double scale) {
             new Records("transactions-3", 1, 10_000, 100, 0, TRANSACTIONAL);
 
     List<Setup> setups() {
-        return List.of(oneBroker(), manyPartitions(), transactions(), threeBrokers());
+        return List.of(oneBroker(), manyPartitions(), transactions(), threeBrokers(), neighbour());
     }
 
     /** What brokers take before any load that counts, so that their code is compiled. */
@@ -61,7 +63,7 @@ record Rows(ClientProgram kafkaTool, ClientProgram inTurn, double scale) {
                         row("3 M x 100 B, acks=1, 16 KB batches", kafkaTool, SMALL),
                         row("1 M x 1 KB, acks=all, 64 KB batches", kafkaTool, LARGE),
                         row("200 k x 100 B unbatched, acks=1", kafkaTool, SINGLE),
-                        row("1 KB at 2,000/s, acks=all", kafkaTool, STEADY),
+                        row("1 KB at 2,000/s, acks=all", inTurn, STEADY),
                         new Row(
                                 "consume",
                                 "consume 1 M x 1 KB",
@@ -78,6 +80,18 @@ record Rows(ClientProgram kafkaTool, ClientProgram inTurn, double scale) {
                                 "1 M x 200 B to 1,000 partitions in turn, acks=all",
                                 inTurn,
                                 PARTITIONS)));
+    }
+
+    private Setup neighbour() {
+        return new Setup(
+                1,
+                List.of(),
+                List.of(
+                        new Row(
+                                NEIGHBOUR.topic(),
+                                "beside a writer of gigabytes: longest wait at 2,000/s, ms",
+                                new Neighbour(new Produce(inTurn, NEIGHBOUR.scaled(scale)))
+                                        ::measure)));
     }
 
     private Setup transactions() {

@@ -29,7 +29,7 @@ sealed interface Workload {
     }
 
     /** What the client measured; latencies are NaN where there are none. */
-    record Seen(double recordsPerSecond, double p50Ms, double p99Ms) {}
+    record Seen(double recordsPerSecond, double p50Ms, double p99Ms, double longestMs) {}
 
     /** Records that a program writes to a new topic. */
     record Produce(ClientProgram program, Records records) implements Workload {
@@ -87,7 +87,11 @@ sealed interface Workload {
                                         .formatted(read, written.records.count()));
                     }
                 }
-                return new Seen(read / ((System.nanoTime() - begun) / 1e9), Double.NaN, Double.NaN);
+                return new Seen(
+                        read / ((System.nanoTime() - begun) / 1e9),
+                        Double.NaN,
+                        Double.NaN,
+                        Double.NaN);
             }
         }
     }

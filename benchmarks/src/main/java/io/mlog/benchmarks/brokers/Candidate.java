@@ -60,9 +60,14 @@ public interface Candidate {
      * @param flush whether it fsyncs before it acknowledges: {@code group}, its default, or {@code
      *     os}
      */
-    record Mlog(String name, Path checkout, String flush) implements Candidate {
+    record Mlog(String name, Path checkout, String flush, List<String> flags) implements Candidate {
         private static final Pattern LEADER =
                 Pattern.compile("\"raftLeaderNodeId\":\\s*\"node-(\\d+)\"");
+
+        /** Without further flags. */
+        public Mlog(String name, Path checkout, String flush) {
+            this(name, checkout, flush, List.of());
+        }
 
         @Override
         public List<String> prepare(Node node, List<Node> all) {
@@ -76,6 +81,7 @@ public interface Candidate {
                                     "--bind-addr=127.0.0.1:" + node.gossipPort(),
                                     "--data-dir=" + node.directory().resolve("data"),
                                     "--flush=" + flush));
+            command.addAll(flags);
             if (all.size() > 1) {
                 all.forEach(other -> command.add("--peer=127.0.0.1:" + other.gossipPort()));
             }
