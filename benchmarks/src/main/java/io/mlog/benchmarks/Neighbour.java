@@ -5,15 +5,18 @@ import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.channels.FileChannel;
 import java.nio.file.StandardOpenOption;
+import java.time.Duration;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.FutureTask;
-import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.concurrent.TimeUnit;
 
-/** A load while another writer fills the same disk as fast as it can, and never waits for it. */
-record Neighbour(Workload load) {
+/**
+ * A load at a fixed rate, in the middle of which another writer puts 2 GiB on the same disk, as
+ * fast as the system takes them.
+ */
+record Neighbour(Workload.Produce load) {
     private static final int PIECE_BYTES = 1 << 20;
 
-    /** The writer begins its file anew at this size. */
     private static final long FILE_BYTES = 2L << 30;
 
     /** The value is the longest wait for an acknowledgement, in ms. */
@@ -24,24 +27,26 @@ record Neighbour(Workload load) {
                         cluster.directory().resolve("neighbour"),
                         StandardOpenOption.CREATE_NEW,
                         StandardOpenOption.WRITE)) {
-            AtomicBoolean over = new AtomicBoolean();
-            FutureTask<Long> writing = new FutureTask<>(() -> write(file, over));
+            FutureTask<Long> writing = new FutureTask<>(() -> write(file));
             Thread.ofPlatform().daemon().start(writing);
             Workload.Seen seen = load.run(cluster);
-            over.set(true);
-            System.err.printf("the neighbour wrote %d MiB%n", writing.get() >> 20);
+            System.err.printf("the neighbour wrote for %d ms%n", writing.get());
             return new Measurement(Double.NaN, seen.longestMs(), seen.p50Ms(), seen.p99Ms());
         } catch (ExecutionException e) {
             throw new IOException("the neighbour could not write its 2 GiB", e);
         }
     }
 
-    private static long write(FileChannel file, AtomicBoolean over) throws IOException {
+    /** Returns how long it wrote, in ms. */
+    private long write(FileChannel file) throws IOException, InterruptedException {
+        Thread.sleep(
+                Duration.ofSeconds(load.records().count())
+                        .dividedBy(2L * load.records().perSecond()));
+        long began = System.nanoTime();
         ByteBuffer piece = ByteBuffer.allocateDirect(PIECE_BYTES);
-        long written = 0;
-        while (!over.get()) {
-            written += file.write(piece.clear(), written % FILE_BYTES);
+        while (file.position() < FILE_BYTES) {
+            file.write(piece.clear());
         }
-        return written;
+        return TimeUnit.NANOSECONDS.toMillis(System.nanoTime() - began);
     }
 }

@@ -28,7 +28,7 @@ record Rows(ClientProgram kafkaTool, ClientProgram inTurn, double scale) {
             new Records("steady", 1, 20_000, 1024, 2_000, "acks=all linger.ms=0");
 
     private static final Records NEIGHBOUR =
-            new Records("neighbour", 6, 30_000, 1024, 2_000, "acks=all linger.ms=0");
+            new Records("neighbour", 6, 40_000, 1024, 2_000, "acks=all linger.ms=0");
     private static final Records PARTITIONS =
             new Records("partitions", 1_000, 1_000_000, 200, 0, "acks=all");
 
