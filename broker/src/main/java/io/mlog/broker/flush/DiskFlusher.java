@@ -109,7 +109,9 @@ public final class DiskFlusher implements Flusher {
                     return;
                 }
                 if (next == null) {
-                    quick = trials.isQuickAgain();
+                    if (trials.isQuickAgain(files.waiting())) {
+                        resumeRounds();
+                    }
                 } else if (quick) {
                     round(next);
                 } else {
@@ -137,7 +139,7 @@ public final class DiskFlusher implements Flusher {
             round.end(files, this::add);
             return;
         }
-        if (round.size() > 1 && trials.isCrowded()) {
+        if (round.size() > 1 && trials.isCrowded(round.size())) {
             trials.givenUp(false);
             quick = false;
             round.giveTo(files);
@@ -147,8 +149,10 @@ public final class DiskFlusher implements Flusher {
         boolean failed = false;
         if (round.size() == 1) {
             round.forceOnly();
+        } else if (isSynced()) {
+            round.synced();
         } else {
-            failed = !isSynced();
+            failed = true;
         }
         if (isStillOurs(round)) {
             if (failed) {
@@ -178,13 +182,20 @@ public final class DiskFlusher implements Flusher {
             if (round.size() > 1) { // One file's flush leaves what others wrote in memory.
                 trials.won();
             }
-            quick = true;
-        } else if (round.isOpen()) {
-            quick = true;
+            resumeRounds();
+        } else if (round.wasSyncedFirst()) {
+            resumeRounds();
         } else {
             trials.givenUp(true);
         }
         return !taken;
+    }
+
+    private void resumeRounds() {
+        if (!quick) {
+            quick = true;
+            files.handBack(queue::add);
+        }
     }
 
     /** The round takes long: the file threads take it over. */

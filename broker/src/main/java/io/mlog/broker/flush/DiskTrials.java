@@ -8,7 +8,8 @@ import java.util.function.LongSupplier;
 /**
  * Decides whether a sync of the whole disk is worth it. It is not while other programs have written
  * much since the last quick sync: a sync would write all of that, too, and slow down the flushes of
- * single files. Nor is it for a while after a sync that took longer than flushing the files.
+ * single files. Nor is it for a while after a sync that took longer than flushing the files, unless
+ * those pile up.
  *
  * <p>The system reports unwritten bytes only for all disks together. So they are compared with
  * those at the last quick sync, which were for other disks. When they stay higher for longer than
@@ -17,6 +18,12 @@ import java.util.function.LongSupplier;
 final class DiskTrials {
     /** A few times the bytes that a broker has unwritten between two syncs. */
     static final long MOST_MORE_BYTES = 32 << 20;
+
+    /** So many files take longer than a sync, even where no trial beside them is ever quick. */
+    static final int MANY_FILES = 32;
+
+    /** A disk writes about this much in the time that it takes to flush one file. */
+    private static final long BYTES_PER_FILE = 64 << 10;
 
     private static final long LOOK_NANOS = TimeUnit.MILLISECONDS.toNanos(10);
     private static final long FIRST_PAUSE_NANOS = TimeUnit.SECONDS.toNanos(1);
@@ -48,16 +55,16 @@ final class DiskTrials {
     }
 
     /**
-     * Whether a sync would write much data of other programs; measures at most every few
-     * milliseconds.
+     * Whether a sync for so many files would write much data of other programs; measures at most
+     * every few milliseconds.
      */
-    boolean isCrowded() {
+    boolean isCrowded(int files) {
         long now = nanoTime.getAsLong();
         if (now - lookedNanos >= LOOK_NANOS) {
             lookedNanos = now;
             unwritten = look();
         }
-        return unwritten > usual + MOST_MORE_BYTES;
+        return unwritten > usual + MOST_MORE_BYTES + files * BYTES_PER_FILE;
     }
 
     private long look() {
@@ -86,9 +93,9 @@ final class DiskTrials {
     }
 
     /** Whether syncs are worth it again; may sync the disk to test it. */
-    boolean isQuickAgain() {
-        boolean crowded = isCrowded();
-        if (!slower && !crowded) {
+    boolean isQuickAgain(int waitingFiles) {
+        boolean crowded = isCrowded(waitingFiles);
+        if (!crowded && (!slower || waitingFiles >= MANY_FILES)) {
             return true;
         }
         long pause = crowded ? Math.max(KEPT_IN_MEMORY_NANOS, pauseNanos) : pauseNanos;

@@ -9,10 +9,12 @@ import java.util.function.Consumer;
 final class FlushRound {
     private final List<FlushTarget> targets = new ArrayList<>();
     private final List<FlushShare> shares = new ArrayList<>();
-    private final AtomicInteger open = new AtomicInteger();
+    private final AtomicInteger forced = new AtomicInteger();
     private final FlushMeter meter;
     private final long write;
     private final long start = System.nanoTime();
+    private volatile boolean synced;
+    private boolean syncedFirst;
 
     private FlushRound(FlushMeter meter) {
         this.meter = meter;
@@ -83,23 +85,30 @@ final class FlushRound {
 
     /** Passes the targets on, to be forced one by one. */
     void giveTo(GroupFlusher files) {
-        open.set(shares.size());
+
         for (int i = 0; i < shares.size(); i++) {
             FlushShare share = shares.get(i);
             files.takeOver(
                     targets.get(i),
                     () -> {
-                        share.force();
-                        long records = share.end();
-                        open.decrementAndGet();
-                        return records;
+                        if (!synced) {
+                            share.force();
+                            forced.incrementAndGet();
+                        }
+                        return share.end();
                     });
         }
         meter.ends(write, start, 0);
     }
 
-    /** Whether a part of the round was passed on and has not ended yet. */
-    boolean isOpen() {
-        return open.get() > 0;
+    /** The sync has succeeded: what was passed on and still waits need not be forced. */
+    void synced() {
+        syncedFirst = forced.get() < shares.size();
+        synced = true;
+    }
+
+    /** Whether the sync was done before the last of the files. */
+    boolean wasSyncedFirst() {
+        return syncedFirst;
     }
 }

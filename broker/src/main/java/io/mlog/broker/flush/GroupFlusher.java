@@ -75,6 +75,24 @@ public final class GroupFlusher implements Flusher {
         queue.add(new Job(target, rest));
     }
 
+    /** Number of targets that no thread has taken yet. */
+    int waiting() {
+        return queue.size();
+    }
+
+    /** Gives up the targets whose flush has not begun; not after {@link #close}. */
+    void handBack(Consumer<FlushTarget> taker) {
+        List<Job> waiting = new ArrayList<>();
+        queue.drainTo(waiting);
+        for (Job job : waiting) {
+            if (job.rest == null) {
+                taker.accept(job.target);
+            } else {
+                queue.add(job);
+            }
+        }
+    }
+
     private void work() {
         try {
             for (Job next = queue.take(); !(next.target instanceof Stop); next = queue.take()) {

@@ -14,6 +14,8 @@ import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 class DiskFlusherTest {
     /** No round counts as long. */
@@ -259,5 +261,51 @@ class DiskFlusherTest {
         awaitDurable(logs);
 
         assertThat(logs).allMatch(log -> log.forced.get() == 1);
+    }
+
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void filesThatWaitBesideALongSyncAreForcedOnlyWhenItFails(boolean fails) throws Exception {
+        List<Log> logs = logs(10);
+        logs.forEach(log -> {
+            log.holds = true;
+            log.appended.incrementAndGet();
+            log.ticket.want();
+        });
+        FlushMeter meter = new FlushMeter();
+        try (GroupFlusher files = new GroupFlusher(1, meter, bug::complete)) {
+            FlushRound round = FlushRound.begin(List.copyOf(logs), files, files::add, meter);
+            round.giveTo(files);
+            await(() -> logs.getFirst().forced.get() == 1);
+
+            if (!fails) {
+                round.synced();
+            }
+            logs.forEach(log -> log.held.release());
+            awaitDurable(logs);
+
+            assertThat(round.wasSyncedFirst()).isEqualTo(!fails);
+            assertThat(logs).filteredOn(log -> log.forced.get() > 0).hasSize(fails ? 10 : 1);
+        }
+    }
+
+    @Test
+    void filesThatPileUpGoBackIntoARound() throws Exception {
+        disk.unwritten = 2 * DiskTrials.MOST_MORE_BYTES;
+        List<Log> slow = logs(2);
+        slow.forEach(log -> log.holds = true);
+        List<Log> piled = logs(2000);
+        try {
+            appendTogether(slow);
+            await(() -> slow.stream().allMatch(log -> log.forced.get() == 1));
+            append(piled);
+
+            await(() -> piled.getFirst().durable.get() == 1);
+
+            assertThat(piled.getFirst().forced).hasValue(0);
+        } finally {
+            slow.forEach(log -> log.held.release());
+        }
+        awaitDurable(piled);
     }
 }
