@@ -18,7 +18,8 @@ import org.slf4j.LoggerFactory;
  * <p>That sync also writes the unwritten data of other programs, and reports their failures. So
  * {@link GroupFlusher} takes over a round that takes long, file by file, and all later flushes
  * until a sync is quick again. When a sync fails, the partitions' files are forced to find out
- * whose write failed.
+ * whose write failed. So are those of every other partition at its next flush: the sync may have
+ * written them too, and the next one would not tell the failure again.
  */
 public final class DiskFlusher implements Flusher {
     private static final Logger LOG = LoggerFactory.getLogger(DiskFlusher.class);
@@ -128,7 +129,12 @@ public final class DiskFlusher implements Flusher {
         List<FlushTarget> targets = new ArrayList<>();
         FlushTarget next = first;
         while (next != null && !(next instanceof Stop)) {
-            targets.add(next);
+            if (next.ticket().missed(trials.failedSyncs())) {
+                next.ticket().begin();
+                files.takeOver(next, next::flush);
+            } else {
+                targets.add(next);
+            }
             next = queue.poll();
         }
         if (next != null) {
@@ -149,7 +155,7 @@ public final class DiskFlusher implements Flusher {
         boolean failed = false;
         if (round.size() == 1) {
             round.forceOnly();
-        } else if (isSynced()) {
+        } else if (trials.sync()) {
             round.synced();
         } else {
             failed = true;
@@ -216,18 +222,6 @@ public final class DiskFlusher implements Flusher {
         }
         if (next != null) {
             queue.add(next);
-        }
-    }
-
-    private boolean isSynced() {
-        try {
-            disk.sync();
-            return true;
-        } catch (IOException e) {
-            LOG.warn(
-                    "something did not reach the disk; the files say whose it was: {}",
-                    e.toString());
-            return false;
         }
     }
 

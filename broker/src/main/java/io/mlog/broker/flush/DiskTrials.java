@@ -4,6 +4,8 @@ import io.mlog.storage.file.WholeDisk;
 import java.io.IOException;
 import java.util.concurrent.TimeUnit;
 import java.util.function.LongSupplier;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /**
  * Decides whether a sync of the whole disk is worth it. It is not while other programs have written
@@ -16,6 +18,8 @@ import java.util.function.LongSupplier;
  * the system keeps unwritten bytes in memory, a trial sync decides. One thread.
  */
 final class DiskTrials {
+    private static final Logger LOG = LoggerFactory.getLogger(DiskTrials.class);
+
     /** A few times the bytes that a broker has unwritten between two syncs. */
     static final long MOST_MORE_BYTES = 32 << 20;
 
@@ -39,6 +43,7 @@ final class DiskTrials {
     private boolean slower;
     private long pauseNanos = FIRST_PAUSE_NANOS;
     private long sinceNanos;
+    private long failedSyncs;
 
     /**
      * Decides for this disk.
@@ -113,11 +118,25 @@ final class DiskTrials {
 
     private boolean isSyncQuick() {
         long start = nanoTime.getAsLong();
+        return sync() && nanoTime.getAsLong() - start < longNanos;
+    }
+
+    /** Syncs the disk, and says whether that has succeeded. */
+    boolean sync() {
         try {
             disk.sync();
+            return true;
         } catch (IOException e) {
+            LOG.warn(
+                    "something did not reach the disk; the files say whose it was: {}",
+                    e.toString());
+            failedSyncs++;
             return false;
         }
-        return nanoTime.getAsLong() - start < longNanos;
+    }
+
+    /** Those of trials too. */
+    long failedSyncs() {
+        return failedSyncs;
     }
 }

@@ -22,6 +22,7 @@ public final class FlushTicket {
     private static final int AGAIN = 3;
 
     private final AtomicInteger state = new AtomicInteger(IDLE);
+    private long knownFailedSyncs;
 
     /** Whether the caller must put the target into the queue. */
     boolean want() {
@@ -53,5 +54,12 @@ public final class FlushTicket {
                     "a flush ended that was not running: state " + state.get());
         }
         return true;
+    }
+
+    /** Whether syncs of the disk have failed since this was last asked; by one thread. */
+    boolean missed(long failedSyncs) {
+        boolean missed = failedSyncs != knownFailedSyncs;
+        knownFailedSyncs = failedSyncs;
+        return missed;
     }
 }

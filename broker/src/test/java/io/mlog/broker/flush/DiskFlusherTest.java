@@ -308,4 +308,24 @@ class DiskFlusherTest {
         }
         awaitDurable(piled);
     }
+
+    /** The failed sync may have written their records too, and the system tells a failure once. */
+    @Test
+    void logsOutsideAFailedRoundAreForcedOnceBeforeASyncCountsForThem() throws Exception {
+        disk.fails = true;
+        List<Log> failed = logs(2);
+        appendTogether(failed);
+        awaitDurable(failed);
+        disk.fails = false;
+        List<Log> others = logs(10);
+
+        append(others);
+        awaitDurable(others);
+
+        assertThat(others).allMatch(log -> log.forced.get() == 1);
+        while (others.stream().allMatch(log -> log.forced.get() == log.appended.get())) {
+            append(others);
+            awaitDurable(others);
+        }
+    }
 }

@@ -3,6 +3,7 @@ package io.mlog.broker.flush;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.mlog.storage.file.WholeDisk;
+import java.io.IOException;
 import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.Test;
 
@@ -14,14 +15,18 @@ class DiskTrialsTest {
     private long unwrittenBytes = 400 * MIB;
     private long syncMs = 1;
     private int syncs;
+    private boolean fails;
 
     private final DiskTrials trials =
             new DiskTrials(new Disk(), TimeUnit.MILLISECONDS.toNanos(30), () -> nowNanos);
 
     private final class Disk implements WholeDisk {
         @Override
-        public void sync() {
+        public void sync() throws IOException {
             syncs++;
+            if (fails) {
+                throw new IOException("somebody's write has failed");
+            }
             pass(syncMs);
         }
 
@@ -121,5 +126,15 @@ class DiskTrialsTest {
         pass(10);
         unwrittenBytes += 1000 * MIB;
         assertThat(trials.isQuickAgain(2000)).isFalse();
+    }
+
+    @Test
+    void aTrialDoesNotSwallowAFailure() {
+        trials.givenUp(true);
+        fails = true;
+        pass(1000);
+
+        assertThat(trials.isQuickAgain(0)).isFalse();
+        assertThat(trials.failedSyncs()).isOne();
     }
 }
