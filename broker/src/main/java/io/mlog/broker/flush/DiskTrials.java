@@ -8,10 +8,10 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Decides whether a sync of the whole disk is worth it. It is not while other programs have written
- * much since the last quick sync: a sync would write all of that, too, and slow down the flushes of
- * single files. Nor is it for a while after a sync that took longer than flushing the files, unless
- * those pile up.
+ * Syncs the whole disk, and decides whether that is worth it. It is not while other programs have
+ * written much since the last quick sync: a sync would write all of that, too, and slow down the
+ * flushes of single files. Nor is it for a while after a sync that took longer than flushing the
+ * files, unless those pile up.
  *
  * <p>The system reports unwritten bytes only for all disks together. So they are compared with
  * those at the last quick sync, which were for other disks. When they stay higher for longer than
