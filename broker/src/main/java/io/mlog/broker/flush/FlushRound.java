@@ -85,7 +85,6 @@ final class FlushRound {
 
     /** Passes the targets on, to be forced one by one. */
     void giveTo(GroupFlusher files) {
-
         for (int i = 0; i < shares.size(); i++) {
             FlushShare share = shares.get(i);
             files.takeOver(

@@ -6,10 +6,10 @@ import io.mlog.storage.file.WholeDisk;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.concurrent.Callable;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Semaphore;
 import java.util.concurrent.atomic.AtomicInteger;
-import java.util.function.BooleanSupplier;
 import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.AfterEach;
@@ -140,7 +140,7 @@ class DiskFlusherTest {
     }
 
     /** They wait while another one is flushed, so that one round takes them all. */
-    private void appendTogether(List<Log> logs) throws InterruptedException {
+    private void appendTogether(List<Log> logs) throws Exception {
         Log first = new Log();
         first.holds = true;
         append(List.of(first));
@@ -149,12 +149,21 @@ class DiskFlusherTest {
         first.held.release();
     }
 
-    private static void awaitDurable(List<Log> logs) throws InterruptedException {
+    private static void awaitDurable(List<Log> logs) throws Exception {
         await(() -> logs.stream().allMatch(log -> log.durable.get() == log.appended.get()));
     }
 
-    private static void await(BooleanSupplier holds) throws InterruptedException {
-        for (long end = System.nanoTime() + 20_000_000_000L; !holds.getAsBoolean(); ) {
+    private void appendUntilOneSharesASync(List<Log> logs) throws Exception {
+        await(() -> {
+            logs.forEach(log -> log.forced.set(0));
+            append(logs);
+            awaitDurable(logs);
+            return logs.stream().anyMatch(log -> log.forced.get() == 0);
+        });
+    }
+
+    private static void await(Callable<Boolean> holds) throws Exception {
+        for (long end = System.nanoTime() + 20_000_000_000L; !holds.call(); ) {
             assertThat(System.nanoTime()).as("in time").isLessThan(end);
             Thread.sleep(1);
         }
@@ -218,16 +227,7 @@ class DiskFlusherTest {
         disk.held.release(10);
         disk.begun.drainPermits();
         disk.begun.acquire(); // the trial
-        await(() -> {
-            later.forEach(log -> log.forced.set(0));
-            append(later);
-            try {
-                awaitDurable(later);
-            } catch (InterruptedException e) {
-                throw new AssertionError(e);
-            }
-            return later.stream().anyMatch(log -> log.forced.get() == 0);
-        });
+        appendUntilOneSharesASync(later);
     }
 
     @Test
@@ -323,9 +323,6 @@ class DiskFlusherTest {
         awaitDurable(others);
 
         assertThat(others).allMatch(log -> log.forced.get() == 1);
-        while (others.stream().allMatch(log -> log.forced.get() == log.appended.get())) {
-            append(others);
-            awaitDurable(others);
-        }
+        appendUntilOneSharesASync(others);
     }
 }
