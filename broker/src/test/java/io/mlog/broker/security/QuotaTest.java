@@ -4,6 +4,7 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.mlog.protocol.Authenticate;
 import io.mlog.protocol.ListTopics;
 import java.io.IOException;
 import java.io.InputStream;
@@ -115,11 +116,18 @@ final class QuotaTest {
     void aLoginDoesNotWaitForTheQuotaOfThoseWithoutOne() throws Exception {
         set(ANONYMOUS, "request_percentage", 1e-9);
         wire.logIn("admin", SecuredBroker.password("admin"));
-        try (InputStream page =
-                URI.create("http://" + broker.server.clientAddress() + "/metrics")
-                        .toURL()
-                        .openStream()) {
-            assertThat(page).asString(UTF_8).contains("mlog_quota_pauses_total 0");
+        assertNobodyWasPaused();
+    }
+
+    @Test
+    void aRenewedLoginDoesNotCountAgainstItsUsersQuota() throws Exception {
+        broker.addUser("alice");
+        set(new ClientQuotaEntity(Map.of("user", "alice")), "request_percentage", 1e-9);
+
+        for (int login = 0; login < 2; login++) {
+            assertThat(wire.logIn("alice", SecuredBroker.password("alice")))
+                    .isInstanceOf(Authenticate.Response.class);
+            assertNobodyWasPaused();
         }
     }
 
@@ -154,5 +162,14 @@ final class QuotaTest {
                                         entity, List.of(new ClientQuotaAlteration.Op(key, value)))))
                 .all()
                 .get();
+    }
+
+    private void assertNobodyWasPaused() throws IOException {
+        try (InputStream page =
+                URI.create("http://" + broker.server.clientAddress() + "/metrics")
+                        .toURL()
+                        .openStream()) {
+            assertThat(page).asString(UTF_8).contains("mlog_quota_pauses_total 0");
+        }
     }
 }
