@@ -113,11 +113,11 @@ final class BackwardScan {
     }
 
     /** Searches the next window, and returns the weight of its matches. */
-    long advance() {
+    long advance(BatchWalker walker, SearchPace pace) {
         while (goesOn()) {
-            Window window = new Window();
+            Window window = new Window(pace);
             try {
-                logs.read(
+                walker.read(
                         partition,
                         window.start,
                         Isolation.READ_COMMITTED,
@@ -219,12 +219,17 @@ final class BackwardScan {
      * Gathers the matches below {@code to}. It grows to the start of its first batch, and shrinks
      * when it has too many.
      */
-    private final class Window implements LedLogs.Visitor {
+    private final class Window implements BatchWalker.Visitor {
+        private final SearchPace pace;
         long start = Math.max(from, to - width);
         OptionalLong firstMs = OptionalLong.empty();
         long readBytes;
         long matchBytes;
         boolean tooWide;
+
+        Window(SearchPace pace) {
+            this.pace = pace;
+        }
 
         @Override
         public boolean visit(
@@ -236,11 +241,14 @@ final class BackwardScan {
                 if (record.offset() >= to) {
                     break;
                 }
-                openedBytes += RecordsFound.sizeBytes(record);
+                long recordBytes = RecordsFound.sizeBytes(record);
+                openedBytes += recordBytes;
                 if (record.offset() >= start) {
                     test(record);
                 }
+                pace.passed(recordBytes + OBJECT_BYTES);
             }
+            pace.passed(sizeBytes);
             readBytes += Math.max(sizeBytes, openedBytes);
             tooWide = endOffset < to && readBytes > MAX_WINDOW_BYTES;
             return endOffset < to && !tooWide;

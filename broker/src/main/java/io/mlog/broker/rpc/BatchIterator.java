@@ -6,11 +6,11 @@ import io.mlog.records.BatchHeader;
 import io.mlog.records.RecordsSlice;
 import java.io.IOException;
 import java.nio.ByteBuffer;
+import java.util.function.IntFunction;
 
 /**
  * Walks the batches of a slice. Reads only as far as needed, {@value #PIECE_BYTES} bytes at a time
- * (or a whole batch when that is larger). Returned bytes stay valid, since each piece has its own
- * memory. One thread; the caller keeps the slice and releases it.
+ * (or a whole batch when that is larger). One thread; the caller keeps the slice and releases it.
  */
 final class BatchIterator {
     static final int PIECE_BYTES = 128 * 1024;
@@ -18,6 +18,7 @@ final class BatchIterator {
     private static final ByteBuffer NOTHING = ByteBuffer.allocate(0);
 
     private final RecordsSlice slice;
+    private final IntFunction<ByteBuffer> memory;
 
     /** Bytes of the slice from {@code pieceStart} on. */
     private ByteBuffer piece = NOTHING;
@@ -26,8 +27,15 @@ final class BatchIterator {
     private int batchStart;
     private int batchBytes;
 
-    BatchIterator(RecordsSlice slice) {
+    /**
+     * Stands before the first batch.
+     *
+     * @param memory gives room for so many bytes on the heap; a batch stays valid until its room is
+     *     given again
+     */
+    BatchIterator(RecordsSlice slice, IntFunction<ByteBuffer> memory) {
         this.slice = slice;
+        this.memory = memory;
     }
 
     /**
@@ -84,7 +92,7 @@ final class BatchIterator {
                     "the log ends %d bytes into a record batch that needs %d"
                             .formatted(left, bytes));
         }
-        ByteBuffer next = ByteBuffer.allocate(Math.min(left, Math.max(bytes, PIECE_BYTES)));
+        ByteBuffer next = memory.apply(Math.min(left, Math.max(bytes, PIECE_BYTES)));
         slice.read(batchStart, next);
         next.flip();
         piece = next;

@@ -27,10 +27,12 @@ final class LagLookup {
     private static final int MAX_SKIPS = 1000;
 
     private final LedLogs logs;
+    private final BatchWalker walker;
     private final long endNanos = System.nanoTime() + TimeUnit.MILLISECONDS.toNanos(READ_MS);
 
     LagLookup(LedLogs logs) {
         this.logs = logs;
+        this.walker = new BatchWalker(logs);
     }
 
     DescribeLag.Response run(DescribeLag.Request request, Caller caller) {
@@ -84,7 +86,7 @@ final class LagLookup {
         if (from < log.highWatermark()) {
             next.mayExist = isLate();
             if (!next.mayExist) {
-                logs.read(log.partition(), from, isolation, PIECE_BYTES, next);
+                walker.read(log.partition(), from, isolation, PIECE_BYTES, next);
             }
         }
         return next;
@@ -95,7 +97,7 @@ final class LagLookup {
     }
 
     /** The first record at or after an offset. */
-    private final class Next implements LedLogs.Visitor {
+    private final class Next implements BatchWalker.Visitor {
         private final long from;
         private int skips;
         boolean mayExist;

@@ -4,10 +4,6 @@ import io.mlog.core.metadata.image.TopicImage;
 import io.mlog.model.ErrorCode;
 import io.mlog.model.MlogException;
 import io.mlog.model.TopicPartition;
-import io.mlog.records.AbortedBatches;
-import io.mlog.records.BatchHeader;
-import io.mlog.records.LogRecord;
-import io.mlog.records.RecordReader;
 import io.mlog.services.FetchCommand;
 import io.mlog.services.Isolation;
 import io.mlog.services.LogSummary;
@@ -15,10 +11,6 @@ import io.mlog.services.OffsetFound;
 import io.mlog.services.OffsetWanted;
 import io.mlog.services.PartitionFetched;
 import io.mlog.services.PartitionStatus;
-import java.io.IOException;
-import java.nio.ByteBuffer;
-import java.util.Collections;
-import java.util.Iterator;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
@@ -33,22 +25,10 @@ import java.util.concurrent.TimeoutException;
 final class LedLogs {
     private static final long PATIENCE_SECONDS = 5;
 
-    /** Opening a page must not fill the heap, as one well compressed record could. */
-    private static final int MAX_DECOMPRESSED_BYTES = 16 << 20;
-
     private final RpcServices services;
 
     LedLogs(RpcServices services) {
         this.services = services;
-    }
-
-    /** Is shown batch after batch. */
-    interface Visitor {
-        /**
-         * Takes the batch from {@code baseOffset} to before {@code endOffset}, and says whether the
-         * next is wanted. Markers and aborted batches come without records.
-         */
-        boolean visit(long baseOffset, long endOffset, int sizeBytes, Iterator<LogRecord> records);
     }
 
     TopicImage topic(String name) {
@@ -91,60 +71,8 @@ final class LedLogs {
         return await(services.records().findOffset(partition, new OffsetWanted.Stable(wanted)));
     }
 
-    /**
-     * Shows the batches from the one with {@code offset} on, until the visitor has enough or the
-     * log ends; fetches {@code pieceBytes} at a time.
-     */
-    void read(
-            TopicPartition partition,
-            long offset,
-            Isolation isolation,
-            int pieceBytes,
-            Visitor visitor) {
-        for (long next = offset; next >= 0; ) {
-            PartitionFetched piece = fetch(partition, next, isolation, pieceBytes);
-            try {
-                if (piece.error() != ErrorCode.NONE) {
-                    throw new MlogException(
-                            piece.error(), ErrorMessage.of(piece.error(), piece.message()));
-                }
-                next = visit(piece, visitor);
-            } catch (IOException e) {
-                throw new MlogException(
-                        ErrorCode.STORAGE_ERROR,
-                        "records of %s cannot be read from disk: %s".formatted(partition, e));
-            } finally {
-                piece.records().release();
-            }
-        }
-    }
-
-    /** Returns the offset at which to go on, or -1. */
-    private static long visit(PartitionFetched piece, Visitor visitor) throws IOException {
-        AbortedBatches aborted = new AbortedBatches(piece.aborted());
-        BatchIterator batches = new BatchIterator(piece.records());
-        long end = -1;
-        while (batches.next()) {
-            ByteBuffer buffer = batches.buffer();
-            int at = batches.at();
-            // Opening checks the checksum, without which the header is not believed.
-            try (RecordReader records = RecordReader.open(buffer, at, MAX_DECOMPRESSED_BYTES)) {
-                boolean hidden = BatchHeader.control(buffer, at) || aborted.contains(buffer, at);
-                end = BatchHeader.lastOffset(buffer, at) + 1;
-                if (!visitor.visit(
-                        BatchHeader.baseOffset(buffer, at),
-                        end,
-                        BatchHeader.sizeBytes(buffer, at),
-                        hidden ? Collections.emptyIterator() : records)) {
-                    return -1;
-                }
-            }
-        }
-        return end;
-    }
-
-    private PartitionFetched fetch(
-            TopicPartition partition, long offset, Isolation isolation, int bytes) {
+    /** The caller releases the records. */
+    PartitionFetched fetch(TopicPartition partition, long offset, Isolation isolation, int bytes) {
         CompletableFuture<PartitionFetched> piece = new CompletableFuture<>();
         services.records()
                 .fetch(

@@ -50,7 +50,7 @@ record RecordsFound(List<FetchedRecord> entries, long nextOffset) {
         Search(RecordsSlice slice, List<AbortedTransaction> aborted, Wanted wanted) {
             this.aborted = new AbortedBatches(aborted);
             gathering = new Gathering(wanted);
-            batches = new BatchIterator(slice);
+            batches = new BatchIterator(slice, ByteBuffer::allocate);
         }
 
         /**
@@ -166,10 +166,7 @@ record RecordsFound(List<FetchedRecord> entries, long nextOffset) {
                         .toList();
     }
 
-    /**
-     * A view without a copy: the pieces that {@link BatchIterator} reads are on the heap and never
-     * change.
-     */
+    /** A view without a copy: the pieces that {@link BatchIterator} reads are on the heap. */
     private static @Nullable Bytes bytes(@Nullable ByteBuffer view) {
         return view == null
                 ? null

@@ -14,25 +14,25 @@ import java.util.function.Predicate;
 
 /**
  * One Search: merges the backward scans of partitions by time, always going on with the one that
- * stands at the latest time. Ends after {@value #STEP_MS} ms, or when the answer is full. Rests as
- * long as it works, so that it takes half a processor at most. One use; blocks.
+ * stands at the latest time. Ends after {@value #STEP_MS} ms, or when the answer is full. One use;
+ * blocks.
  */
 final class SearchStep {
     private static final long STEP_MS = 500;
-    private static final long WORK_NANOS = 1_000_000;
-    private static final long LONGEST_REST_NANOS = 50_000_000;
 
     /** Of matches that wait for their turn; beyond it they are forgotten and found again. */
     private static final long MAX_HELD_BYTES = 8 << 20;
 
     private final LedLogs logs;
+    private final BatchWalker walker;
     private final Search.Request request;
     private final List<BackwardScan> scans = new ArrayList<>();
+    private final SearchPace pace = new SearchPace(System::nanoTime, LockSupport::parkNanos);
     private long heldBytes;
-    private long workedNanos;
 
     SearchStep(LedLogs logs, Search.Request request) {
         this.logs = logs;
+        this.walker = new BatchWalker(logs);
         this.request = request;
     }
 
@@ -93,12 +93,6 @@ final class SearchStep {
             scans.forEach(BackwardScan::forget);
             heldBytes = 0;
         }
-        long beganNanos = System.nanoTime();
-        heldBytes += scan.advance();
-        workedNanos += System.nanoTime() - beganNanos;
-        if (workedNanos > WORK_NANOS) {
-            LockSupport.parkNanos(Math.min(workedNanos, LONGEST_REST_NANOS));
-            workedNanos = 0;
-        }
+        heldBytes += scan.advance(walker, pace);
     }
 }
