@@ -14,7 +14,7 @@ import java.util.concurrent.CompletableFuture;
  * audit line when it is not granted. Lists are filtered by {@link #may}, which leaves none.
  */
 public interface Caller {
-    /** Everybody, on a broker without security; and the broker itself. */
+    /** The broker itself: may do everything, and leaves no audit line. */
     Caller UNRESTRICTED =
             new Caller() {
                 @Override

@@ -5,6 +5,7 @@ import io.mlog.broker.config.SecurityConfig;
 import io.mlog.broker.metrics.MetricSource;
 import io.mlog.broker.metrics.Samples;
 import io.mlog.core.access.AccessImage;
+import io.mlog.model.Principals;
 import io.mlog.services.Caller;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
@@ -83,9 +84,9 @@ public final class Security implements MetricSource, AutoCloseable {
         return audit;
     }
 
-    /** That principal, coming from that IP address. */
+    /** That principal, coming from that IP address; without TLS and logins all are anonymous. */
     public Caller caller(String principal, String host) {
-        return config.isOff() ? Caller.UNRESTRICTED : authorization.caller(principal, host);
+        return authorization.caller(config.isOff() ? Principals.ANONYMOUS : principal, host);
     }
 
     /** Whether this is the user's password. A no takes its time and leaves an audit line. */

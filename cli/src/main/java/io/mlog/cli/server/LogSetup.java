@@ -40,6 +40,13 @@ public final class LogSetup extends ContextAwareBase implements Configurator {
                 format);
     }
 
+    /** Audit lines are written at every level from now on. */
+    static void alwaysAudit() {
+        ((LoggerContext) LoggerFactory.getILoggerFactory())
+                .getLogger(AuditLog.class)
+                .setLevel(Level.INFO);
+    }
+
     /** Logs as much as this from now on. */
     static void change(LogLevel level) {
         levels((LoggerContext) LoggerFactory.getILoggerFactory(), Level.toLevel(level.name()));
@@ -62,7 +69,6 @@ public final class LogSetup extends ContextAwareBase implements Configurator {
         Level libraries = level.isGreaterOrEqual(Level.WARN) ? level : Level.WARN;
         context.getLogger(org.slf4j.Logger.ROOT_LOGGER_NAME).setLevel(libraries);
         context.getLogger("io.mlog").setLevel(level);
-        context.getLogger(AuditLog.class).setLevel(Level.INFO);
         context.getLogger("org.apache.ratis").setLevel(Level.ERROR);
         context.getLogger("io.scalecube").setLevel(Level.ERROR);
     }

@@ -79,6 +79,9 @@ public final class ServerCommand implements Callable<Integer> {
 
     private static int serve(BrokerConfig config, boolean verbose, Life life) {
         LogSetup.apply(config.logLevel(), config.logFormat());
+        if (!config.security().isOff()) {
+            LogSetup.alwaysAudit();
+        }
         Logger log = LoggerFactory.getLogger(ServerCommand.class);
         config.settings().warnings().forEach(log::warn);
         Path dataDir = config.storage().dataDir();
