@@ -3,9 +3,7 @@ package io.mlog.systemtests;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import io.mlog.broker.pki.Identity;
 import io.mlog.systemtests.harness.Await;
-import io.mlog.systemtests.harness.BrokerProcess;
 import io.mlog.systemtests.harness.ClusterProcesses;
 import io.mlog.systemtests.harness.ClusterView;
 import io.mlog.systemtests.harness.Commands;
@@ -19,12 +17,10 @@ import io.mlog.systemtests.harness.Ran;
 import io.mlog.systemtests.harness.SecureFiles;
 import java.io.IOException;
 import java.nio.file.Path;
-import java.security.cert.Certificate;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.Random;
-import javax.net.ssl.SSLSocket;
 import org.apache.kafka.clients.admin.Admin;
 import org.apache.kafka.clients.producer.ProducerRecord;
 import org.apache.kafka.common.errors.TopicAuthorizationException;
@@ -95,16 +91,7 @@ class SecureClusterTest {
             logins.admit();
             SecureFiles files = logins.files();
             try (ObservedTopic topic = written(cluster, TOPIC)) {
-                Certificate before = served(files, cluster.node(1));
-                files.security("renew").ok();
-                for (int node : NODES) {
-                    Certificate renewed = Identity.read(files.nodePem(node)).certificate();
-                    assertThat(renewed).isNotEqualTo(before);
-                    Await.until(
-                            LIMIT,
-                            "the new certificate of node-" + node,
-                            () -> served(files, cluster.node(node)).equals(renewed));
-                }
+                files.renewServed();
 
                 String old = files.clusterKey();
                 for (String keys : List.of(old + "," + NEW_KEY, NEW_KEY + "," + old, NEW_KEY)) {
@@ -201,15 +188,5 @@ class SecureClusterTest {
         assertThat(topic.judge(LIMIT)).isEmpty();
         assertThat(topic.counts()).as("no write failed").contains(" 0 unknown");
         System.out.println(topic.name() + ": " + topic.counts());
-    }
-
-    private static Certificate served(SecureFiles files, BrokerProcess broker) throws Exception {
-        try (SSLSocket socket =
-                (SSLSocket)
-                        files.trust()
-                                .getSocketFactory()
-                                .createSocket("127.0.0.1", broker.rpcPort())) {
-            return socket.getSession().getPeerCertificates()[0];
-        }
     }
 }

@@ -20,6 +20,7 @@ final class ChaosRun {
     private final ProcessFaults processes;
     private final NetworkFaults network;
     private final DiskFaults disks;
+    private final SecretChanges secrets;
     private final Map<String, Integer> counts = new TreeMap<>();
     private Duration longestRecovery = Duration.ZERO;
 
@@ -30,6 +31,7 @@ final class ChaosRun {
         this.processes = new ProcessFaults(stage);
         this.network = new NetworkFaults(stage);
         this.disks = new DiskFaults(stage);
+        this.secrets = new SecretChanges(stage);
     }
 
     /** Begins steps until the time is over; stops early when the topic has a violation. */
@@ -84,6 +86,8 @@ final class ChaosRun {
                 disks.swap(step, node, stage.neighbour(node, neighbour));
             }
             case Fault.OldCopy(Target target) -> disks.putBackOld(step, stage.resolve(target));
+            case Fault.RenewCertificates() -> secrets.renewCertificates(step);
+            case Fault.ReplaceKey(Target killed) -> secrets.replaceKey(step, stage.resolve(killed));
         }
     }
 

@@ -79,7 +79,7 @@ class ChaosTest {
                         play(
                                 seed,
                                 new ChaosRun(cluster, topic, Optional.of(job)),
-                                new Schedule(seed, pace, possible()),
+                                new Schedule(seed, pace, possible(cluster)),
                                 duration,
                                 topic);
                         assertThat(job.judge(LIMIT))
@@ -89,7 +89,8 @@ class ChaosTest {
                     }
                 } else {
                     Predicate<Fault> withoutJob =
-                            possible().and(fault -> !(fault instanceof Fault.KillCoordinators));
+                            possible(cluster)
+                                    .and(fault -> !(fault instanceof Fault.KillCoordinators));
                     play(
                             seed,
                             new ChaosRun(cluster, topic, Optional.empty()),
@@ -115,14 +116,19 @@ class ChaosTest {
     }
 
     /** With {@code -Dmlog.chaos.faults=FullDisk,HangingDisk} only those are. */
-    private static Predicate<Fault> possible() throws IOException {
+    private static Predicate<Fault> possible(FaultyCluster cluster) throws IOException {
         Optional<String> whyNot = FaultyDisk.whyNot();
         whyNot.ifPresent(
                 reason -> System.out.println("chaos: no disk hangs in this run, since " + reason));
         Set<String> wanted = wanted(System.getProperty("mlog.chaos.faults", ""));
         return fault ->
                 wanted.contains(fault.getClass().getSimpleName())
-                        && (whyNot.isEmpty() || !(fault instanceof Fault.HangingDisk));
+                        && switch (fault) {
+                            case Fault.HangingDisk _ -> whyNot.isEmpty();
+                            case Fault.RenewCertificates _, Fault.ReplaceKey _ ->
+                                    cluster.secureFiles().isPresent();
+                            case Fault _ -> true;
+                        };
     }
 
     private static Set<String> wanted(String names) {

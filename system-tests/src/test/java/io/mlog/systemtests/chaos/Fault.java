@@ -70,6 +70,12 @@ sealed interface Fault {
     /** {@code kill -9}, and it is first started with a copy of its data from before. */
     record OldCopy(Target target) implements Fault {}
 
+    /** Every node gets a new certificate while it runs, and loses its connections. */
+    record RenewCertificates() implements Fault {}
+
+    /** Another cluster key, in three rounds of restarts; one node ends by {@code kill -9}. */
+    record ReplaceKey(Target killed) implements Fault {}
+
     /** One of the two other nodes. */
     enum Neighbour {
         NEXT,

@@ -71,10 +71,7 @@ final class NetworkFaults {
     }
 
     void reset(Step step, int node) {
-        int count = network.reset(node, FaultyNetwork.CLIENTS);
-        for (int other : cluster.othersThan(node)) {
-            count += network.reset(node, other);
-        }
+        int count = cluster.resetConnections(node);
         stage.begin(step, count + " connections of node-" + node + " are reset");
     }
 }

@@ -34,7 +34,9 @@ final class Schedule {
                     s -> new Fault.FullDisk(s.target(), s.random.nextBoolean()),
                     s -> new Fault.HangingDisk(s.target()),
                     s -> new Fault.SwappedDisks(s.target(), s.neighbour()),
-                    s -> new Fault.OldCopy(s.target()));
+                    s -> new Fault.OldCopy(s.target()),
+                    s -> new Fault.RenewCertificates(),
+                    s -> new Fault.ReplaceKey(s.target()));
 
     private static final List<Target> TARGETS = List.of(Target.values());
 

@@ -6,6 +6,7 @@ import io.mlog.systemtests.harness.ClusterProcesses;
 import io.mlog.systemtests.harness.ClusterView;
 import io.mlog.systemtests.harness.Folders;
 import io.mlog.systemtests.harness.Logins;
+import io.mlog.systemtests.harness.SecureFiles;
 import java.io.IOException;
 import java.net.InetSocketAddress;
 import java.nio.file.Files;
@@ -129,6 +130,11 @@ public final class FaultyCluster implements AutoCloseable {
         logins = Optional.of(Logins.securing(folder, processes, "--names", hosts));
     }
 
+    /** Empty unless it was made {@link #secure}. */
+    public Optional<SecureFiles> secureFiles() {
+        return logins.map(Logins::files);
+    }
+
     /** Starts all of them and waits until they serve and vote. */
     public void start() throws Exception {
         for (int node : nodes()) {
@@ -181,6 +187,15 @@ public final class FaultyCluster implements AutoCloseable {
     /** Lets it go on. */
     public void resume(int node) throws IOException, InterruptedException {
         node(node).process().signal("CONT");
+    }
+
+    /** Resets all connections of a node, those of clients too, and returns how many. */
+    public int resetConnections(int node) {
+        int connections = network.reset(node, FaultyNetwork.CLIENTS);
+        for (int other : othersThan(node)) {
+            connections += network.reset(node, other);
+        }
+        return connections;
     }
 
     /** Deletes everything a dead node has on disk. */

@@ -1,5 +1,8 @@
 package io.mlog.systemtests.harness;
 
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.mlog.broker.pki.Identity;
 import io.mlog.client.ClientSettings;
 import io.mlog.client.ConnectionConfig;
 import java.io.IOException;
@@ -7,6 +10,7 @@ import java.io.InputStream;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.security.KeyStore;
+import java.security.cert.Certificate;
 import java.security.cert.CertificateFactory;
 import java.time.Duration;
 import java.util.HashMap;
@@ -16,6 +20,7 @@ import java.util.Properties;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import javax.net.ssl.SSLContext;
+import javax.net.ssl.SSLSocket;
 import javax.net.ssl.TrustManagerFactory;
 
 /**
@@ -78,6 +83,29 @@ public record SecureFiles(Path dir, List<Integer> ports) {
     public Ran security(String... words) throws Exception {
         return Commands.run(
                 LIMIT, Launch.bin("mlog", "security").with(words).with("--dir", dir.toString()));
+    }
+
+    /** Renews all certificates, and waits until each running node shows its new one. */
+    public void renewServed() throws Exception {
+        Certificate before = served(1);
+        security("renew").ok();
+        for (int number = 1; number <= ports.size(); number++) {
+            int node = number;
+            Certificate renewed = Identity.read(nodePem(node)).certificate();
+            assertThat(renewed).isNotEqualTo(before);
+            Await.until(
+                    LIMIT,
+                    "the new certificate of node-" + node,
+                    () -> served(node).equals(renewed));
+        }
+    }
+
+    private Certificate served(int node) throws Exception {
+        try (SSLSocket socket =
+                (SSLSocket)
+                        trust().getSocketFactory().createSocket("127.0.0.1", ports.get(node - 1))) {
+            return socket.getSession().getPeerCertificates()[0];
+        }
     }
 
     /** Runs a command of mlog as the first user. */
