@@ -10,19 +10,29 @@ import java.time.Duration;
 /** What a test can make in the image of a disk, and mount from there by a loop device. */
 public enum FileSystem {
     /** Few inodes and a small journal: a large disk, too, is made at once. */
-    EXT4("mkfs.ext4 -q -m 0 -N 16384 -J size=16 -E nodiscard,lazy_itable_init=0", "loop"),
+    EXT4("mkfs.ext4 -q -m 0 -N 16384 -J size=16 -E nodiscard,lazy_itable_init=0", "loop", 512),
 
     /** Needs 300 MB. Copies of an image, which have one name, may be mounted at the same time. */
-    XFS("mkfs.xfs -q -K", "loop,nouuid");
+    XFS("mkfs.xfs -q -K", "loop,nouuid", 512),
+
+    /** Such copies need Linux 6.7. With a torn superblock it cannot be mounted. */
+    BTRFS("mkfs.btrfs -q -K", "loop", 4096);
 
     private static final Duration LIMIT = Duration.ofSeconds(90);
 
     private final String maker;
     private final String mountOptions;
+    private final int untornBytes;
 
-    FileSystem(String maker, String mountOptions) {
+    FileSystem(String maker, String mountOptions, int untornBytes) {
         this.maker = maker;
         this.mountOptions = mountOptions;
+        this.untornBytes = untornBytes;
+    }
+
+    /** So much it expects a disk to write whole or not at all. */
+    public int untornBytes() {
+        return untornBytes;
     }
 
     /** Goes on only where it can be made; else skips the test. */

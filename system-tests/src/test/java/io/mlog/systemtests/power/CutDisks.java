@@ -24,9 +24,9 @@ import java.util.SplittableRandom;
  */
 final class CutDisks implements Closeable {
     private static final Duration LIMIT = Duration.ofSeconds(60);
-    private static final int SECTOR_BYTES = 512;
 
     private final RecordedDisk record;
+    private final int untornBytes;
     private final Path flushedImage;
     private final RandomAccessFile flushed;
     private final Queue<PowerCut> cuts;
@@ -37,11 +37,14 @@ final class CutDisks implements Closeable {
     record Left(PowerCut cut, int unflushedWrites) {}
 
     /**
+     * @param untornBytes a write is torn only at multiples of it
      * @param cuts in their order
      * @param flushedImage where it may keep an image of its own
      */
-    CutDisks(Path record, List<PowerCut> cuts, Path flushedImage) throws IOException {
+    CutDisks(Path record, int untornBytes, List<PowerCut> cuts, Path flushedImage)
+            throws IOException {
         this.record = RecordedDisk.open(record);
+        this.untornBytes = untornBytes;
         this.cuts = new ArrayDeque<>(cuts);
         this.flushedImage = flushedImage;
         this.flushed = new RandomAccessFile(flushedImage.toFile(), "rw");
@@ -94,10 +97,10 @@ final class CutDisks implements Closeable {
     }
 
     /** Three in eight are kept, three lost; of the others one end reached the disk. */
-    private static void leave(RandomAccessFile file, Write write, SplittableRandom random)
+    private void leave(RandomAccessFile file, Write write, SplittableRandom random)
             throws IOException {
         int length = write.bytes().length;
-        int torn = random.nextInt(length / SECTOR_BYTES + 1) * SECTOR_BYTES;
+        int torn = random.nextInt(length / untornBytes + 1) * untornBytes;
         switch (random.nextInt(8)) {
             case 0, 1, 2 -> write(file, write, 0, length);
             case 3 -> write(file, write, 0, torn);

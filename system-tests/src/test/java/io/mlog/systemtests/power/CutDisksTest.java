@@ -94,7 +94,7 @@ class CutDisksTest {
     private List<String> left(PowerCut... cuts) throws IOException, InterruptedException {
         List<String> left = new ArrayList<>();
         Path image = folder.resolve("image");
-        try (CutDisks disks = new CutDisks(record, List.of(cuts), folder.resolve("flushed"))) {
+        try (CutDisks disks = new CutDisks(record, 512, List.of(cuts), folder.resolve("flushed"))) {
             while (disks.next(image).isPresent()) {
                 left.add(letters(image));
             }

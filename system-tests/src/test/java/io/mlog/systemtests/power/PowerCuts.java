@@ -59,7 +59,7 @@ final class PowerCuts {
                         count,
                         new SplittableRandom(seed));
         List<Outcome> outcomes = new ArrayList<>();
-        try (CutDisks disks = new CutDisks(load.disk(), cuts, folder.resolve("flushed"));
+        try (CutDisks disks = disks(cuts, folder.resolve("flushed"));
                 ExecutorService threads = Executors.newFixedThreadPool(AT_ONCE)) {
             List<Future<List<Outcome>>> workers = new ArrayList<>();
             for (int i = 0; i < AT_ONCE; i++) {
@@ -81,6 +81,10 @@ final class PowerCuts {
                 outcomes.stream().filter(Outcome::isWrong).count(),
                 load.acknowledged());
         return outcomes;
+    }
+
+    private CutDisks disks(List<PowerCut> cuts, Path flushedImage) throws IOException {
+        return new CutDisks(load.disk(), load.fileSystem().untornBytes(), cuts, flushedImage);
     }
 
     private List<Outcome> work(CutDisks disks, Path own) throws Exception {
@@ -118,7 +122,7 @@ final class PowerCuts {
     Path keep(PowerCut cut) throws IOException, InterruptedException {
         Path image = Files.createDirectories(KEPT).resolve(seed + "-" + cut.done());
         Path scratch = Files.createTempDirectory(folder, "again");
-        try (CutDisks again = new CutDisks(load.disk(), List.of(cut), scratch.resolve("flushed"))) {
+        try (CutDisks again = disks(List.of(cut), scratch.resolve("flushed"))) {
             again.next(image);
         }
         return image;
