@@ -33,8 +33,8 @@ final class BatchWalker {
     interface Visitor {
         /**
          * Takes the batch from {@code baseOffset} to before {@code endOffset}, and says whether the
-         * next is wanted. Markers and aborted batches come without records. Their bytes are
-         * overwritten after the call.
+         * next is wanted. Markers and aborted batches come without records. A record's bytes are
+         * valid only during the call.
          */
         boolean visit(long baseOffset, long endOffset, int sizeBytes, Iterator<LogRecord> records);
     }
