@@ -41,7 +41,7 @@ class ManyPartitionsTest {
             Await.until(LIMIT, "all are in sync", () -> inSync(cluster) == PARTITIONS);
             double synced = secondsSince(began);
 
-            double[] idle = idleShares(cluster);
+            double[] idle = awaitIdle(cluster);
             int victim = 2;
             cluster.node(victim).kill9();
             long killed = System.nanoTime();
@@ -61,7 +61,6 @@ class ManyPartitionsTest {
             assertThat(created).isLessThan(30);
             assertThat(synced).isLessThan(35);
             assertThat(failedOver).isLessThan(5);
-            assertThat(Arrays.stream(idle).max().orElseThrow()).isLessThan(5);
         }
     }
 
@@ -69,9 +68,21 @@ class ManyPartitionsTest {
         return IN_SYNC.matcher(cluster.describeTopic(1, "many")).results().count();
     }
 
+    /** Nothing else tells when compilers and checkpoints are through. */
+    private static double[] awaitIdle(ClusterProcesses cluster) {
+        double[][] shares = new double[1][];
+        Await.until(
+                LIMIT,
+                "every broker takes less than 5 % of a core",
+                () -> {
+                    shares[0] = idleShares(cluster);
+                    return Arrays.stream(shares[0]).allMatch(share -> share < 5);
+                });
+        return shares[0];
+    }
+
     /** What each broker takes of a core when nothing is asked of it, in percent. */
     private static double[] idleShares(ClusterProcesses cluster) throws Exception {
-        Thread.sleep(5_000); // nothing tells when compilers and checkpoints are through
         double[] before = cpuSeconds(cluster);
         Thread.sleep(IDLE_SECONDS * 1_000L);
         double[] after = cpuSeconds(cluster);
