@@ -11,6 +11,7 @@ import io.mlog.broker.life.ClusterServices;
 import io.mlog.broker.life.ClusterServices.OpenMetadata;
 import io.mlog.broker.life.ClusterServices.QuorumNode;
 import io.mlog.broker.life.PeerCalls;
+import io.mlog.broker.life.RegisteredBudgets;
 import io.mlog.broker.life.RemovalCheck;
 import io.mlog.core.membership.Member;
 import io.mlog.core.membership.MemberState;
@@ -66,6 +67,7 @@ record BrokerRegistration(
             ClusterServices services,
             PeerCalls peers,
             IntSupplier boundPort,
+            long memoryBudgetBytes,
             RandomGenerator random,
             Readiness readiness,
             Consumer<Throwable> fatal) {
@@ -339,7 +341,7 @@ record BrokerRegistration(
                 start.rpcAddress(),
                 start.raftAddress(),
                 start.config().node().rack().orElse(null),
-                Version.VERSION);
+                RegisteredBudgets.appendTo(Version.VERSION, start.memoryBudgetBytes()));
     }
 
     private static CommandResult.Done done(CommandResult result) throws IOException {

@@ -20,6 +20,7 @@ import io.mlog.broker.rpc.JsonRpc;
 import io.mlog.broker.rpc.NotReadyRpc;
 import io.mlog.broker.security.Security;
 import io.mlog.model.HostPort;
+import io.mlog.services.MemoryBudget;
 import io.mlog.services.Pages;
 import io.mlog.services.SecurityService;
 import io.mlog.services.TopicService;
@@ -59,6 +60,7 @@ public final class BrokerServer implements AutoCloseable {
     private final CountDownLatch closed = new CountDownLatch(1);
     private final String bindHost;
     private final LiveConfig live;
+    private final MemoryBudget memory;
     private final Security security;
     private final Optional<Certificates> certificates;
     private final Listener listener;
@@ -71,15 +73,28 @@ public final class BrokerServer implements AutoCloseable {
      * @param fatal called with a broken invariant, after which the broker can guarantee nothing, or
      *     with a {@link StorageLostException} when nothing can be written any more: the broker, and
      *     a process that is only its own, should end at once
+     * @param heapBytes how much of the heap is this broker's; its memory budget is derived from it
      */
     public record Host(
-            FileStore files, ClusterServices cluster, Sockets sockets, Consumer<Throwable> fatal) {}
+            FileStore files,
+            ClusterServices cluster,
+            Sockets sockets,
+            Consumer<Throwable> fatal,
+            long heapBytes) {
+        /** For a broker that has the whole heap. */
+        public Host(
+                FileStore files,
+                ClusterServices cluster,
+                Sockets sockets,
+                Consumer<Throwable> fatal) {
+            this(files, cluster, sockets, fatal, Runtime.getRuntime().maxMemory());
+        }
+    }
 
     private BrokerServer(
-            BrokerConfig config,
-            Sockets sockets,
-            Optional<Function<Pages.Network, Pages>> makeConsole)
+            BrokerConfig config, Host host, Optional<Function<Pages.Network, Pages>> makeConsole)
             throws IOException {
+        memory = new MemoryBudget(MemoryBudget.forHeap(host.heapBytes()));
         live = new LiveConfig(config);
         bindHost = config.network().clientAddress().host();
         security = undo.begun(new Security(config));
@@ -93,7 +108,7 @@ public final class BrokerServer implements AutoCloseable {
                 undo.begun(
                         Listener.bind(
                                 new ListenAddress(config.network().clientAddress(), "--rpc-port"),
-                                sockets,
+                                host.sockets(),
                                 NetworkLimits.eventLoops(config.network()),
                                 NetworkLimits.of(config.network()),
                                 new ListenerServices(
@@ -177,7 +192,7 @@ public final class BrokerServer implements AutoCloseable {
     private static BrokerServer start(
             BrokerConfig config, Host host, Optional<Function<Pages.Network, Pages>> console)
             throws IOException {
-        BrokerServer server = new BrokerServer(config, host.sockets(), console);
+        BrokerServer server = new BrokerServer(config, host, console);
         try {
             server.serve(host);
             return server;
@@ -207,6 +222,7 @@ public final class BrokerServer implements AutoCloseable {
                                         listener::retire,
                                         readiness,
                                         metrics,
+                                        memory,
                                         host.fatal(),
                                         this::leave)));
         running.set(broker);

@@ -15,6 +15,7 @@ import io.mlog.broker.life.FencingRecordService;
 import io.mlog.broker.life.LeadersQuorum;
 import io.mlog.broker.life.MetadataPropagation;
 import io.mlog.broker.life.PeerCalls;
+import io.mlog.broker.life.RegisteredBudgets;
 import io.mlog.broker.life.RemoteCommittedOffsets;
 import io.mlog.broker.metrics.Metrics;
 import io.mlog.broker.net.PeerSecurity;
@@ -43,6 +44,7 @@ import io.mlog.model.Principals;
 import io.mlog.model.TopicId;
 import io.mlog.model.TopicPartition;
 import io.mlog.services.GroupService;
+import io.mlog.services.MemoryBudget;
 import io.mlog.storage.DataDirectory;
 import io.mlog.storage.file.FileStore;
 import java.io.IOException;
@@ -108,6 +110,7 @@ final class BrokerStart {
             Runnable retire,
             Readiness readiness,
             Metrics metrics,
+            MemoryBudget memory,
             Consumer<Throwable> fatal,
             Runnable whenLeft) {}
 
@@ -197,6 +200,7 @@ final class BrokerStart {
                                 given.cluster(),
                                 new PeerCalls(given.peers()),
                                 given.boundPort(),
+                                given.memory().totalBytes(),
                                 random,
                                 given.readiness(),
                                 fatal),
@@ -479,6 +483,7 @@ final class BrokerStart {
     private void published(
             MetadataImage image, Member member, Replication replication, Reconciler reconciler) {
         live.follow(image, member.identity().brokerId());
+        given.memory().smallestInCluster(RegisteredBudgets.smallestBytes(image));
         given.security().published(image.access());
         replication.published(image);
         member.participation().published(image);

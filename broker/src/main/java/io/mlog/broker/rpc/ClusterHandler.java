@@ -1,5 +1,6 @@
 package io.mlog.broker.rpc;
 
+import io.mlog.broker.life.RegisteredBudgets;
 import io.mlog.broker.topics.FromImage;
 import io.mlog.core.metadata.image.BrokerImage;
 import io.mlog.core.metadata.image.MetadataImage;
@@ -161,7 +162,7 @@ final class ClusterHandler {
                 broker.id(),
                 nodes.address(broker.id()).orElse(broker.rpcAddress()),
                 state(broker),
-                broker.version(),
+                RegisteredBudgets.versionOf(broker),
                 voter ? List.of("broker", "voter") : List.of("broker"),
                 counts.replicas(),
                 counts.leads(),
