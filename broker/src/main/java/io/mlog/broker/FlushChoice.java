@@ -36,9 +36,18 @@ final class FlushChoice {
         }
         Optional<String> whyNot = WholeDisk.whyNot(directory);
         if (whyNot.isEmpty()) {
-            return new DiskFlusher(WholeDisk.of(directory), FILE_THREADS, meter, fatal);
-        }
-        if (storage.flushMethod() == FlushMethod.FILESYSTEM) {
+            whyNot = WholeDisk.whyFailuresAreMissed(directory);
+            if (whyNot.isEmpty()) {
+                return new DiskFlusher(WholeDisk.of(directory), FILE_THREADS, meter, fatal);
+            }
+            if (storage.flushMethod() == FlushMethod.FILESYSTEM) {
+                // Earlier releases accept the setting here, so it must not prevent the start.
+                LOG.warn(
+                        "flush-method=filesystem is ignored in {}: {}. Each partition is fsynced separately",
+                        directory,
+                        whyNot.get());
+            }
+        } else if (storage.flushMethod() == FlushMethod.FILESYSTEM) {
             throw new MlogException(
                     ErrorCode.INVALID_CONFIG,
                     "--flush-method filesystem would lose records in %s: %s. Use auto or files"

@@ -12,9 +12,10 @@ import java.util.stream.Stream;
 /**
  * Knows the file systems on which one {@code syncfs} makes everything durable and reports failures.
  *
- * <p>ext4 with a journal, XFS and btrfs do. ext4 without a journal loses the sizes of files,
- * overlayfs reports success when a write has failed, and through FUSE nothing reaches the disk.
- * Linux reports failed writes from {@code syncfs} since 5.8.
+ * <p>ext4 with a journal and XFS do, from Linux 5.17 on. ext4 without a journal loses the sizes of
+ * files, overlayfs reports success when a write has failed, and through FUSE nothing reaches the
+ * disk. Linux reports failed writes from {@code syncfs} since 5.8, and failed journal commits since
+ * 5.17.
  */
 final class LinuxFileSystem {
     private static final Pattern VERSION = Pattern.compile("(\\d+)\\.(\\d+).*");
@@ -29,7 +30,7 @@ final class LinuxFileSystem {
      */
     static Optional<String> whyNotWhole(Path directory) {
         if (!System.getProperty("os.name").equals("Linux")
-                || !is58(System.getProperty("os.version"))) {
+                || !isAtLeast(System.getProperty("os.version"), 5, 8)) {
             return Optional.of("only Linux 5.8 and later reports what did not reach the disk");
         }
         try {
@@ -47,13 +48,29 @@ final class LinuxFileSystem {
         }
     }
 
-    static boolean is58(String version) {
+    /** Why a {@code syncfs} that makes everything durable may still miss a failure of the disk. */
+    static Optional<String> whyFailuresAreMissed(Path directory) throws IOException {
+        return whyFailuresAreMissed(
+                System.getProperty("os.version"), Files.getFileStore(directory).type());
+    }
+
+    static Optional<String> whyFailuresAreMissed(String version, String type) {
+        if (!isAtLeast(version, 5, 17)) {
+            return Optional.of("before Linux 5.17, syncfs does not report a failed journal commit");
+        }
+        return type.equals("btrfs")
+                ? Optional.of("on btrfs, syncfs reports success after a failed flush")
+                : Optional.empty();
+    }
+
+    static boolean isAtLeast(String version, int leastMajor, int leastMinor) {
         Matcher numbers = VERSION.matcher(version);
         if (!numbers.matches()) {
             return false;
         }
         int major = Integer.parseInt(numbers.group(1));
-        return major > 5 || (major == 5 && Integer.parseInt(numbers.group(2)) >= 8);
+        return major > leastMajor
+                || (major == leastMajor && Integer.parseInt(numbers.group(2)) >= leastMinor);
     }
 
     /** Linux lists a journal in use as DEVICE-INODE. */

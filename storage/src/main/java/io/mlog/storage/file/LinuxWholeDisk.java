@@ -10,6 +10,7 @@ import java.lang.foreign.SymbolLookup;
 import java.lang.foreign.ValueLayout;
 import java.lang.invoke.MethodHandle;
 import java.lang.invoke.VarHandle;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.concurrent.atomic.AtomicBoolean;
 
@@ -82,6 +83,10 @@ final class LinuxWholeDisk implements WholeDisk {
     @Override
     public void sync() throws IOException {
         call(SYNCFS, "syncing the file system of");
+        // syncfs does nothing and returns 0 once an error has made the file system read-only.
+        if (!Files.isWritable(directory)) {
+            throw new IOException("the file system of " + directory + " has become read-only");
+        }
     }
 
     @Override

@@ -13,6 +13,14 @@ public interface WholeDisk extends Closeable {
     }
 
     /**
+     * For a file system that {@link #whyNot} accepts: why {@link #sync} may report success after a
+     * failure of the disk; empty when it does not.
+     */
+    static Optional<String> whyFailuresAreMissed(Path directory) throws IOException {
+        return LinuxFileSystem.whyFailuresAreMissed(directory);
+    }
+
+    /**
      * The file system of this directory; open it before the first write that {@link #sync} is to
      * cover.
      */
@@ -24,7 +32,8 @@ public interface WholeDisk extends Closeable {
      * Makes all bytes and names durable that were written to the file system before the call, also
      * by other programs, so it may take long. Blocks.
      *
-     * @throws IOException when any write, also of another program, did not reach the disk
+     * @throws IOException when any write, also of another program, did not reach the disk, or when
+     *     the file system has become read-only
      */
     void sync() throws IOException;
 

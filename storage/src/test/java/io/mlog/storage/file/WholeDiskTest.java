@@ -48,7 +48,20 @@ class WholeDiskTest {
         "unknown, false"
     })
     void failedWritesAreReportedFromLinux58On(String version, boolean reported) {
-        assertThat(LinuxFileSystem.is58(version)).isEqualTo(reported);
+        assertThat(LinuxFileSystem.isAtLeast(version, 5, 8)).isEqualTo(reported);
+    }
+
+    @ParameterizedTest
+    @CsvSource({
+        "5.15.0-azure, ext4, true",
+        "5.16.20, xfs, true",
+        "5.17.0, ext4, false",
+        "6.1.0, xfs, false",
+        "6.18.44, btrfs, true"
+    })
+    void failuresAreMissedOnBtrfsAndBeforeLinux517(String version, String type, boolean missed) {
+        assertThat(LinuxFileSystem.whyFailuresAreMissed(version, type).isPresent())
+                .isEqualTo(missed);
     }
 
     @Test

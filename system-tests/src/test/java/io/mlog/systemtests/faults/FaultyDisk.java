@@ -71,6 +71,12 @@ public final class FaultyDisk implements NodeDisk {
         return mount(folder, bytes, FileSystem.EXT4);
     }
 
+    /** The same with another file system. */
+    public static FaultyDisk mountAs(Path folder, long bytes, FileSystem fileSystem)
+            throws Exception {
+        return mount(folder, bytes, fileSystem);
+    }
+
     /** The same, with a {@link #record()} of at most so many bytes; after that the disk fails. */
     public static FaultyDisk mountRecorded(
             Path folder, long bytes, FileSystem fileSystem, long mostRecorded) throws Exception {
