@@ -3,6 +3,7 @@ package io.mlog.broker.http;
 import io.mlog.broker.metrics.RequestMetrics;
 import io.mlog.broker.metrics.RequestStats;
 import io.mlog.broker.net.Peers;
+import io.mlog.model.MlogException;
 import io.netty.buffer.ByteBufUtil;
 import io.netty.buffer.Unpooled;
 import io.netty.channel.ChannelHandlerContext;
@@ -109,6 +110,9 @@ public final class HttpHandler extends SimpleChannelInboundHandler<FullHttpReque
     }
 
     private static HttpAnswer failed(Throwable bug) {
+        if (MlogException.causeOf(bug) instanceof MlogException busy && busy.code().retriable()) {
+            return HttpAnswer.text(503, busy.reason()).with("retry-after", "1");
+        }
         LOG.error("an HTTP request failed", bug);
         return HttpAnswer.text(500, "the broker failed at this request; its log has the details");
     }
