@@ -55,8 +55,9 @@ public interface Login {
 
     /**
      * Takes the client's next token. Throws or fails with {@link io.mlog.model.MlogException}
-     * ILLEGAL_SASL_STATE when none is expected, or SASL_AUTHENTICATION_FAILED, after which the
-     * connection ends. No request is read until it completes.
+     * ILLEGAL_SASL_STATE when none is expected, or SASL_AUTHENTICATION_FAILED, or REQUEST_TIMED_OUT
+     * when the token cannot be checked now; after these two the connection ends. No request is read
+     * until it completes.
      */
     CompletableFuture<Step> step(byte[] token);
 }

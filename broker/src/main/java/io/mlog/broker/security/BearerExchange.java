@@ -24,6 +24,7 @@ import org.jose4j.keys.resolvers.HttpsJwksVerificationKeyResolver;
 import org.jose4j.keys.resolvers.JwksVerificationKeyResolver;
 import org.jose4j.keys.resolvers.VerificationKeyResolver;
 import org.jose4j.lang.JoseException;
+import org.jose4j.lang.UnresolvableKeyException;
 
 /**
  * OAUTHBEARER by RFC 7628, with a signed JSON Web Token whose subject is the user. Has one step and
@@ -110,10 +111,25 @@ final class BearerExchange implements Exchange {
                     ? new Vouched(user, leftMs)
                     : new Failed(user, "the token has expired");
         } catch (InvalidJwtException e) {
-            return new Failed("", why(e));
+            return lacksKeys(e)
+                    ? new Undecided("the broker cannot get oauth-keys")
+                    : new Failed("", why(e));
         } catch (MalformedClaimException e) {
             return new Failed("", "the token's sub or exp is malformed");
         }
+    }
+
+    /** A token that cannot be parsed may also have an IOException as its cause. */
+    private static boolean lacksKeys(InvalidJwtException refusal) {
+        boolean resolving = false;
+        for (Throwable cause = refusal; cause != null; cause = cause.getCause()) {
+            resolving |= cause instanceof UnresolvableKeyException;
+            if ((resolving && cause instanceof IOException)
+                    || cause instanceof ConfigRefusedException) {
+                return true;
+            }
+        }
+        return false;
     }
 
     /** The library's own messages have the token in them. */
@@ -126,11 +142,6 @@ final class BearerExchange implements Exchange {
         }
         if (refusal.hasErrorCode(ErrorCodes.AUDIENCE_INVALID)) {
             return "the token is not for oauth-audience";
-        }
-        for (Throwable cause = refusal; cause != null; cause = cause.getCause()) {
-            if (cause instanceof IOException || cause instanceof ConfigRefusedException) {
-                return "the broker cannot get oauth-keys";
-            }
         }
         return "the token is not signed by one of oauth-keys, is not valid yet, or lacks one of iss, aud, sub and exp";
     }

@@ -219,6 +219,7 @@ public final class ConnectionLogin implements Login {
                             Proof.TOKEN,
                             "",
                             Math.min(Math.min(leftMs, Integer.MAX_VALUE), lifetimeMs()));
+            case Exchange.Undecided undecided -> throw undecided.retriableError();
             case Exchange.Failed failed ->
                     throw new MlogException(ErrorCode.SASL_AUTHENTICATION_FAILED, failed.why());
         };

@@ -1,5 +1,8 @@
 package io.mlog.broker.security;
 
+import io.mlog.model.ErrorCode;
+import io.mlog.model.MlogException;
+
 /** The broker's side of one login by one mechanism of SASL. One step at a time. */
 interface Exchange {
     /** The same for a user that does not exist. */
@@ -19,6 +22,15 @@ interface Exchange {
 
     /** An issuer vouches for the user, who need not be in the metadata, for so long. */
     record Vouched(String user, long lifetimeMs) implements Outcome {}
+
+    /** The broker cannot check the credentials now; the client is to connect again. */
+    record Undecided(String why) implements Outcome {
+        MlogException retriableError() {
+            return new MlogException(
+                    ErrorCode.REQUEST_TIMED_OUT,
+                    "the credentials were not checked: " + why + "; connect again");
+        }
+    }
 
     /** The login has failed; {@code user} is empty where the token named none. */
     record Failed(String user, String why) implements Outcome {}

@@ -36,6 +36,10 @@ final class Logins implements AutoCloseable {
     static final int MAX_WAITING_OF_HOST = MAX_WAITING / 4;
     private static final int IDLE_SECONDS = 10;
 
+    /** The same for a correct and a wrong password, so that it does not help a guess. */
+    private static final Exchange.Undecided TOO_MANY_FAILED =
+            new Exchange.Undecided("too many attempts have failed");
+
     private final SecurityConfig config;
     private final Passwords passwords;
     private final Optional<Exchange> bearer;
@@ -98,14 +102,21 @@ final class Logins implements AutoCloseable {
                                 forPasswords,
                                 () -> new PlainExchange(passwords).check(user, password),
                                 host)
-                        .thenApply(Exchange.Proven.class::isInstance);
+                        .thenApply(Logins::isProven);
+    }
+
+    private static boolean isProven(Exchange.Outcome outcome) {
+        if (outcome instanceof Exchange.Undecided undecided) {
+            throw undecided.retriableError();
+        }
+        return outcome instanceof Exchange.Proven;
     }
 
     private CompletableFuture<Exchange.Outcome> aside(
             Executor thread, Supplier<Exchange.Outcome> step, String host) {
         CompletableFuture<Exchange.Outcome> busy =
                 CompletableFuture.completedFuture(
-                        new Exchange.Failed("", "too many logins wait; try again"));
+                        new Exchange.Undecided("too many logins wait for their check"));
         CompletableFuture<Exchange.Outcome> checked;
         try {
             checked =
@@ -129,17 +140,19 @@ final class Logins implements AutoCloseable {
                     after(0, proven);
             case Exchange.Proven proven -> {
                 GuessingPace.Verdict verdict = attempt(proven.user(), host, true);
-                if (verdict.accepted()) {
-                    yield after(verdict.waitMs(), proven);
+                if (!verdict.judged()) {
+                    record(new Exchange.Failed(proven.user(), TOO_MANY_FAILED.why()), host);
                 }
-                record(new Exchange.Failed(proven.user(), "too many attempts have failed"), host);
-                yield after(
-                        verdict.waitMs(),
-                        new Exchange.Failed(proven.user(), Exchange.WRONG_PASSWORD));
+                yield after(verdict.waitMs(), verdict.judged() ? proven : TOO_MANY_FAILED);
             }
             case Exchange.Failed failed -> {
                 record(failed, host);
-                yield after(attempt(failed.user(), host, false).waitMs(), failed);
+                GuessingPace.Verdict verdict = attempt(failed.user(), host, false);
+                yield after(verdict.waitMs(), verdict.judged() ? failed : TOO_MANY_FAILED);
+            }
+            case Exchange.Undecided undecided -> {
+                record(new Exchange.Failed("", undecided.why()), host);
+                yield after(GuessingPace.TURN_MS, undecided);
             }
         };
     }

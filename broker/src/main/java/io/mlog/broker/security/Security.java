@@ -89,7 +89,10 @@ public final class Security implements MetricSource, AutoCloseable {
         return authorization.caller(config.isOff() ? Principals.ANONYMOUS : principal, host);
     }
 
-    /** Whether this is the user's password. A no takes its time and leaves an audit line. */
+    /**
+     * Whether this is the user's password. A no takes its time and leaves an audit line. Fails with
+     * REQUEST_TIMED_OUT when the password cannot be checked now.
+     */
     public CompletableFuture<Boolean> verifyPassword(String user, String password, String host) {
         return logins.verifyPassword(user, password, host);
     }

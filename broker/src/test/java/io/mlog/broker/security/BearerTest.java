@@ -8,6 +8,7 @@ import io.mlog.broker.config.SecurityConfig;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
+import java.net.ServerSocket;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Instant;
@@ -127,6 +128,18 @@ final class BearerTest {
                         "",
                         "W1tb".repeat(4000) + "..")) {
             assertThat(step(token)).isInstanceOf(Exchange.Failed.class);
+        }
+    }
+
+    @Test
+    void aTokenIsNotRejectedWhileTheIssuerDoesNotAnswer() throws Exception {
+        try (ServerSocket issuer = new ServerSocket(0, 1, InetAddress.getLoopbackAddress())) {
+            String keys = "http://127.0.0.1:" + issuer.getLocalPort() + "/keys";
+
+            assertThat(
+                            new BearerExchange(new SecurityConfig.OAuth(keys, "issuer", "mlog"))
+                                    .step("n,,\1auth=Bearer " + signed(claims, key) + "\1\1"))
+                    .isInstanceOf(Exchange.Undecided.class);
         }
     }
 

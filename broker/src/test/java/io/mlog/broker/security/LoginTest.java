@@ -16,6 +16,7 @@ import io.mlog.protocol.ScramClient;
 import java.io.EOFException;
 import java.io.IOException;
 import java.nio.file.Path;
+import java.util.ArrayList;
 import java.util.Base64;
 import java.util.List;
 import java.util.Map;
@@ -31,6 +32,7 @@ import org.apache.kafka.common.message.SaslHandshakeRequestData;
 import org.apache.kafka.common.message.SaslHandshakeResponseData;
 import org.apache.kafka.common.protocol.ApiKeys;
 import org.apache.kafka.common.protocol.Errors;
+import org.apache.kafka.common.requests.RequestHeader;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
@@ -195,12 +197,44 @@ final class LoginTest {
                 assertThat(logins.step(slow, new byte[0], "a")).isNotDone();
             }
             assertThat(logins.step(slow, new byte[0], "a").join())
+                    .isInstanceOf(Exchange.Undecided.class)
                     .asString()
                     .contains("too many logins");
             var ofAnother = logins.step(slow, new byte[0], "b");
             checked.complete(new Exchange.Vouched("ann", 1));
             assertThat(List.of(ofAnother.join(), logins.step(slow, new byte[0], "a").join()))
                     .containsOnly(checked.join());
+        }
+    }
+
+    @Test
+    void aCorrectPasswordNeverFailsHoweverManyLoginsWait() throws Exception {
+        byte[] token = ("\0admin\0" + password("admin")).getBytes(UTF_8);
+        List<Wire> wires = new ArrayList<>();
+        try {
+            for (int i = 0; i < Logins.MAX_WAITING_OF_HOST + 150; i++) {
+                wires.add(broker.tls());
+                wires.getLast().ask(new SaslHandshakeRequestData().setMechanism("PLAIN"), 1);
+            }
+            List<RequestHeader> sent = new ArrayList<>();
+            for (Wire wire : wires) {
+                sent.add(wire.send(new SaslAuthenticateRequestData().setAuthBytes(token), 1));
+            }
+            int authenticated = 0;
+            for (int i = 0; i < wires.size(); i++) {
+                try {
+                    assertThat(wires.get(i).receive(sent.get(i)).errorCounts())
+                            .containsOnlyKeys(Errors.NONE);
+                    authenticated++;
+                } catch (IOException closed) {
+                    // Clients connect again after this.
+                }
+            }
+            assertThat(authenticated).isGreaterThanOrEqualTo(Logins.MAX_WAITING_OF_HOST);
+        } finally {
+            for (Wire wire : wires) {
+                wire.close();
+            }
         }
     }
 

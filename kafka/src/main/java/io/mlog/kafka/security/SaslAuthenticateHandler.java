@@ -4,8 +4,10 @@ import io.mlog.kafka.api.ApiHandler;
 import io.mlog.kafka.api.ApiVersionRange;
 import io.mlog.kafka.api.Call;
 import io.mlog.kafka.api.KafkaReply;
+import io.mlog.kafka.api.Refusal;
 import io.mlog.kafka.api.ReplyPart;
 import io.mlog.kafka.api.ServiceFutures;
+import io.mlog.model.ErrorCode;
 import io.mlog.services.Login;
 import java.nio.ByteBuffer;
 import java.util.List;
@@ -32,18 +34,33 @@ public final class SaslAuthenticateHandler implements ApiHandler<SaslAuthenticat
 
     @Override
     public void answer(SaslAuthenticateRequestData request, Call call) {
-        call.replyWhen(
-                ServiceFutures.settle(
+        ServiceFutures.<Login.Step, Runnable>settle(
                         () -> call.connection().login().step(request.authBytes()),
-                        step ->
-                                new SaslAuthenticateResponseData()
-                                        .setErrorMessage(null)
-                                        .setAuthBytes(step.bytes())
-                                        .setSessionLifetimeMs(step.lifetimeMs()),
-                        refusal ->
-                                new SaslAuthenticateResponseData()
-                                        .setErrorCode(refusal.code())
-                                        .setErrorMessage(refusal.message())));
+                        step -> () -> call.reply(response(step)),
+                        refusal -> () -> reject(refusal, call))
+                .thenAccept(call::guard);
+    }
+
+    private static SaslAuthenticateResponseData response(Login.Step step) {
+        return new SaslAuthenticateResponseData()
+                .setErrorMessage(null)
+                .setAuthBytes(step.bytes())
+                .setSessionLifetimeMs(step.lifetimeMs());
+    }
+
+    /**
+     * Clients report every error in this response as a failed authentication. They connect again
+     * without an error only when the connection closes.
+     */
+    private static void reject(Refusal refusal, Call call) {
+        if (refusal.code() == ErrorCode.REQUEST_TIMED_OUT.kafkaCode()) {
+            call.close(refusal.message());
+        } else {
+            call.reply(
+                    new SaslAuthenticateResponseData()
+                            .setErrorCode(refusal.code())
+                            .setErrorMessage(refusal.message()));
+        }
     }
 
     /**
