@@ -3,7 +3,9 @@ package io.mlog.kafka;
 import io.mlog.core.metadata.image.TopicImage;
 import io.mlog.core.metadata.quorum.QuorumLeadership;
 import io.mlog.core.metadata.quorum.QuorumView;
+import io.mlog.model.ErrorCode;
 import io.mlog.model.HostPort;
+import io.mlog.model.MlogException;
 import io.mlog.services.BrokerService;
 import io.mlog.services.ConfigEntry;
 import io.mlog.services.Health;
@@ -18,6 +20,7 @@ class FakeBroker implements BrokerService {
     static final int ID = 7;
 
     Optional<HostPort> advertised = Optional.empty();
+    ErrorCode producerIdError = ErrorCode.NONE;
     boolean autoCreate = true;
     CompletableFuture<QuorumView> quorum =
             CompletableFuture.completedFuture(
@@ -67,6 +70,9 @@ class FakeBroker implements BrokerService {
 
     @Override
     public CompletableFuture<ProducerIdentity> newProducerId() {
+        if (producerIdError != ErrorCode.NONE) {
+            return CompletableFuture.failedFuture(new MlogException(producerIdError, "no ids"));
+        }
         return CompletableFuture.completedFuture(new ProducerIdentity(nextProducerId++, (short) 0));
     }
 

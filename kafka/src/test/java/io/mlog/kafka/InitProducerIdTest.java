@@ -3,6 +3,7 @@ package io.mlog.kafka;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.mlog.model.ErrorCode;
+import java.util.List;
 import org.apache.kafka.common.message.InitProducerIdRequestData;
 import org.apache.kafka.common.message.InitProducerIdResponseData;
 import org.apache.kafka.common.protocol.ApiKeys;
@@ -34,6 +35,20 @@ final class InitProducerIdTest {
                                             : ErrorCode.PRODUCER_FENCED)
                                     .kafkaCode());
             assertThat(refused.producerId()).isEqualTo(-1);
+        }
+    }
+
+    @Test
+    void aSlowControllerGivesTheErrorThatEveryProducerRetries() {
+        for (ErrorCode slow :
+                List.of(
+                        ErrorCode.REQUEST_TIMED_OUT,
+                        ErrorCode.NOT_CONTROLLER,
+                        ErrorCode.NOT_READY)) {
+            kafka.broker.producerIdError = slow;
+
+            assertThat(ask(4, null).errorCode())
+                    .isEqualTo(ErrorCode.COORDINATOR_LOAD_IN_PROGRESS.kafkaCode());
         }
     }
 

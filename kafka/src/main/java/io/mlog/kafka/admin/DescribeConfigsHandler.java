@@ -56,6 +56,17 @@ public final class DescribeConfigsHandler implements ApiHandler<DescribeConfigsR
 
     @Override
     public void answer(DescribeConfigsRequestData request, Call call) {
+        DescribeConfigsResponseData response = describeAll(request, call);
+        short unknown = ErrorCode.UNKNOWN_TOPIC_OR_PARTITION.kafkaCode();
+        if (response.results().stream().anyMatch(result -> result.errorCode() == unknown)) {
+            // Admin clients do not retry this error, and the topic may just have been created.
+            call.replyWhen(topics.caughtUp().thenApply(_ -> describeAll(request, call)));
+        } else {
+            call.reply(response);
+        }
+    }
+
+    private DescribeConfigsResponseData describeAll(DescribeConfigsRequestData request, Call call) {
         List<DescribeConfigsResult> results = new ArrayList<>(request.resources().size());
         Map<Byte, Set<String>> described = new HashMap<>();
         for (DescribeConfigsResource resource : request.resources()) {
@@ -65,7 +76,7 @@ public final class DescribeConfigsHandler implements ApiHandler<DescribeConfigsR
                             .add(resource.resourceName());
             results.add(describe(resource, first, request, call.caller()));
         }
-        call.reply(new DescribeConfigsResponseData().setResults(results));
+        return new DescribeConfigsResponseData().setResults(results);
     }
 
     private DescribeConfigsResult describe(

@@ -5,6 +5,8 @@ import io.mlog.kafka.api.ApiHandler;
 import io.mlog.kafka.api.ApiVersionRange;
 import io.mlog.kafka.api.Call;
 import io.mlog.kafka.api.ServiceFutures;
+import io.mlog.model.ErrorCode;
+import io.mlog.model.MlogException;
 import io.mlog.model.Operation;
 import io.mlog.model.ResourceType;
 import io.mlog.services.BrokerService;
@@ -62,13 +64,26 @@ public final class InitProducerIdHandler implements ApiHandler<InitProducerIdReq
             InitProducerIdRequestData request, Caller caller) {
         if (request.transactionalId() == null) {
             caller.requireProducer();
-            return broker.newProducerId();
+            return broker.newProducerId()
+                    .exceptionallyCompose(
+                            failure -> CompletableFuture.failedFuture(retried(failure)));
         }
         caller.require(Operation.WRITE, ResourceType.TRANSACTIONAL_ID, request.transactionalId());
         return transactions.init(
                 new TransactionalProducer(
                         request.transactionalId(), request.producerId(), request.producerEpoch()),
                 request.transactionTimeoutMs());
+    }
+
+    /**
+     * Older Java producers treat the errors of a slow controller, such as REQUEST_TIMED_OUT, as
+     * fatal here (KAFKA-14417). All producers retry after COORDINATOR_LOAD_IN_PROGRESS.
+     */
+    private static Throwable retried(Throwable failure) {
+        return MlogException.causeOf(failure) instanceof MlogException slow
+                        && slow.code().retriable()
+                ? new MlogException(ErrorCode.COORDINATOR_LOAD_IN_PROGRESS, slow.reason())
+                : failure;
     }
 
     private static InitProducerIdResponseData given(ProducerIdentity producer) {
