@@ -1,22 +1,29 @@
 package io.mlog.broker.config;
 
+import java.util.List;
 import java.util.Optional;
 
-/** Finds the setting that a mistyped name most likely means. */
-final class ClosestName {
+/** Finds the setting or config that a mistyped name most likely means. */
+public final class ClosestName {
     private static final int MOST_EDITS = 3;
 
     private ClosestName() {}
 
     /** The name within three edits of {@code typed}, the nearest one; empty when there is none. */
     static Optional<String> to(String typed) {
-        int fewest = MOST_EDITS + 1;
+        return among(Settings.all().stream().map(Setting::name).toList(), typed, MOST_EDITS);
+    }
+
+    /** The nearest of {@code names} within so many edits of {@code typed}. */
+    public static Optional<String> among(List<String> names, String typed, int mostEdits) {
+        int fewest = mostEdits + 1;
         Optional<String> closest = Optional.empty();
-        for (Setting<?> setting : Settings.all()) {
-            int edits = edits(typed, setting.name());
+        for (String name : names) {
+            int edits =
+                    Math.abs(typed.length() - name.length()) < fewest ? edits(typed, name) : fewest;
             if (edits < fewest) {
                 fewest = edits;
-                closest = Optional.of(setting.name());
+                closest = Optional.of(name);
             }
         }
         return closest;
