@@ -14,6 +14,8 @@ import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.BooleanSupplier;
 import java.util.function.Supplier;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /**
  * Administration of topics for clients. They may not create, resize or delete the brokers' internal
@@ -21,6 +23,8 @@ import java.util.function.Supplier;
  * on.
  */
 public final class ClientTopics implements TopicService {
+    private static final Logger LOG = LoggerFactory.getLogger(ClientTopics.class);
+
     private static final String CLEANUP_POLICY = "cleanup.policy";
 
     private final TopicService topics;
@@ -56,10 +60,12 @@ public final class ClientTopics implements TopicService {
         return unlessInternal(
                 topic.name(),
                 "they create it when the first group or transaction needs it",
-                () -> {
-                    refuseUnknown(topic.configs().keySet());
-                    return topics.create(topic, validateOnly);
-                });
+                () ->
+                        setting(
+                                topic.name(),
+                                topic.configs().keySet(),
+                                validateOnly,
+                                () -> topics.create(topic, validateOnly)));
     }
 
     @Override
@@ -96,21 +102,21 @@ public final class ClientTopics implements TopicService {
             String topic, List<ConfigChange> changes, boolean validateOnly) {
         boolean harmless =
                 changes.stream().noneMatch(change -> change.name().equals(CLEANUP_POLICY));
-        try {
-            refuseUnknown(
-                    changes.stream()
-                            .filter(change -> change.operation() != ConfigChange.Operation.DELETE)
-                            .map(ConfigChange::name)
-                            .toList());
-        } catch (MlogException refusal) {
-            return CompletableFuture.failedFuture(refusal);
-        }
+        List<String> set =
+                changes.stream()
+                        .filter(change -> change.operation() != ConfigChange.Operation.DELETE)
+                        .map(ConfigChange::name)
+                        .toList();
+        Supplier<CompletableFuture<TopicImage>> alter =
+                () ->
+                        setting(
+                                topic,
+                                set,
+                                validateOnly,
+                                () -> topics.alterConfigs(topic, changes, validateOnly));
         return harmless
-                ? topics.alterConfigs(topic, changes, validateOnly)
-                : unlessInternal(
-                        topic,
-                        "its " + CLEANUP_POLICY + " stays as it is",
-                        () -> topics.alterConfigs(topic, changes, validateOnly));
+                ? alter.get()
+                : unlessInternal(topic, "its " + CLEANUP_POLICY + " stays as it is", alter);
     }
 
     @Override
@@ -119,16 +125,49 @@ public final class ClientTopics implements TopicService {
         return unlessInternal(
                 topic,
                 "its configs cannot be replaced as a whole, change single ones",
-                () -> {
-                    refuseUnknown(configs.keySet());
-                    return topics.replaceConfigs(topic, configs, validateOnly);
-                });
+                () ->
+                        setting(
+                                topic,
+                                configs.keySet(),
+                                validateOnly,
+                                () -> topics.replaceConfigs(topic, configs, validateOnly)));
     }
 
-    private void refuseUnknown(Collection<String> configs) {
-        if (!keepUnknownConfigs.getAsBoolean()) {
-            configs.forEach(TopicConfigs::known);
+    /**
+     * Makes a change that sets these configs, if their names are acceptable. A name that the topic
+     * already has is always accepted: tools send all configs of a topic to change one.
+     */
+    private CompletableFuture<TopicImage> setting(
+            String topic,
+            Collection<String> names,
+            boolean validateOnly,
+            Supplier<CompletableFuture<TopicImage>> change) {
+        Map<String, String> present =
+                topics.metadata().topic(topic).map(TopicImage::configs).orElse(Map.of());
+        List<String> unknown =
+                names.stream()
+                        .filter(name ->
+                                TopicConfigs.find(name).isEmpty() && !present.containsKey(name))
+                        .toList();
+        try {
+            unknown.forEach(
+                    keepUnknownConfigs.getAsBoolean()
+                            ? ConfigNames::rejectNearMiss
+                            : ConfigNames::requireKnown);
+        } catch (MlogException refusal) {
+            return CompletableFuture.failedFuture(refusal);
         }
+        if (unknown.isEmpty() || validateOnly) {
+            return change.get();
+        }
+        return change.get()
+                .thenApply(changed -> {
+                    LOG.warn(
+                            "topic '{}' has unknown configs, which are kept but have no effect: {}",
+                            topic,
+                            unknown);
+                    return changed;
+                });
     }
 
     private static <T> CompletableFuture<T> unlessInternal(

@@ -2,9 +2,13 @@ package io.mlog.broker.topics;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.mlog.core.metadata.MetadataMachine;
+import io.mlog.core.metadata.command.MetadataCommand;
 import io.mlog.core.metadata.image.MetadataImage;
+import io.mlog.core.metadata.image.MetadataLevel;
 import io.mlog.core.metadata.image.TopicImage;
 import io.mlog.model.ErrorCode;
+import io.mlog.model.HostPort;
 import io.mlog.model.InternalTopics;
 import io.mlog.model.MlogException;
 import io.mlog.model.TopicId;
@@ -17,12 +21,16 @@ import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.ValueSource;
 
 class ClientTopicsTest {
     private static final String INTERNAL = InternalTopics.CONSUMER_OFFSETS;
 
     private final List<String> done = new ArrayList<>();
     private final ClientTopics topics = new ClientTopics(new Noted(), () -> true);
+    private MetadataImage metadata = MetadataImage.EMPTY;
 
     @Test
     void theBrokersOwnTopicsAreNotShapedByClients() {
@@ -43,6 +51,91 @@ class ClientTopicsTest {
         topics.alterConfigs(INTERNAL, change("segment.bytes"), false).join();
 
         assertThat(done).containsExactly("alters " + INTERNAL);
+    }
+
+    @ParameterizedTest
+    @CsvSource({
+        "retention.mss, retention.ms",
+        "retentoin.ms, retention.ms",
+        "RETENTION_MS, retention.ms",
+        "min.in.sync.replica, min.insync.replicas",
+        "cleanup-policy, cleanup.policy",
+        "segment.byte, segment.bytes"
+    })
+    void aNearMissOfAConfigIsRejectedWithASuggestion(String typed, String meant) {
+        Map<String, String> configs = Map.of(typed, "1");
+        for (CompletableFuture<TopicImage> result :
+                List.of(
+                        topics.create(new NewTopic("t", 1, 1, List.of(), configs), false),
+                        topics.alterConfigs("t", change(typed), true),
+                        topics.replaceConfigs("t", configs, false))) {
+            assertThat(result.exceptionNow())
+                    .isInstanceOfSatisfying(
+                            MlogException.class,
+                            error -> assertThat(error.code()).isEqualTo(ErrorCode.INVALID_CONFIG))
+                    .hasMessageContaining("did you mean '" + meant + "'?");
+        }
+        assertThat(done).isEmpty();
+    }
+
+    @ParameterizedTest
+    @ValueSource(
+            strings = {
+                "message.format.version",
+                "message.downconversion.enable",
+                "message.timestamp.difference.max.ms",
+                "internal.segment.bytes",
+                "flush.bytes",
+                "write.caching",
+                "retention.local.target.ms",
+                "retention.local.target.bytes",
+                "redpanda.remote.write",
+                "confluent.tier.enable",
+                "confluent.value.schema.validation",
+                "remote.log.msk.disable.policy",
+                "diskless.enable",
+                "owner"
+            })
+    void configsOfOtherVersionsAndVendorsAreKept(String name) {
+        topics.alterConfigs("t", change(name), false).join();
+
+        assertThat(done).containsExactly("alters t");
+    }
+
+    @Test
+    void aTopicThatAlreadyHasANearMissCanBeAltered() {
+        MetadataImage image = MetadataImage.EMPTY;
+        HostPort address = new HostPort("localhost", 9094);
+        for (MetadataCommand stored :
+                List.of(
+                        new MetadataCommand.CreateCluster("c"),
+                        new MetadataCommand.RegisterBroker(
+                                "n",
+                                "d",
+                                1,
+                                null,
+                                address,
+                                address,
+                                null,
+                                MetadataLevel.told("test", "")),
+                        new MetadataCommand.UnfenceBroker(1, 1, List.of()),
+                        new MetadataCommand.CreateTopic(
+                                "t",
+                                new TopicId(1, 1),
+                                1,
+                                1,
+                                List.of(),
+                                Map.of("retention.mss", "1")))) {
+            image = MetadataMachine.step(image, image.appliedIndex() + 1, stored).image();
+        }
+        metadata = image;
+
+        topics.replaceConfigs("t", Map.of("retention.mss", "1", "retention.ms", "1"), false).join();
+        topics.alterConfigs("t", change("retention.mss"), false).join();
+
+        assertThat(done).containsExactly("replaces t", "alters t");
+        assertThat(topics.alterConfigs("t", change("segment.mss"), false))
+                .isCompletedExceptionally();
     }
 
     @Test
@@ -87,7 +180,7 @@ class ClientTopicsTest {
 
         @Override
         public MetadataImage metadata() {
-            return MetadataImage.EMPTY;
+            return metadata;
         }
 
         @Override
