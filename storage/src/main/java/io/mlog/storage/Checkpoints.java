@@ -226,6 +226,12 @@ public final class Checkpoints {
             savePoints(next);
             points = next;
         }
+        logs.forEach((name, log) -> {
+            RecoveryPoint saved = next.get(name);
+            if (saved != null) {
+                log.checkpointed(saved);
+            }
+        });
     }
 
     /**

@@ -368,8 +368,7 @@ public final class DataDirectory implements AutoCloseable {
 
     /**
      * Writes recovery points, log starts, high watermarks and indexes of all open logs. To be
-     * called each second and never on the way to an acknowledgement; also after {@link
-     * PartitionLog#advanceLogStart} before it is answered.
+     * called each second and never on the way to an acknowledgement.
      */
     public void writeCheckpoints(Map<TopicPartition, Long> highWatermarks) throws IOException {
         for (PartitionLog log : checkpoints.logs()) {

@@ -53,6 +53,7 @@ public final class PartitionLog {
     private final LogCompactor compactor;
     private final LogTruncator truncator;
     private final Retention retention;
+    private volatile long durableLogStartOffset;
 
     public PartitionLog(
             LogContext context,
@@ -67,6 +68,7 @@ public final class PartitionLog {
                         recovered.segments(),
                         recovered.epochs(),
                         recovered.logStartOffset());
+        this.durableLogStartOffset = recovered.logStartOffset();
         this.producers = producers;
         this.snapshots = snapshots;
         Segment active = log.segments().active();
@@ -181,7 +183,8 @@ public final class PartitionLog {
 
     /**
      * Makes {@code offset} the log start offset when it is higher than the present one, and drops
-     * the segments wholly below it. Durable after the next checkpoint of the data directory.
+     * the segments wholly below it. Durable after {@link #saveLogStart}, or after the next
+     * checkpoint of the data directory.
      *
      * @throws io.mlog.model.MlogException OFFSET_OUT_OF_RANGE when beyond the log end offset
      */
@@ -257,6 +260,11 @@ public final class PartitionLog {
     /** First offset still readable. */
     public long logStartOffset() {
         return log.startOffset();
+    }
+
+    /** The log start offset that survives a crash or a power loss. */
+    public long durableLogStartOffset() {
+        return durableLogStartOffset;
     }
 
     /** Offset the next record will get. */
@@ -408,6 +416,33 @@ public final class PartitionLog {
         return flush.share();
     }
 
+    /**
+     * Makes the present log start offset durable. One write of the recovery points serves all logs
+     * of the data directory, so this call often has nothing left to do.
+     *
+     * @throws io.mlog.model.MlogException DISK_FULL, STORAGE_ERROR; the call may be repeated
+     */
+    public void saveLogStart() {
+        log.health().check();
+        if (durableLogStartOffset >= logStartOffset()) {
+            return;
+        }
+        if (!flush.epochsAreSaved()) {
+            flush.flush(); // Until then this log has no recovery point to write.
+        }
+        try {
+            log.context().recoveryPoints().write();
+        } catch (NoSpaceException full) {
+            reapDeleted(); // The deleted segments make room for the next attempt.
+            throw log.disk().exhausted();
+        } catch (IOException e) {
+            throw new MlogException(
+                    ErrorCode.STORAGE_ERROR,
+                    "the log start offset of %s cannot be saved: %s"
+                            .formatted(log.topicPartition(), e.getMessage()));
+        }
+    }
+
     // ---- upkeep
 
     /** Unlinks the dropped segments that no reader holds any more. */
@@ -437,6 +472,11 @@ public final class PartitionLog {
                         new RecoveryPoint(
                                 log.context().topicId(), flush.flushed(), logStartOffset()))
                 : Optional.empty();
+    }
+
+    /** The data directory has this recovery point of the log on disk. */
+    public void checkpointed(RecoveryPoint point) {
+        durableLogStartOffset = point.logStartOffset();
     }
 
     /** How far the log is compacted. */
