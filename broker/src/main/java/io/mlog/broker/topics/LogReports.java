@@ -133,10 +133,19 @@ public final class LogReports {
         return new LogReport(
                 id,
                 partition.leaderEpoch(),
-                end > log.logStartOffset() ? log.epochForOffset(end - 1) : -1,
+                lastEpoch(log, end, partition.leaderEpoch()),
                 log.logStartOffset(),
                 end,
                 present.highWatermark());
+    }
+
+    /**
+     * A log whose records were all deleted still reports the epoch of the last one. Otherwise a
+     * shorter log that has any record would be elected, and offsets would be used again.
+     */
+    private static int lastEpoch(PartitionLog log, long end, int leaderEpoch) {
+        int epoch = end > 0 ? log.epochForOffset(end - 1) : -1;
+        return end > log.logStartOffset() || epoch <= leaderEpoch ? epoch : -1;
     }
 
     /**

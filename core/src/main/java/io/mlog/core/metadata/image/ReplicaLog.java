@@ -4,7 +4,8 @@ package io.mlog.core.metadata.image;
  * A replica's report of its log while its partition has no leader.
  *
  * @param brokerId broker that has the copy
- * @param lastEpoch leader epoch of its last record, -1 when it has none
+ * @param lastEpoch leader epoch of its last record, even if that was deleted; -1 when there was
+ *     none
  * @param startOffset first offset that it has
  * @param endOffset the offset after its last; {@link #UNUSABLE} when it cannot be read or written
  * @param highWatermark the replica knew that everything below it was committed
