@@ -202,7 +202,8 @@ final class FakeRecords implements RecordService {
     }
 
     @Override
-    public CompletableFuture<Long> deleteRecords(TopicPartition partition, long beforeOffset) {
+    public CompletableFuture<Long> deleteRecords(
+            TopicPartition partition, long beforeOffset, long timeoutMs) {
         ErrorCode error = error(partition);
         return error == ErrorCode.NONE
                 ? CompletableFuture.completedFuture(beforeOffset == -1 ? 50 : beforeOffset)

@@ -15,6 +15,9 @@ import java.util.function.IntPredicate;
  * fsync, the network or locks held for long.
  */
 public interface RecordService {
+    /** How long {@link #deleteRecords} waits when the request states no timeout. */
+    long DELETE_TIMEOUT_MS = 20_000;
+
     /**
      * Appends and answers, in the order of the command. When this returns the batches are appended,
      * or copied until the coordinator of their transaction has answered, and their buffers are no
@@ -52,10 +55,14 @@ public interface RecordService {
     List<SavedProducer> producers(TopicPartition partition, int most);
 
     /**
-     * Raises the log start offset to {@code beforeOffset} (-1: the high watermark) and returns the
-     * new one; fails with {@link io.mlog.model.MlogException}.
+     * Raises the log start offset to {@code beforeOffset} (-1: the high watermark). Completes with
+     * the new one when it is durable on all in-sync replicas; fails with {@link
+     * io.mlog.model.MlogException}.
+     *
+     * @param timeoutMs after this time the result is REQUEST_TIMED_OUT; the deletion continues
      */
-    CompletableFuture<Long> deleteRecords(TopicPartition partition, long beforeOffset);
+    CompletableFuture<Long> deleteRecords(
+            TopicPartition partition, long beforeOffset, long timeoutMs);
 
     /** The state of a replica that this broker hosts. */
     Optional<PartitionStatus> status(TopicPartition partition);

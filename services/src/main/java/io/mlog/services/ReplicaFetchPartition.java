@@ -10,7 +10,7 @@ import io.mlog.model.TopicIdPartition;
  * @param leaderEpoch the leader epoch that the follower knows
  * @param fetchOffset first offset that the follower does not have
  * @param lastFetchedEpoch leader epoch of its last record, -1 when it has none
- * @param logStartOffset its log start offset
+ * @param logStartOffset the log start offset that is durable on its disk
  * @param maxBytes most bytes of records, but at least one whole batch
  */
 public record ReplicaFetchPartition(

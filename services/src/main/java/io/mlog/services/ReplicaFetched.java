@@ -16,6 +16,12 @@ import java.util.Optional;
  */
 public record ReplicaFetched(ErrorCode error, int sessionId, List<Found> found) {
     /**
+     * Ends an ask although nothing has failed: the entry before it has a higher log start offset,
+     * which the follower is to confirm with its next ask.
+     */
+    public static final ErrorCode REPORT_LOG_START = ErrorCode.OFFSET_NOT_AVAILABLE;
+
+    /**
      * The result for one partition. An error, a divergence or records end the partition's ask;
      * otherwise the result only carries the high watermark, and the ask keeps waiting.
      *

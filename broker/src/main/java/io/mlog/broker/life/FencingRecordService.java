@@ -182,8 +182,9 @@ public final class FencingRecordService implements RecordService {
     }
 
     @Override
-    public CompletableFuture<Long> deleteRecords(TopicPartition partition, long beforeOffset) {
-        return records.deleteRecords(partition, beforeOffset);
+    public CompletableFuture<Long> deleteRecords(
+            TopicPartition partition, long beforeOffset, long timeoutMs) {
+        return records.deleteRecords(partition, beforeOffset, timeoutMs);
     }
 
     @Override

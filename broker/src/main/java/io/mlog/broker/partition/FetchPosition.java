@@ -8,7 +8,7 @@ package io.mlog.broker.partition;
  * @param fetchOffset first offset that the follower does not have; everything below is in its log,
  *     and durable if the topic requires it
  * @param lastFetchedEpoch leader epoch of its last record, -1 when it has none
- * @param logStartOffset its log start offset
+ * @param logStartOffset the log start offset that is durable on its disk
  */
 public record FetchPosition(
         int leaderId,

@@ -26,12 +26,17 @@ interface FetchSource {
 
     /**
      * Registers {@code watcher} to be called once when the log end passes {@code seenLogEnd}, the
-     * high watermark passes {@code toldHighWatermark}, or the leadership ends.
+     * high watermark passes {@code toldHighWatermark}, records at {@code seenLogStart} are deleted,
+     * or the leadership ends.
      *
      * @return false when that has happened already; the watcher is then not registered
      */
     boolean watchForReplica(
-            AdvanceListener watcher, int leaderEpoch, long seenLogEnd, long toldHighWatermark);
+            AdvanceListener watcher,
+            int leaderEpoch,
+            long seenLogStart,
+            long seenLogEnd,
+            long toldHighWatermark);
 
     /** Forgets a watcher. */
     void unwatchForReplica(AdvanceListener watcher);

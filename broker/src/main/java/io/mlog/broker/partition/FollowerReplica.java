@@ -43,8 +43,8 @@ final class FollowerReplica implements Role {
     /** Whether this replica is in sync and too few replicas would be without it. */
     private boolean needed;
 
-    /** Whether the metadata counts on this copy. */
-    private boolean countedOn;
+    /** The log start offset taken from the leader; nothing is fetched until it is durable (R13). */
+    private long takenLogStart;
 
     /**
      * Begins to follow the leader of {@code view}.
@@ -64,7 +64,6 @@ final class FollowerReplica implements Role {
         int self = replica.context().self().brokerId();
         partitionEpoch = view.partitionEpoch();
         needed = view.isr().contains(self) && !view.canSpare(self);
-        countedOn = view.countsOn(self);
     }
 
     /** For the log. */
@@ -112,7 +111,7 @@ final class FollowerReplica implements Role {
      * meanwhile.
      */
     private void beginAnewWhenLeftOut() {
-        if (!damaged || countedOn) {
+        if (!damaged || replica.countedOn()) {
             return;
         }
         damaged = false;
@@ -151,6 +150,10 @@ final class FollowerReplica implements Role {
         if (cutting || (replica.disk() != Verdict.SOUND && !needed)) {
             return Optional.empty();
         }
+        long durableStart = replica.log().durableLogStartOffset();
+        if (durableStart < Math.min(takenLogStart, replica.log().logStartOffset())) {
+            return Optional.empty();
+        }
         return paused || damaged || !replica.isSafe()
                 ? Optional.empty()
                 : Optional.of(
@@ -159,7 +162,7 @@ final class FollowerReplica implements Role {
                                 followership.leaderEpoch(),
                                 replica.log().logEndOffset(),
                                 replica.log().latestEpoch(),
-                                replica.log().logStartOffset()));
+                                durableStart));
     }
 
     // ---- answers
@@ -302,6 +305,10 @@ final class FollowerReplica implements Role {
         long logEnd = replica.log().logEndOffset();
         if (leadersStart > replica.log().logStartOffset()) {
             replica.log().advanceLogStart(Math.min(leadersStart, logEnd));
+        }
+        if (leadersStart > replica.log().durableLogStartOffset()) {
+            takenLogStart = Math.min(leadersStart, logEnd);
+            replica.saveLogStartSoon();
         }
         replica.highWatermark().raise(Math.min(leadersHighWatermark, logEnd));
         replica.highWatermark().raise(replica.log().logStartOffset());

@@ -8,14 +8,14 @@ import io.mlog.core.replication.LeaderState;
 import io.mlog.core.replication.LogComparison;
 import io.mlog.core.replication.PartitionView;
 import io.mlog.model.ErrorCode;
+import io.mlog.model.MlogException;
 import io.mlog.records.BatchHeader;
 import io.mlog.records.BatchStamp;
 import io.mlog.services.ReplicaFetchPartition;
 import io.mlog.services.ReplicaIdentity;
 import java.nio.ByteBuffer;
-import java.util.HashMap;
+import java.util.ArrayList;
 import java.util.List;
-import java.util.Map;
 import java.util.Optional;
 import java.util.function.IntPredicate;
 import java.util.function.LongConsumer;
@@ -38,8 +38,8 @@ final class LeaderReplica implements Role {
     /** The present view of the leadership, for threads that cannot wait for the lock. */
     private volatile PartitionView seen;
 
-    /** The last reported log start offset of each follower, by broker. */
-    private final Map<Integer, Long> logStarts = new HashMap<>();
+    /** The DeleteRecords requests that wait for the low watermark; null before the first one. */
+    private @Nullable ProduceWaiters deletions;
 
     /**
      * Begins the leadership that {@code view} gives to this broker, at the log's end.
@@ -59,6 +59,7 @@ final class LeaderReplica implements Role {
             this.followerFetches = new FetchWaiters(replica.actions());
         } else {
             this.produces = former.produces;
+            this.deletions = former.deletions;
             this.followerFetches = former.followerFetches;
             former.listeners.end();
         }
@@ -70,6 +71,7 @@ final class LeaderReplica implements Role {
                         replica.highWatermark(),
                         replica.context().isrLimits(),
                         replica.nowMs());
+        leadership.deletedBefore(replica.log().logStartOffset());
         replica.flushUnlessSafe();
         logMoved();
     }
@@ -160,6 +162,9 @@ final class LeaderReplica implements Role {
     /** Applies the decisions of {@link LeaderState}. */
     private void decided() {
         publish(leadership.settled());
+        if (deletions != null) {
+            deletions.release(leadership.lowWatermark(replica.log().durableLogStartOffset()));
+        }
         leadership.proposal().ifPresent(this::propose);
     }
 
@@ -208,6 +213,9 @@ final class LeaderReplica implements Role {
     void refuseWaiting(ErrorCode error, String message) {
         listeners.end();
         produces.refuse(error, message);
+        if (deletions != null) {
+            deletions.refuse(error, message);
+        }
     }
 
     /**
@@ -319,6 +327,72 @@ final class LeaderReplica implements Role {
                 .formatted(replica.name(), view.isr().size(), view.isr(), view.minIsr());
     }
 
+    // ---- deleting records
+
+    /**
+     * Raises the log start offset to {@code offset} (-1: to the high watermark). {@code
+     * whenDurable} waits until every replica that may be elected has it on disk (R13).
+     *
+     * @return the new log start offset
+     * @throws MlogException when nothing was deleted; {@code whenDurable} is not called then
+     */
+    long deleteBefore(long offset, long timeoutMs, CommitWaiter whenDurable) {
+        if (deletions == null) {
+            deletions =
+                    new ProduceWaiters(
+                            replica, () -> replica.locked(() -> expireDeletions(replica)));
+        }
+        if (deletions.full()) {
+            throw new MlogException(
+                    ErrorCode.REQUEST_TIMED_OUT,
+                    "%d requests already wait to delete records of %s; retry later"
+                            .formatted(ProduceWaiters.LIMIT, replica.name()));
+        }
+        replica.log().advanceLogStart(deletable(offset));
+        long start = replica.log().logStartOffset();
+        leadership.deletedBefore(start);
+        deletions.add(start, timeoutMs, whenDurable);
+        replica.saveLogStartSoon();
+        followerFetches.wakeAll();
+        decided();
+        return start;
+    }
+
+    private long deletable(long offset) {
+        long end = replica.highWatermark().value();
+        boolean mayBeCommitted =
+                offset == -1 || (offset > end && offset <= leadership.epochStart());
+        if (mayBeCommitted && !leadership.settled()) {
+            throw new MlogException(
+                    ErrorCode.OFFSET_NOT_AVAILABLE,
+                    "the high watermark of %s is not known yet in leader epoch %d; retry"
+                            .formatted(replica.name(), leaderEpoch()));
+        }
+        if (offset < -1 || offset > end) {
+            throw new MlogException(
+                    ErrorCode.OFFSET_OUT_OF_RANGE,
+                    "records of %s can be deleted before offset 0 to %d (its high watermark), not %d"
+                            .formatted(replica.name(), end, offset));
+        }
+        return offset == -1 ? end : offset;
+    }
+
+    /** As {@link #expire}, for DeleteRecords requests; the message names the missing brokers. */
+    private static void expireDeletions(ReplicaState replica) {
+        if (replica.role() instanceof LeaderReplica present && present.deletions != null) {
+            long start = replica.log().logStartOffset();
+            List<Integer> missing =
+                    new ArrayList<>(present.leadership.followersStartingBelow(start));
+            if (replica.log().durableLogStartOffset() < start) {
+                missing.addFirst(replica.context().self().brokerId());
+            }
+            present.deletions.expire(
+                    ErrorCode.REQUEST_TIMED_OUT,
+                    "log start offset %d of %s is not durable yet on brokers %s, so the deleted records can come back; repeat the request"
+                            .formatted(start, replica.name(), missing));
+        }
+    }
+
     // ---- followers
 
     /** The brokers that have a replica. */
@@ -331,7 +405,6 @@ final class LeaderReplica implements Role {
      * from a boot that is not registered may read, but does not count as progress.
      */
     LogComparison acknowledge(ReplicaIdentity who, ReplicaFetchPartition ask) {
-        logStarts.put(who.brokerId(), ask.logStartOffset());
         long logEnd = replica.log().logEndOffset();
         LogComparison agreement =
                 LogComparison.of(
@@ -341,11 +414,9 @@ final class LeaderReplica implements Role {
                         replica.log().logStartOffset(),
                         logEnd);
         if (agreement instanceof LogComparison.Agrees) {
-            leadership.fetched(
-                    new IsrMember(who.brokerId(), who.bootEpoch()),
-                    ask.fetchOffset(),
-                    logEnd,
-                    replica.nowMs());
+            IsrMember follower = new IsrMember(who.brokerId(), who.bootEpoch());
+            leadership.reportedLogStart(follower, ask.logStartOffset());
+            leadership.fetched(follower, ask.fetchOffset(), logEnd, replica.nowMs());
             decided();
         }
         return agreement;
@@ -362,7 +433,7 @@ final class LeaderReplica implements Role {
         return leadership.followers(replica.nowMs()).stream()
                 .filter(follower -> follower.inSync() && follower.fetchOffset() >= offset)
                 .map(FollowerStatus::brokerId)
-                .filter(id -> logStarts.getOrDefault(id, Long.MAX_VALUE) <= offset)
+                .filter(id -> leadership.retains(id, offset))
                 .filter(wanted::test)
                 .findFirst();
     }

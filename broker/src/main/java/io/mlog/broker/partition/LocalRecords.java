@@ -265,14 +265,18 @@ public final class LocalRecords implements RecordService {
     }
 
     @Override
-    public CompletableFuture<Long> deleteRecords(TopicPartition name, long beforeOffset) {
+    public CompletableFuture<Long> deleteRecords(
+            TopicPartition name, long beforeOffset, long timeoutMs) {
         Partition partition = partitions.find(name);
         return partition == null
                 ? CompletableFuture.failedFuture(partitions.refusal(name))
-                : scan(() -> {
-                    InternalTopics.refuse(name.topic(), "records cannot be deleted from it");
-                    return partition.writer().deleteBefore(beforeOffset);
-                });
+                : scan(
+                                () -> {
+                                    InternalTopics.refuse(
+                                            name.topic(), "records cannot be deleted from it");
+                                    return partition.writer().deleteBefore(beforeOffset, timeoutMs);
+                                })
+                        .thenCompose(durable -> durable);
     }
 
     @Override

@@ -52,7 +52,7 @@ public final class PartitionMaintenance implements FlushTarget {
             failed(failure);
             return 0;
         }
-        replica.locked(this::flushed);
+        replica.locked(replica::flushed);
         return Math.max(0, now - before);
     }
 
@@ -103,14 +103,6 @@ public final class PartitionMaintenance implements FlushTarget {
             replica.locked(() -> replica.goneOffline(failure));
         } else {
             replica.context().timer().after(FLUSH_AGAIN_MS, replica::flushSoon);
-        }
-    }
-
-    private void flushed() {
-        switch (replica.role()) {
-            case LeaderReplica leader -> leader.logMoved();
-            case FollowerReplica follower -> follower.logFlushed();
-            case LeaderlessReplica leaderless -> {}
         }
     }
 

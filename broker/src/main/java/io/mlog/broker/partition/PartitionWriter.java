@@ -86,9 +86,13 @@ public final class PartitionWriter implements CoordinatorLog {
 
     /**
      * Raises the log start offset to {@code offset}, at most to the high watermark (-1: to the high
-     * watermark); returns the new one.
+     * watermark). Completes with the new one when it is durable on all in-sync replicas.
+     *
+     * @throws MlogException when nothing was deleted
      */
-    long deleteBefore(long offset) {
+    CompletableFuture<Long> deleteBefore(long offset, long timeoutMs) {
+        CompletableFuture<Void> durable = new CompletableFuture<>();
+        long start;
         replica.lock();
         try {
             replica.requireLeader();
@@ -98,19 +102,14 @@ public final class PartitionWriter implements CoordinatorLog {
                         "records of %s are only compacted: they can be deleted where cleanup.policy has 'delete'"
                                 .formatted(replica.name()));
             }
-            long end = replica.highWatermark().value();
-            long upTo = offset == -1 ? end : offset;
-            if (upTo < 0 || upTo > end) {
-                throw new MlogException(
-                        ErrorCode.OFFSET_OUT_OF_RANGE,
-                        "records of %s can be deleted before offset 0 to %d (its high watermark), not %d"
-                                .formatted(replica.name(), end, offset));
-            }
-            replica.log().advanceLogStart(upTo);
-            return replica.log().logStartOffset();
+            start =
+                    ((LeaderReplica) replica.role())
+                            .deleteBefore(offset, timeoutMs, CommitWaiter.completing(durable));
         } finally {
             replica.unlock();
         }
+        replica.runDeferred();
+        return durable.thenApply(_ -> start);
     }
 
     // ---- for transactions

@@ -87,6 +87,15 @@ final class PendingReplicaFetch implements AdvanceListener {
                         ask, maxRecords, Math.min(maxBytes, ask.maxBytes()), atLeastOneBatch));
     }
 
+    /** Whether the leader's log starts after the offset that the follower has reported. */
+    boolean startsEarlierThan(Found found) {
+        return found.logStartOffset() > logStartOffset();
+    }
+
+    private long logStartOffset() {
+        return Math.max(0, ask.logStartOffset());
+    }
+
     /** Whether the high watermark is higher than the last one sent to the follower. */
     boolean isNews(Found found) {
         return found.highWatermark() > toldHighWatermark;
@@ -113,6 +122,7 @@ final class PendingReplicaFetch implements AdvanceListener {
                 && hosted.watchForReplica(
                         this,
                         ask.leaderEpoch(),
+                        logStartOffset(),
                         ask.fetchOffset(),
                         newsAreDue ? WHATEVER : toldHighWatermark);
     }

@@ -5,8 +5,9 @@ import io.mlog.model.ErrorCode;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The produce requests that wait for a leader's high watermark, and the timer for their timeouts.
- * They are answered after the partition's lock is released. Guarded by that lock.
+ * The produce requests that wait for a leader's high watermark, and the timer for their timeouts. A
+ * second instance holds the DeleteRecords requests, which wait for the low watermark in the same
+ * way. They are answered after the partition's lock is released. Guarded by that lock.
  */
 final class ProduceWaiters {
     /** Most waiting requests for one partition. */

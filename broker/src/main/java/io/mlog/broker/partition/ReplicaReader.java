@@ -101,6 +101,13 @@ final class ReplicaReader implements FetchSource {
         if (!leads && !allowFollower) {
             return notLeader();
         }
+        if (!leads && !replica.countedOn()) {
+            // It may still have records whose deletion was acknowledged without it (R13).
+            return refused(
+                    ErrorCode.NOT_LEADER,
+                    "this replica of %s is not in the ISR; read from the leader"
+                            .formatted(replica.name()));
+        }
         long start = replica.log().logStartOffset();
         long end = replica.log().logEndOffset();
         if (wanted.offset() >= start && wanted.offset() <= end) {
@@ -272,11 +279,16 @@ final class ReplicaReader implements FetchSource {
 
     @Override
     public boolean watchForReplica(
-            AdvanceListener fetch, int leaderEpoch, long seenLogEnd, long toldHighWatermark) {
+            AdvanceListener fetch,
+            int leaderEpoch,
+            long seenLogStart,
+            long seenLogEnd,
+            long toldHighWatermark) {
         replica.lock();
         try {
             boolean waits =
                     wrongLeadership(leaderEpoch) == null
+                            && replica.log().logStartOffset() <= seenLogStart
                             && replica.log().logEndOffset() <= seenLogEnd
                             && replica.toldHighWatermark() <= toldHighWatermark;
             if (waits && replica.role() instanceof LeaderReplica leader) {

@@ -32,6 +32,10 @@ import org.jspecify.annotations.Nullable;
  * high watermark alone is sent with the next answer, or after {@value #NEWS_MS} ms: no
  * acknowledgement waits for it.
  *
+ * <p>A higher log start offset also ends an ask, because the follower confirms that offset with its
+ * next ask (R13). It takes two entries: followers ignore the offsets in an entry with an error, and
+ * only an error ends an ask without records.
+ *
  * <p>Bounded: one ask for each partition, and {@link ReplicaFetchCommand#MAX_OUTSTANDING} requests.
  */
 final class ReplicaSession {
@@ -265,6 +269,11 @@ final class ReplicaSession {
                 answered(ask, result);
                 found.add(result);
                 bytes += result.records().sizeBytes();
+            } else if (ask.startsEarlierThan(result)) {
+                ask.unwatch();
+                answered(ask, result);
+                found.add(result);
+                found.add(Found.refused(ask.id(), ReplicaFetched.REPORT_LOG_START));
             }
         }
         context.bytesOut().add(bytes);
@@ -277,13 +286,14 @@ final class ReplicaSession {
     }
 
     /**
-     * The result that ends the ask, or an empty one while the ask is watched; null when its
-     * partition changed meanwhile and the ask is to be read again for the next answer.
+     * The result that ends the ask or has a higher log start offset, or an empty one while the ask
+     * is watched; null when its partition changed meanwhile and the ask is to be read again for the
+     * next answer.
      */
     private @Nullable Found look(PendingReplicaFetch ask, int maxBytes, boolean atLeastOneBatch) {
         for (int looks = 0; looks < MOST_LOOKS; looks++) {
             Found result = ask.read(context.maxRecords(), maxBytes, atLeastOneBatch);
-            if (result.endsAsk()) {
+            if (result.endsAsk() || ask.startsEarlierThan(result)) {
                 return result;
             }
             result.records().release();

@@ -42,10 +42,14 @@ final class ReplicaState {
     private volatile @Nullable Stopped stopped;
     private volatile Verdict disk = Verdict.SOUND;
     private volatile PartitionSettings settings;
+    private volatile boolean countedOn;
     private volatile long readableEnd;
     private volatile long stableEnd;
     private volatile long firstTransactional;
     private volatile long toldHighWatermark = HighWatermark.UNKNOWN;
+
+    /** Null until this replica first has to save its log start offset. */
+    private @Nullable LogStartFlush logStartFlush;
 
     /** Whether the metadata has all replicas in sync. */
     private boolean allInSync;
@@ -170,6 +174,15 @@ final class ReplicaState {
         role = next;
         wakeFetches(before);
         LOG.debug("{}: {}", name, next);
+    }
+
+    /** Whether the metadata has this replica in the ISR, or as eligible to lead. Any thread. */
+    boolean countedOn() {
+        return countedOn;
+    }
+
+    void countedOn(boolean now) {
+        countedOn = now;
     }
 
     boolean allInSync() {
@@ -300,6 +313,25 @@ final class ReplicaState {
     /** Requests a flush of the log. Any thread. */
     void flushSoon() {
         flushRequest.run();
+    }
+
+    /** Has the flusher save the log start offset, unless that is durable already. */
+    void saveLogStartSoon() {
+        if (log.durableLogStartOffset() < log.logStartOffset()) {
+            if (logStartFlush == null) {
+                logStartFlush = new LogStartFlush(this);
+            }
+            context.flusher().schedule(logStartFlush);
+        }
+    }
+
+    /** More of the log, or its start offset, is durable: continues what waits for that. */
+    void flushed() {
+        switch (role) {
+            case LeaderReplica leader -> leader.logMoved();
+            case FollowerReplica follower -> follower.logFlushed();
+            case LeaderlessReplica leaderless -> {}
+        }
     }
 
     void flushUnlessSafe() {

@@ -8,6 +8,7 @@ import io.mlog.model.ErrorCode;
 import io.mlog.services.LeaderAnswer;
 import io.mlog.services.ReplicaFetchCommand;
 import io.mlog.services.ReplicaFetchPartition;
+import io.mlog.services.ReplicaFetched;
 import java.util.List;
 import java.util.Queue;
 import java.util.concurrent.ConcurrentLinkedQueue;
@@ -227,7 +228,7 @@ final class ReplicaFetcher {
                                     entry.divergence(),
                                     entry.records()));
         }
-        if (entry.error() != ErrorCode.NONE) {
+        if (entry.error() != ErrorCode.NONE && entry.error() != ReplicaFetched.REPORT_LOG_START) {
             context.stats().refused(entry.error());
             LOG.debug("{} answers {} for {}", leader, entry.error(), followed.partition().name());
         }

@@ -1,9 +1,9 @@
 package io.mlog.broker.rpc;
 
+import io.mlog.broker.topics.ConfigNames;
 import io.mlog.core.metadata.image.MetadataImage;
 import io.mlog.core.metadata.image.PartitionImage;
 import io.mlog.core.metadata.image.ReplicaLog;
-import io.mlog.core.metadata.image.TopicConfigs;
 import io.mlog.core.metadata.image.TopicImage;
 import io.mlog.core.producer.SavedProducer;
 import io.mlog.model.ErrorCode;
@@ -22,6 +22,7 @@ import io.mlog.services.ConfigChange;
 import io.mlog.services.ConfigEntry;
 import io.mlog.services.NewTopic;
 import io.mlog.services.PartitionStatus;
+import io.mlog.services.RecordService;
 import io.mlog.services.TopicChanges;
 import java.util.Comparator;
 import java.util.List;
@@ -51,7 +52,7 @@ final class TopicHandler {
     }
 
     void create(CreateTopic.Request request, Call call) {
-        request.configs().keySet().forEach(TopicConfigs::known); // A person's typing error.
+        request.configs().keySet().forEach(ConfigNames::requireKnown); // A person's typing error.
         NewTopic topic =
                 new NewTopic(
                         request.topic(),
@@ -95,7 +96,8 @@ final class TopicHandler {
                                         .deleteRecords(
                                                 new TopicPartition(
                                                         request.topic(), request.partition()),
-                                                request.beforeOffset())),
+                                                request.beforeOffset(),
+                                                RecordService.DELETE_TIMEOUT_MS)),
                 DeleteRecords.Response::new);
     }
 
@@ -153,7 +155,7 @@ final class TopicHandler {
     private static ConfigChange change(String name, Optional<String> value) {
         return value.isPresent()
                 ? new ConfigChange(
-                        TopicConfigs.known(name).name(), ConfigChange.Operation.SET, value.get())
+                        ConfigNames.requireKnown(name), ConfigChange.Operation.SET, value.get())
                 : new ConfigChange(name, ConfigChange.Operation.DELETE, null);
     }
 

@@ -148,7 +148,8 @@ class FencingRecordServiceTest {
         }
 
         @Override
-        public CompletableFuture<Long> deleteRecords(TopicPartition partition, long beforeOffset) {
+        public CompletableFuture<Long> deleteRecords(
+                TopicPartition partition, long beforeOffset, long timeoutMs) {
             throw new UnsupportedOperationException();
         }
 

@@ -207,7 +207,7 @@ class CuttingTest extends ThreeReplicas {
     private void deleteOnLeader(long beforeOffset) {
         second.catchUpWith(leader);
         third.catchUpWith(leader);
-        leader.records.deleteRecords(Node.ORDERS, beforeOffset).join();
+        leader.deleteBefore(beforeOffset);
     }
 
     @Test

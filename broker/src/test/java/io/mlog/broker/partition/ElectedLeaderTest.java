@@ -81,7 +81,7 @@ class ElectedLeaderTest extends ThreeReplicas {
                                 .findOffset(Node.ORDERS, new OffsetWanted.AtOrAfter(1))
                                 .join())
                 .hasMessageContaining("does not lead");
-        assertThatThrownBy(() -> second.records.deleteRecords(Node.ORDERS, -1).join())
+        assertThatThrownBy(() -> second.deleteBefore(-1).join())
                 .hasMessageContaining("does not lead");
     }
 

@@ -53,7 +53,7 @@ class EpochEndsTest {
         first.image(1, 1, 1, 1, 1).produce(Acks.LEADER, "a", "b");
         first.image(1, 2, 2, 1, 1).produce(Acks.LEADER, "c", "d");
         first.flush();
-        first.records.deleteRecords(Node.ORDERS, 3).join();
+        first.deleteBefore(3);
 
         assertThat(end(first, 1)).isEqualTo(new OffsetAndEpoch(2, 1));
         assertThat(end(first, 2)).isEqualTo(new OffsetAndEpoch(4, 2));

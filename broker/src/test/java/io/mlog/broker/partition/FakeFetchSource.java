@@ -123,7 +123,11 @@ final class FakeFetchSource implements FetchSource {
 
     @Override
     public boolean watchForReplica(
-            AdvanceListener watcher, int epoch, long seenLogEnd, long toldHighWatermark) {
+            AdvanceListener watcher,
+            int epoch,
+            long seenLogStart,
+            long seenLogEnd,
+            long toldHighWatermark) {
         if (whileWatching != null) {
             Runnable change = whileWatching;
             whileWatching = null;

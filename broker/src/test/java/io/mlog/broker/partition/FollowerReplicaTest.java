@@ -126,7 +126,7 @@ class FollowerReplicaTest extends ThreeReplicas {
         produce(leader, "a", "b", "c");
         second.catchUpWith(leader);
         third.catchUpWith(leader);
-        leader.records.deleteRecords(Node.ORDERS, 2).join();
+        leader.deleteBefore(2);
         produce(leader, "d");
 
         second.catchUpWith(leader);
@@ -345,7 +345,7 @@ class FollowerReplicaTest extends ThreeReplicas {
         produce(leader, "a", "b", "c");
         second.catchUpWith(leader);
         third.catchUpWith(leader);
-        leader.records.deleteRecords(Node.ORDERS, 1).join();
+        leader.deleteBefore(1);
         second.catchUpWith(leader);
 
         assertThat(second.consume(0, true).error()).isEqualTo(ErrorCode.NOT_LEADER);
@@ -386,6 +386,7 @@ class FollowerReplicaTest extends ThreeReplicas {
                         2,
                         List.of(1, 2, 3),
                         List.of(1, 3),
+                        List.of(2),
                         1,
                         java.util.Map.of(1, 10L, 2, second.boot, 3, 30L)));
         assertThat(second.consume(2, true).highWatermark()).isEqualTo(-1);

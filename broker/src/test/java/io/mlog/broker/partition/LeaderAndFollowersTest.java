@@ -84,14 +84,17 @@ class LeaderAndFollowersTest extends ThreeReplicas {
     void aStandingAskIsWokenByRecordsByTheHighWatermarkAndByNothingElse() {
         all(1, 1, 1, 1, 2);
         int[] woken = {0};
-        assertThat(leader.partition.reader().watchForReplica(() -> woken[0]++, 1, 0, 0)).isTrue();
+        assertThat(leader.partition.reader().watchForReplica(() -> woken[0]++, 1, 0, 0, 0))
+                .isTrue();
 
         leader.produce(Acks.LEADER, "a");
         leader.answer();
         assertThat(woken[0]).isOne();
-        assertThat(leader.partition.reader().watchForReplica(() -> woken[0]++, 1, 0, 0)).isFalse();
+        assertThat(leader.partition.reader().watchForReplica(() -> woken[0]++, 1, 0, 0, 0))
+                .isFalse();
 
-        assertThat(leader.partition.reader().watchForReplica(() -> woken[0]++, 1, 1, 0)).isTrue();
+        assertThat(leader.partition.reader().watchForReplica(() -> woken[0]++, 1, 0, 1, 0))
+                .isTrue();
         leader.flush();
         assertThat(woken[0]).isOne();
         second.catchUpWith(leader);
@@ -99,11 +102,11 @@ class LeaderAndFollowersTest extends ThreeReplicas {
         assertThat(woken[0]).isEqualTo(2);
 
         AdvanceListener gone = () -> woken[0]++;
-        assertThat(leader.partition.reader().watchForReplica(gone, 1, 1, 1)).isTrue();
+        assertThat(leader.partition.reader().watchForReplica(gone, 1, 0, 1, 1)).isTrue();
         leader.partition.reader().unwatchForReplica(gone);
         leader.produce(Acks.LEADER, "b");
         assertThat(woken[0]).isEqualTo(2);
-        assertThat(leader.partition.reader().watchForReplica(gone, 2, 9, 9)).isFalse();
+        assertThat(leader.partition.reader().watchForReplica(gone, 2, 0, 9, 9)).isFalse();
     }
 
     @Test

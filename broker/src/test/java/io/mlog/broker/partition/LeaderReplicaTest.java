@@ -133,7 +133,7 @@ class LeaderReplicaTest extends ThreeReplicas {
         leader.produce(Acks.ALL, "a");
         leader.consumeLater(0, false, 10_000);
         boolean[] woken = {false};
-        leader.partition.reader().watchForReplica(() -> woken[0] = true, 1, 1, 0);
+        leader.partition.reader().watchForReplica(() -> woken[0] = true, 1, 0, 1, 0);
 
         leader.image(2, 2, 2, 2, 2, 3);
 

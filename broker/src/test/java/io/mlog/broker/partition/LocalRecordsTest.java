@@ -285,11 +285,11 @@ class LocalRecordsTest {
     @Test
     void deletedRecordsAreGoneAndTheUncommittedCannotBeDeleted() {
         broker.produce(Acks.LEADER, FIRST, "a", "b");
-        assertThatThrownBy(() -> broker.records.deleteRecords(FIRST, 1).join())
+        assertThatThrownBy(() -> broker.deleteBefore(FIRST, 1))
                 .hasMessageContaining("high watermark");
         broker.flush(FIRST);
 
-        assertThat(broker.records.deleteRecords(FIRST, 1).join()).isEqualTo(1);
+        assertThat(broker.deleteBefore(FIRST, 1)).isEqualTo(1);
         assertThat(broker.records.findOffset(FIRST, new OffsetWanted.Earliest()).join().offset())
                 .isEqualTo(1);
         broker.fetch(0, 1, FIRST, 0);

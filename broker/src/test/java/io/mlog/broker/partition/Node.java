@@ -194,6 +194,10 @@ final class Node implements AutoCloseable {
         produce(acks, PartitionFixture.batch(values));
     }
 
+    CompletableFuture<Long> deleteBefore(long offset) {
+        return records.deleteRecords(ORDERS, offset, 5000);
+    }
+
     /** The one answer to a producer since the last. */
     PartitionProduced answer() {
         if (produced.size() != 1) {
@@ -230,12 +234,10 @@ final class Node implements AutoCloseable {
 
     /** Runs the flush that was asked for; false when none was. */
     boolean flush() {
-        boolean wanted = !wantFlush.isEmpty();
+        List<FlushTarget> wanted = List.copyOf(wantFlush);
         wantFlush.clear();
-        if (wanted) {
-            partition.maintenance().flush();
-        }
-        return wanted;
+        wanted.forEach(FlushTarget::flush);
+        return !wanted.isEmpty();
     }
 
     /** Flips a bit in the first batch on disk, and lets the scrubber find it. */

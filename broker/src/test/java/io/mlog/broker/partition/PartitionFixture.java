@@ -116,6 +116,14 @@ final class PartitionFixture implements AutoCloseable {
         partition(name).maintenance().flush();
     }
 
+    /** Deletes records, does the flusher's part, and returns the acknowledged log start offset. */
+    long deleteBefore(TopicPartition name, long offset) {
+        CompletableFuture<Long> deleted = records.deleteRecords(name, offset, 5000);
+        partition(name).log().saveLogStart();
+        flush(name);
+        return deleted.join();
+    }
+
     void produce(Acks acks, int timeoutMs, TopicPartition name, ByteBuffer batch) {
         records.produce(
                 new ProduceCommand(

@@ -37,7 +37,7 @@ class TimeLookupTest {
     void afterADeletionInsideABatchTheFirstReadableRecordIsFound() {
         produce(batch(100, 900, 300, 400));
         produce(batch(500, 600));
-        broker.records.deleteRecords(FIRST, 2).join();
+        broker.deleteBefore(FIRST, 2);
 
         assertThat(atOrAfter(0)).isEqualTo(2);
         assertThat(atOrAfter(350)).isEqualTo(3);
@@ -50,10 +50,10 @@ class TimeLookupTest {
     void theLargestTimestampMayBeInTheRestOfABatch() {
         produce(batch(900, 700, 800));
         produce(batch(500, 600));
-        broker.records.deleteRecords(FIRST, 1).join();
+        broker.deleteBefore(FIRST, 1);
 
         assertThat(latest()).isEqualTo(2);
-        broker.records.deleteRecords(FIRST, 5).join();
+        broker.deleteBefore(FIRST, 5);
         assertThat(latest()).isEqualTo(-1);
         assertThat(atOrAfter(0)).isEqualTo(-1);
     }

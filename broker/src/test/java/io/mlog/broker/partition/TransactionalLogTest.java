@@ -90,6 +90,7 @@ final class TransactionalLogTest {
 
             ann.commit(next);
             node.catchUpWith(next);
+            node.image(2, 3, 4, 1, 1, 2);
             assertThat(readCommitted(node)).containsExactly("a", "b");
         }
     }
@@ -105,11 +106,12 @@ final class TransactionalLogTest {
             node.image(1, 3, 3, 1, 1);
             follower.image(1, 3, 3, 1, 1);
             ann.commit(node);
-            node.partition.writer().deleteBefore(2);
+            node.deleteBefore(2);
             bob.write(node, "b").commit(node);
 
             follower.catchUpWith(node);
 
+            follower.image(1, 3, 4, 1, 1, 2);
             assertThat(readCommitted(follower)).containsExactly("b");
         }
     }
@@ -119,7 +121,7 @@ final class TransactionalLogTest {
         ann.write(node, "a1");
         roll();
         ann.write(node, "a2").write(node, "a3");
-        node.partition.writer().deleteBefore(2);
+        node.deleteBefore(2);
         assertThat(node.partition.lastStableOffset()).isEqualTo(2);
 
         restart();

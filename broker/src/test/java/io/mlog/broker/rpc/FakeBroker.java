@@ -243,7 +243,8 @@ public final class FakeBroker
     }
 
     @Override
-    public CompletableFuture<Long> deleteRecords(TopicPartition partition, long beforeOffset) {
+    public CompletableFuture<Long> deleteRecords(
+            TopicPartition partition, long beforeOffset, long timeoutMs) {
         long end = log(partition.topic(), partition.partition()).endOffset();
         return beforeOffset <= end
                 ? CompletableFuture.completedFuture(beforeOffset)

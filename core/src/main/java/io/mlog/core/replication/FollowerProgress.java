@@ -20,6 +20,7 @@ final class FollowerProgress {
     private boolean proposed;
     private boolean inLastProposal;
     private long fetchOffset = UNSEEN;
+    private long logStartOffset;
     private long seenLogEnd = Long.MAX_VALUE;
     private long lastCurrentMs;
     private long lastHeardMs;
@@ -40,6 +41,15 @@ final class FollowerProgress {
 
     long fetchOffset() {
         return fetchOffset;
+    }
+
+    /** The log start offset that the follower has reported as durable; 0 before its first fetch. */
+    long logStartOffset() {
+        return logStartOffset;
+    }
+
+    void logStartOffset(long reported) {
+        logStartOffset = reported;
     }
 
     boolean committed() {
@@ -68,6 +78,7 @@ final class FollowerProgress {
         if (present != bootEpoch) {
             bootEpoch = present;
             fetchOffset = UNSEEN;
+            logStartOffset = 0;
             seenLogEnd = Long.MAX_VALUE;
             lastCurrentMs = nowMs;
             lastHeardMs = nowMs;
@@ -144,10 +155,12 @@ final class FollowerProgress {
     }
 
     /** Whether the follower should be in the ISR. */
-    boolean deserves(long joinOffset, IsrLimits limits, long nowMs) {
+    boolean deserves(long joinOffset, long joinLogStart, IsrLimits limits, long nowMs) {
         boolean keepsUp =
                 nowMs - lastCurrentMs <= limits.lagTimeMs() && !standsStill(limits, nowMs);
-        return bootEpoch != NO_BOOT && keepsUp && (committed || hasReached(joinOffset));
+        return bootEpoch != NO_BOOT
+                && keepsUp
+                && (committed || (hasReached(joinOffset) && logStartOffset >= joinLogStart));
     }
 
     /**

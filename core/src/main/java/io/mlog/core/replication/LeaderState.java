@@ -2,6 +2,7 @@ package io.mlog.core.replication;
 
 import io.mlog.core.replication.HighWatermark.Durability;
 import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.List;
 import java.util.Optional;
 import org.jspecify.annotations.Nullable;
@@ -32,6 +33,7 @@ public final class LeaderState {
     private PartitionView view;
     private FollowerProgress[] followers = {};
     private long safeOffset = FollowerProgress.UNSEEN;
+    private long joinLogStart;
     private boolean proposalOpen;
     private long proposedMs;
     private Optional<IsrProposal> toSend = Optional.empty();
@@ -124,6 +126,54 @@ public final class LeaderState {
             review(now);
         }
         return true;
+    }
+
+    /**
+     * A follower reports the log start offset that is durable on its disk (R13). Call it before
+     * {@link #fetched} for the same request.
+     */
+    public void reportedLogStart(IsrMember who, long logStartOffset) {
+        FollowerProgress follower = find(who.brokerId());
+        if (follower != null && follower.isLive(who.bootEpoch())) {
+            follower.logStartOffset(Math.max(0, logStartOffset));
+        }
+    }
+
+    /**
+     * The deletion of the records below {@code offset} may be acknowledged, by this leader or by an
+     * earlier one. From now on a follower joins the ISR only with that log start offset (R13).
+     */
+    public void deletedBefore(long offset) {
+        joinLogStart = Math.max(joinLogStart, offset);
+    }
+
+    /**
+     * The log start offset that is durable on every replica that may be elected (R13).
+     *
+     * @param durableLogStartOffset the leader's own
+     */
+    public long lowWatermark(long durableLogStartOffset) {
+        long lowest = durableLogStartOffset;
+        for (FollowerProgress each : followers) {
+            if (each.inMaximalIsr()) {
+                lowest = Math.min(lowest, each.logStartOffset());
+            }
+        }
+        return lowest;
+    }
+
+    /** The followers that keep the {@link #lowWatermark} below {@code offset}. */
+    public List<Integer> followersStartingBelow(long offset) {
+        return Arrays.stream(followers)
+                .filter(each -> each.inMaximalIsr() && each.logStartOffset() < offset)
+                .map(FollowerProgress::brokerId)
+                .toList();
+    }
+
+    /** Whether that follower has reported a log start offset at or below {@code offset}. */
+    public boolean retains(int brokerId, long offset) {
+        FollowerProgress follower = find(brokerId);
+        return follower != null && follower.logStartOffset() <= offset;
     }
 
     /** A newer image, of this same leader epoch; an older one is not obeyed. */
@@ -284,7 +334,7 @@ public final class LeaderState {
     }
 
     private boolean deserves(FollowerProgress follower, long now) {
-        return follower.deserves(joinOffset(), limits, now);
+        return follower.deserves(joinOffset(), joinLogStart, limits, now);
     }
 
     /** How many replicas keep up, the leader included. */

@@ -32,6 +32,9 @@ public final class DeleteRecordsHandler implements ApiHandler<DeleteRecordsReque
     private static final ApiVersionRange VERSIONS =
             ApiVersionRange.of(ApiKeys.DELETE_RECORDS, 0, 2);
 
+    /** A waiting request outlives its connection, so its wait is bounded. */
+    private static final long MAX_TIMEOUT_MS = 60_000;
+
     private final RecordService records;
 
     public DeleteRecordsHandler(RecordService records) {
@@ -51,7 +54,11 @@ public final class DeleteRecordsHandler implements ApiHandler<DeleteRecordsReque
     @Override
     public void answer(DeleteRecordsRequestData request, Call call) {
         List<CompletableFuture<DeleteRecordsTopicResult>> results = new ArrayList<>();
-        request.topics().forEach(topic -> results.add(delete(topic, call.caller())));
+        long timeoutMs =
+                request.timeoutMs() > 0
+                        ? Math.min(request.timeoutMs(), MAX_TIMEOUT_MS)
+                        : RecordService.DELETE_TIMEOUT_MS;
+        request.topics().forEach(topic -> results.add(delete(topic, timeoutMs, call.caller())));
         call.replyWhen(
                 ServiceFutures.all(results)
                         .thenApply(done ->
@@ -62,10 +69,11 @@ public final class DeleteRecordsHandler implements ApiHandler<DeleteRecordsReque
     }
 
     private CompletableFuture<DeleteRecordsTopicResult> delete(
-            DeleteRecordsTopic topic, Caller caller) {
+            DeleteRecordsTopic topic, long timeoutMs, Caller caller) {
         List<CompletableFuture<DeleteRecordsPartitionResult>> results = new ArrayList<>();
         topic.partitions()
-                .forEach(partition -> results.add(delete(topic.name(), partition, caller)));
+                .forEach(partition ->
+                        results.add(delete(topic.name(), partition, timeoutMs, caller)));
         return ServiceFutures.all(results)
                 .thenApply(done ->
                         new HashedByIdentity.ShortenedTopic()
@@ -76,7 +84,7 @@ public final class DeleteRecordsHandler implements ApiHandler<DeleteRecordsReque
     }
 
     private CompletableFuture<DeleteRecordsPartitionResult> delete(
-            String topic, DeleteRecordsPartition partition, Caller caller) {
+            String topic, DeleteRecordsPartition partition, long timeoutMs, Caller caller) {
         int index = partition.partitionIndex();
         if (index < 0) {
             short unknown = ErrorCode.UNKNOWN_TOPIC_OR_PARTITION.kafkaCode();
@@ -93,7 +101,9 @@ public final class DeleteRecordsHandler implements ApiHandler<DeleteRecordsReque
                             "delete records",
                             Caller.resource(ResourceType.TOPIC, topic),
                             records.deleteRecords(
-                                    new TopicPartition(topic, index), partition.offset()));
+                                    new TopicPartition(topic, index),
+                                    partition.offset(),
+                                    timeoutMs));
                 },
                 logStartOffset ->
                         new HashedByIdentity.ShortenedPartition()

@@ -1,0 +1,88 @@
+package io.mlog.systemtests;
+
+import static io.mlog.systemtests.harness.DeletedRecords.START;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.mlog.systemtests.harness.BrokerProcess;
+import io.mlog.systemtests.harness.ClusterProcesses;
+import io.mlog.systemtests.harness.DeletedRecords;
+import io.mlog.systemtests.harness.EarlierBuild;
+import io.mlog.systemtests.harness.JsonRpc;
+import java.nio.file.Path;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.io.TempDir;
+
+/** Records do not come back after DeleteRecords was acknowledged. */
+@Timeout(180)
+class DeletedRecordsTest {
+    private static final String TOPIC = "people";
+
+    @TempDir private Path folder;
+
+    @Test
+    void aSingleBrokerIsKilledRightAfterTheResponse() throws Exception {
+        try (BrokerProcess broker = BrokerProcess.in(folder.resolve("data"))) {
+            broker.start();
+            DeletedRecords.fill(broker.address(), TOPIC, 1, "os");
+
+            String response =
+                    JsonRpc.call(
+                            broker.rpcPort(),
+                            "{\"id\":1,\"type\":\"DeleteRecords\",\"topic\":\"%s\",\"beforeOffset\":%d}"
+                                    .formatted(TOPIC, START));
+            broker.kill9();
+            broker.start();
+
+            assertThat(response).contains("DeleteRecordsResponse");
+            assertThat(DeletedRecords.logStart(broker.rpcPort(), TOPIC)).isEqualTo(START);
+        }
+    }
+
+    @Test
+    void theLeaderOfAnIdlePartitionStops() throws Exception {
+        try (ClusterProcesses cluster = ClusterProcesses.in(folder, 3)) {
+            cluster.start();
+            DeletedRecords.fill(cluster.addresses(), TOPIC, 3, "group");
+            deleteAndStopTheLeader(cluster, TOPIC);
+        }
+    }
+
+    @Test
+    @Tag("slow")
+    @Timeout(1800)
+    void theFollowersRunTheReleaseBefore() throws Exception {
+        Path released = EarlierBuild.of("9a7eca6a").bin("server");
+        try (ClusterProcesses cluster = ClusterProcesses.in(folder, 3)) {
+            cluster.node(2).program(released);
+            cluster.node(3).program(released);
+            cluster.start();
+            String topic;
+            int attempt = 0;
+            do {
+                topic = TOPIC + attempt++;
+                DeletedRecords.fill(cluster.addresses(), topic, 3, "group");
+            } while (cluster.leader(1, topic) != 1 && attempt < 20);
+            assertThat(cluster.leader(1, topic)).isOne();
+            deleteAndStopTheLeader(cluster, topic);
+        }
+    }
+
+    private static void deleteAndStopTheLeader(ClusterProcesses cluster, String topic)
+            throws Exception {
+        cluster.awaitInSync(1, topic, 3);
+        int leader = cluster.leader(1, topic);
+
+        DeletedRecords.delete(cluster.addresses(), topic);
+        cluster.node(leader).stop();
+
+        for (int node = 1; node <= 3; node++) {
+            if (node != leader) {
+                assertThat(DeletedRecords.logStart(cluster.node(node).rpcPort(), topic))
+                        .as("log start offset of node %d", node)
+                        .isEqualTo(START);
+            }
+        }
+    }
+}
