@@ -75,6 +75,7 @@ final class BrokerLife {
     private final @Nullable Partition[] partitions;
     private @Nullable BrokerSession session;
     private boolean serves;
+    private long actedIndex;
 
     BrokerLife(
             SimulatedBroker machine, Lifetime lifetime, Machines machines, RandomGenerator random)
@@ -160,6 +161,7 @@ final class BrokerLife {
                                 (done, total, log) -> {}),
                         reports,
                         image -> {
+                            actedIndex = image.appliedIndex();
                             sessions.metadataActed();
                             coordinator.acted(image);
                         },
@@ -308,6 +310,11 @@ final class BrokerLife {
 
     boolean isAlive() {
         return !lifetime.isOver();
+    }
+
+    /** Whether the partitions have the roles of the metadata at that index, or newer ones. */
+    boolean hasActedOn(long index) {
+        return actedIndex >= index;
     }
 
     boolean serves() {

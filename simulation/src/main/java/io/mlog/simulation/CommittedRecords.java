@@ -21,6 +21,8 @@ final class CommittedRecords {
     private final List<Acknowledged> unchecked = new ArrayList<>();
     private final Map<Integer, Long> toldByEpoch = new HashMap<>();
 
+    private long logStart;
+
     /** A batch below the high watermark. */
     record Batch(
             long baseOffset,
@@ -69,6 +71,34 @@ final class CommittedRecords {
     /** First offset without a promise. */
     long end() {
         return committed.isEmpty() ? 0 : committed.getLast().endOffset;
+    }
+
+    /** The highest log start offset that a response to DeleteRecords has acknowledged. */
+    long logStart() {
+        return logStart;
+    }
+
+    void deletedBefore(long offset) {
+        logStart = Math.max(logStart, offset);
+    }
+
+    /** A replica that may be elected has lost the file with its log start offset. */
+    void forgetDeletions() {
+        logStart = 0;
+    }
+
+    /** Base offset of that batch of a producer; {@link #end} while it is not committed. */
+    long offsetOf(long producerId, int baseSequence) {
+        return committed.stream()
+                .filter(each -> each.producerId == producerId && each.baseSequence == baseSequence)
+                .mapToLong(Batch::baseOffset)
+                .findFirst()
+                .orElse(end());
+    }
+
+    /** Number of committed batches that end at or below {@code offset}. */
+    int countBelow(long offset) {
+        return offset >= end() ? committed.size() : indexOf(offset);
     }
 
     /** Number of committed batches. */

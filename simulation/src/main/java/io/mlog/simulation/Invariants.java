@@ -1,6 +1,7 @@
 package io.mlog.simulation;
 
 import io.mlog.broker.partition.LeaderStatus;
+import io.mlog.broker.partition.Partition;
 import io.mlog.core.metadata.image.MetadataImage;
 import io.mlog.core.metadata.image.PartitionImage;
 import io.mlog.model.InternalTopics;
@@ -27,6 +28,8 @@ import java.util.Set;
  *   <li>A transaction has one outcome, in all partitions and for its producer ({@link Intent}).
  *   <li>A replica's last stable offset agrees with its log.
  *   <li>Readers of committed records get those, and no others ({@link StableConsumer}).
+ *   <li>After DeleteRecords was acknowledged, no log of the last in-sync set starts below that
+ *       offset, also after restarts, elections and changes of the set.
  * </ol>
  */
 final class Invariants {
@@ -105,6 +108,7 @@ final class Invariants {
             records.checkAcknowledged();
             if (index < decided.size()) {
                 checkCommitted(index, records.end());
+                checkDeleted(index, records.logStart());
             }
         }
         if (!later.isEmpty()) {
@@ -138,6 +142,30 @@ final class Invariants {
                                         member,
                                         now.lastSet(),
                                         safe,
+                                        now));
+            }
+        }
+    }
+
+    private void checkDeleted(int index, long acknowledged) {
+        if (acknowledged == 0) {
+            return;
+        }
+        PartitionImage now = decided.get(index);
+        for (int member : now.lastSet()) {
+            SimulatedBroker broker = machines.broker(member);
+            BrokerLife life = broker.life();
+            Partition open = life == null ? null : life.partition(index);
+            if (open != null
+                    && open.log().logStartOffset() < acknowledged
+                    && broker.hasKnownDisk()) {
+                throw new Violation(
+                        "%s: the deletion below %d was acknowledged, but the log of broker %d of the last in-sync set starts at %d: %s"
+                                .formatted(
+                                        open.name(),
+                                        acknowledged,
+                                        member,
+                                        open.log().logStartOffset(),
                                         now));
             }
         }

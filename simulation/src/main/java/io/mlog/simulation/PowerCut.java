@@ -48,6 +48,10 @@ final class PowerCut {
                                         .formatted(each.id(), all ? "all" : "the end"));
                 if (all) {
                     each.loseDisk();
+                } else {
+                    for (int index = 0; index < machines.settings().partitions(); index++) {
+                        invariants.records(index).forgetDeletions();
+                    }
                 }
                 losses++;
             }
@@ -56,7 +60,9 @@ final class PowerCut {
     }
 
     /**
-     * Brokers that are in the last in-sync sets of all partitions and have everything committed.
+     * Brokers that are in the last in-sync sets of all partitions and have everything committed. A
+     * log that began after deleted records and has none yet does not count: without a leader epoch
+     * it loses the election to a damaged log.
      */
     private List<Integer> whole() {
         Set<Integer> whole = new HashSet<>();
@@ -73,6 +79,7 @@ final class PowerCut {
             long end = invariants.records(partition).end();
             whole.retainAll(image.lastSet());
             whole.removeIf(id -> machines.broker(id).safeOffset(partition) < end);
+            whole.removeIf(id -> !machines.broker(id).knowsLastEpoch(partition));
         }
         return new ArrayList<>(whole.stream().sorted().toList());
     }

@@ -129,7 +129,10 @@ final class ReplicaWatch {
     }
 
     private void verify(PartitionLog log, long from, long to, boolean leads) {
-        for (long next = from; next < to; ) {
+        if (from <= log.logStartOffset()) {
+            verified = records.countBelow(log.logStartOffset());
+        }
+        for (long next = Math.max(from, log.logStartOffset()); next < to; ) {
             ByteBuffer batches = bytes(log.read(next, 1 << 20, to, true));
             if (!batches.hasRemaining()) {
                 throw new Violation(

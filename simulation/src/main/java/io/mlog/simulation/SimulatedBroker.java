@@ -22,6 +22,7 @@ final class SimulatedBroker {
     private final NodeClock clock;
     private final long[] safeOffsets;
     private final boolean[] lossy;
+    private final boolean[] knewLastEpoch;
     private @Nullable BrokerLife life;
     private String directoryId = "";
     private boolean power = true;
@@ -35,6 +36,7 @@ final class SimulatedBroker {
         this.disk = new SimulatedDisk(clock::millis, random);
         this.safeOffsets = new long[machines.settings().partitions()];
         this.lossy = new boolean[machines.settings().partitions()];
+        this.knewLastEpoch = new boolean[machines.settings().partitions()];
     }
 
     int id() {
@@ -87,6 +89,16 @@ final class SimulatedBroker {
     /** End of the durable records of a partition at the end of the last process. */
     long safeOffsetOfLastLife(int partition) {
         return safeOffsets[partition];
+    }
+
+    /** Whether the log has the leader epoch of its last offset, or had it when it was last open. */
+    boolean knowsLastEpoch(int partition) {
+        Partition open = life == null ? null : life.partition(partition);
+        if (open == null) {
+            return knewLastEpoch[partition];
+        }
+        long safe = safeOffset(partition);
+        return safe == 0 || open.log().epochForOffset(safe - 1) >= 0;
     }
 
     /** Whether this is the disk with which the cluster knows this broker. */
@@ -224,6 +236,7 @@ final class SimulatedBroker {
 
     private void ends(BrokerLife gone) {
         for (int partition = 0; partition < safeOffsets.length; partition++) {
+            knewLastEpoch[partition] = knowsLastEpoch(partition);
             safeOffsets[partition] = safeOffset(partition);
         }
         gone.end();

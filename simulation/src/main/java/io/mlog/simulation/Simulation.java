@@ -15,6 +15,9 @@ public final class Simulation {
     private static final int CONSUMERS = 2;
     private static final int APPLICATIONS = 3;
 
+    /** One of so many runs without transactions deletes records. */
+    private static final int DELETING_EVERY = 3;
+
     /** A run with transactions has so many times the events. */
     private static final int LONGER = 6;
 
@@ -157,6 +160,11 @@ public final class Simulation {
                 new VirtualConsumer(cluster.clients(), partition, 10 * partition + i).begin();
             }
             new AcksOneProducer(cluster.clients(), partition).begin();
+            if (seed % DELETING_EVERY == DELETING_EVERY - 1) {
+                List<VirtualProducer> own =
+                        producers.subList(producers.size() - PRODUCERS, producers.size());
+                new RecordDeleter(cluster.clients(), partition, own).begin();
+            }
         }
     }
 }

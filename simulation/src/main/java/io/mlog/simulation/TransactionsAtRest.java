@@ -32,11 +32,24 @@ record TransactionsAtRest(Cluster cluster) {
             cluster.run(200);
         }
         awaitStable();
+        cluster.until("every replica is in the ISR, so that it can be read", this::allKnowFullIsr);
         for (SimulatedBroker each : cluster.machines().all()) {
             partitions().forEach(index -> readWhole(each.running(), index));
             cluster.counts().add(Counts.Kind.TRANSACTION_INDEXES, each.disk().count(".txnidx"));
         }
         cluster.until("all is settled", cluster::isSettled);
+    }
+
+    private boolean allKnowFullIsr() {
+        if (!cluster.isSettled()) {
+            return false;
+        }
+        for (SimulatedBroker each : cluster.machines().all()) {
+            if (!each.running().hasActedOn(cluster.quorum().lastIndex())) {
+                return false;
+            }
+        }
+        return true;
     }
 
     private List<String> unfinished() {

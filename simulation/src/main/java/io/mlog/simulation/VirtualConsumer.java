@@ -100,7 +100,7 @@ final class VirtualConsumer {
         long next =
                 batches.hasRemaining()
                         ? CommittedRecords.Batch.lastOf(batches).endOffset()
-                        : position;
+                        : Math.max(position, found.logStartOffset());
         line.reply(
                 name + " hears",
                 () -> {

@@ -57,6 +57,14 @@ final class VirtualProducer {
         return unanswered.isEmpty();
     }
 
+    /** No batch that this producer may send again is committed below this offset. */
+    long firstUnacknowledgedOffset() {
+        CommittedRecords records = clients.invariants().records(partition);
+        return unanswered.isEmpty()
+                ? records.end()
+                : records.offsetOf(producerId, unanswered.getFirst().sequence);
+    }
+
     private void produce() {
         if (!clients.writing()) {
             return;

@@ -5,6 +5,8 @@ import io.mlog.storage.memory.MemoryFileStore.Crash;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.Future;
 
 /**
  * Short stories in which one rule alone stands between the cluster and a broken promise. Every
@@ -39,6 +41,10 @@ public final class Scenarios {
         all.put("an empty disk leads nothing", Scenarios::emptyDisk);
         all.put("one that stays dead is not waited for for ever", Scenarios::oneStaysDead);
         all.put("who leads with a hole in its log gives way", Scenarios::leaderWithAHole);
+        all.put("deleted records stay deleted under the next leader", Scenarios::deletedOnAll);
+        all.put("deleted records stay deleted after a power loss", Scenarios::deletedOnDisk);
+        all.put("a replica joins the ISR without deleted records", Scenarios::deletedBeforeJoin);
+        all.put("a log whose records are all deleted is the longest", Scenarios::deletedIsLongest);
         return all;
     }
 
@@ -60,6 +66,54 @@ public final class Scenarios {
         if (!holds) {
             throw new Violation(what);
         }
+    }
+
+    private static void deletedOnAll() {
+        Scene scene = new Scene();
+        scene.appendSettled(3);
+        scene.network().delay(1, 2, 100_000);
+        CompletableFuture<Void> deleted = scene.deleteBefore(1, 2);
+        scene.until("the deletion is acknowledged", () -> isAcknowledged(deleted));
+        scene.crashUntilFenced(1, Crash.PROCESS);
+        scene.settle();
+    }
+
+    private static void deletedOnDisk() {
+        Scene scene = new Scene();
+        scene.appendSettled(3);
+        scene.broker(2).disk().hold();
+        CompletableFuture<Void> deleted = scene.deleteBefore(1, 2);
+        scene.until("the deletion is acknowledged", () -> isAcknowledged(deleted));
+        scene.crashAll(Crash.POWER);
+        scene.settle();
+    }
+
+    private static void deletedBeforeJoin() {
+        Scene scene = new Scene();
+        scene.appendSettled(3);
+        scene.crashUntilFenced(3, Crash.PROCESS);
+        CompletableFuture<Void> deleted = scene.deleteBefore(1, 2);
+        scene.until("the deletion is acknowledged", () -> isAcknowledged(deleted));
+        scene.network().delay(1, 3, 100_000);
+        scene.start(3);
+        scene.until("3 is in the ISR", () -> scene.isr().contains(3));
+        scene.settle();
+    }
+
+    private static void deletedIsLongest() {
+        Scene scene = new Scene();
+        scene.appendSettled(6);
+        CompletableFuture<Void> deleted = scene.deleteBefore(1, 6);
+        scene.until("the deletion is acknowledged", () -> isAcknowledged(deleted));
+        scene.crashAll(Crash.POWER);
+        scene.damageTail(2);
+        scene.cluster().invariants().records(0).forgetDeletions();
+        scene.settle();
+        check(scene.end(2) == 6, "offsets of deleted records are used again");
+    }
+
+    private static boolean isAcknowledged(CompletableFuture<Void> deleted) {
+        return deleted.state() == Future.State.SUCCESS;
     }
 
     private static void leadersDisk() {

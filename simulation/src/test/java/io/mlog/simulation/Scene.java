@@ -224,6 +224,15 @@ final class Scene {
         }
     }
 
+    /** Sends DeleteRecords to a broker. */
+    CompletableFuture<Void> deleteBefore(int id, long offset) {
+        return broker(id)
+                .running()
+                .records()
+                .deleteRecords(settings.partition(0), offset, PRODUCE_TIMEOUT_MS)
+                .thenAccept(cluster.invariants().records(0)::deletedBefore);
+    }
+
     /** Records that all have and that are committed everywhere. */
     void appendSettled(int count) {
         for (int i = 0; i < count; i++) {

@@ -58,6 +58,7 @@ final class ChaosRun {
             case Fault.Restart(Target target) ->
                     processes.restart(step, List.of(stage.resolve(target)));
             case Fault.RollingRestart() -> processes.restart(step, cluster.nodes());
+            case Fault.DeleteRecords(boolean killed) -> processes.deleteRecords(step, killed);
             case Fault.Pause(Target target) -> processes.pause(step, stage.resolve(target));
             case Fault.Isolate(Target target) -> network.isolate(step, stage.resolve(target));
             case Fault.Cut(Target target, Fault.Neighbour neighbour) -> {

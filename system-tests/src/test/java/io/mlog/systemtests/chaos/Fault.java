@@ -31,6 +31,9 @@ sealed interface Fault {
     /** SIGTERM to one after the other, each started again before the next. */
     record RollingRestart() implements Fault {}
 
+    /** DeleteRecords on an idle partition, then {@code kill -9} or SIGTERM to its leader. */
+    record DeleteRecords(boolean killed) implements Fault {}
+
     /** SIGSTOP, SIGCONT afterwards. */
     record Pause(Target target) implements Fault {}
 

@@ -3,6 +3,7 @@ package io.mlog.systemtests.chaos;
 import io.mlog.systemtests.faults.FaultyCluster;
 import io.mlog.systemtests.faults.UncheckedTail;
 import io.mlog.systemtests.harness.ClusterView;
+import io.mlog.systemtests.harness.DeletedRecords;
 import java.util.List;
 import java.util.Random;
 
@@ -93,6 +94,40 @@ final class ProcessFaults {
         for (int node : nodes) {
             cluster.stop(node);
             cluster.startAgain(List.of(node));
+        }
+    }
+
+    /** Uses a new topic each time, since the run's own topic must keep all its records. */
+    void deleteRecords(Step step, boolean killed) throws Exception {
+        awaitAllCurrent();
+        String topic = "deleted-" + stage.passed().toMillis();
+        DeletedRecords.fill(cluster.addresses(), topic, cluster.nodes().size(), "group");
+        int leader =
+                stage.whoever("leads " + topic, asked -> cluster.view().leader(asked, topic, 0));
+        stage.begin(
+                step,
+                "DeleteRecords, then %s node-%d"
+                        .formatted(killed ? "kill -9 of" : "SIGTERM to", leader));
+        DeletedRecords.delete(cluster.addresses(), topic);
+        if (killed) {
+            cluster.kill9(leader);
+        } else {
+            cluster.stop(leader);
+        }
+        requireDeleted(topic, cluster.othersThan(leader));
+        stage.hold(step);
+        cluster.startAgain(List.of(leader));
+        requireDeleted(topic, cluster.nodes());
+    }
+
+    private void requireDeleted(String topic, List<Integer> nodes) {
+        for (int node : nodes) {
+            long start = DeletedRecords.logStart(cluster.node(node).rpcPort(), topic);
+            if (start != DeletedRecords.START) {
+                throw new AssertionError(
+                        "%s starts at offset %d on node-%d, after the deletion below %d was acknowledged"
+                                .formatted(topic, start, node, DeletedRecords.START));
+            }
         }
     }
 

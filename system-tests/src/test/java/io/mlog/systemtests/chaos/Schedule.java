@@ -23,6 +23,7 @@ final class Schedule {
                     s -> new Fault.KillCoordinators(),
                     s -> new Fault.Restart(s.target()),
                     s -> new Fault.RollingRestart(),
+                    s -> new Fault.DeleteRecords(s.random.nextBoolean()),
                     s -> new Fault.Pause(s.target()),
                     s -> new Fault.Isolate(s.target()),
                     s -> new Fault.Cut(s.target(), s.neighbour()),
