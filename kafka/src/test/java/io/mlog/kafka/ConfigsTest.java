@@ -51,6 +51,13 @@ final class ConfigsTest {
     }
 
     @Test
+    void aTopicThatAnotherBrokerHasJustCreatedIsDescribed() {
+        kafka.topics.createdElsewhere.put("new", 1);
+
+        assertThat(describe(4, ConfigResource.TOPIC, "new", null).errorCode()).isZero();
+    }
+
+    @Test
     void onlyTheNamesThatWereAskedForAreTold() {
         DescribeConfigsResult told =
                 describe(4, ConfigResource.TOPIC, "orders", List.of("segment.bytes", "no.such"));

@@ -102,7 +102,8 @@ class DeleteRecordsTest extends ThreeReplicas {
 
         third.fetchFrom(second);
         assertThat(second.proposals).isEmpty();
-        third.catchUpWith(second);
+        third.flush();
+        third.fetchFrom(second);
 
         assertThat(second.proposals).hasSize(1);
     }
