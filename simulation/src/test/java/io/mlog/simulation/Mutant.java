@@ -171,7 +171,7 @@ record Mutant(
                             " && logStartOffset >= joinLogStart",
                             "",
                             "a replica joins the ISR without deleted records",
-                            3000),
+                            NEVER),
                     new Mutant(
                             "an emptied log reports no epoch",
                             "broker/src/main/java/io/mlog/broker/topics/LogReports.java",

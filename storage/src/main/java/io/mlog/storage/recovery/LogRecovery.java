@@ -117,7 +117,7 @@ public final class LogRecovery {
         if (notes.endOffset() < start) {
             restartAt(start);
         }
-        if (!epochsKnown) {
+        if (!epochsKnown || lacksFirstEpochs(start)) {
             readEpochsFromBatches();
         }
         LeaderEpochs epochs = notes.epochs.endingAt(notes.endOffset()).startingAt(start);
@@ -176,6 +176,16 @@ public final class LogRecovery {
             }
         }
         return kept;
+    }
+
+    /**
+     * The epochs of deleted records may have left the file before the new log start offset was
+     * durable. Those records are back then, and followers compare their logs by those epochs.
+     */
+    private boolean lacksFirstEpochs(long start) {
+        return notes.epochs.first().offset() > start
+                && notes.endOffset() > start
+                && notes.damages.isEmpty();
     }
 
     /** Reads the epochs file; false when there is none or it is damaged. */
