@@ -3,6 +3,7 @@ package io.mlog.storage;
 import io.mlog.model.MlogException;
 import io.mlog.model.TopicId;
 import io.mlog.model.TopicPartition;
+import io.mlog.storage.file.DescriptorWait;
 import io.mlog.storage.file.DiskSpace;
 import io.mlog.storage.file.FileStore;
 import io.mlog.storage.file.HeldLockException;
@@ -310,8 +311,10 @@ public final class DataDirectory implements AutoCloseable {
         Path place = directories.newPlace(partition);
         boolean isNew = !store.exists(place);
         try {
-            LogContext context = context(directories.create(place, partition, topicId));
-            return opener.create(context, config, producers);
+            return DescriptorWait.call(() -> {
+                LogContext context = context(directories.create(place, partition, topicId));
+                return opener.create(context, config, producers);
+            });
         } catch (IOException e) {
             removeHalfMade(isNew ? place : place.resolve(PartitionDirectories.METADATA), e);
             throw e;
@@ -331,7 +334,7 @@ public final class DataDirectory implements AutoCloseable {
     public void deleteLog(PartitionLog log) throws IOException {
         checkpoints.remove(log);
         log.retire();
-        Path renamed = directories.markDeleted(log.directory());
+        Path renamed = DescriptorWait.call(() -> directories.markDeleted(log.directory()));
         synchronized (deleted) {
             deleted.add(new DeletedLog(log, renamed));
         }
@@ -348,7 +351,7 @@ public final class DataDirectory implements AutoCloseable {
             deleted.removeIf(log -> log.log().allClosed() && closed.add(log));
         }
         for (DeletedLog log : closed) {
-            store.deleteTree(log.directory());
+            DescriptorWait.run(() -> store.deleteTree(log.directory()));
         }
     }
 
@@ -402,6 +405,11 @@ public final class DataDirectory implements AutoCloseable {
      */
     public void tryWriting() throws IOException {
         metadata.saveBootEpoch(bootEpoch);
+    }
+
+    /** Whether a file could not be opened in the last seconds for lack of a file descriptor. */
+    public boolean isOutOfDescriptors() {
+        return store.isOutOfDescriptors();
     }
 
     /** What is left of the disk. */

@@ -1,6 +1,7 @@
 package io.mlog.storage;
 
 import io.mlog.storage.compaction.CleanerOffset;
+import io.mlog.storage.file.DescriptorWait;
 import io.mlog.storage.file.FileFailure;
 import io.mlog.storage.file.FileStore;
 import io.mlog.storage.file.WholeDisk;
@@ -79,7 +80,7 @@ final class LogOpener {
                         },
                         executor);
         boolean durable = together == null || isSynced(together);
-        return opened.stream().map(each -> durable ? each.log : forced(each)).toList();
+        return opened.stream().map(each -> madeDurable(each, durable)).toList();
     }
 
     private static boolean isQuick(WholeDisk disk) {
@@ -104,7 +105,7 @@ final class LogOpener {
 
     private Opened open(Found found, boolean force) {
         try {
-            return opened(found, force);
+            return DescriptorWait.call(() -> opened(found, force));
         } catch (IOException e) {
             return new Opened(failed(found.wanted.partition(), e), null);
         }
@@ -113,7 +114,7 @@ final class LogOpener {
     /** Opens one by itself; a failure is not logged. */
     OpenedLog openAgain(Found found) {
         try {
-            return opened(found, true).log;
+            return DescriptorWait.call(() -> opened(found, true)).log;
         } catch (IOException e) {
             return notOpened(found.wanted.partition(), e);
         }
@@ -135,12 +136,21 @@ final class LogOpener {
         return new Opened(new OpenedLog.Ready(partition, log, recovered.report()), recovered);
     }
 
-    private OpenedLog forced(Opened opened) {
+    /**
+     * Ends the opening of a log.
+     *
+     * @param synced whether the log was forced, or the disk synced, after its recovery
+     */
+    private OpenedLog madeDurable(Opened opened, boolean synced) {
         if (opened.recovered == null || !(opened.log instanceof OpenedLog.Ready ready)) {
             return opened.log;
         }
         try {
-            opened.recovered.force();
+            if (synced) {
+                opened.recovered.synced();
+            } else {
+                DescriptorWait.run(opened.recovered::force);
+            }
             return ready;
         } catch (IOException e) {
             checkpoints.leaveAsRead(ready.log());

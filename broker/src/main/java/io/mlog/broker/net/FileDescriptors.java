@@ -1,37 +1,67 @@
 package io.mlog.broker.net;
 
-import com.sun.management.UnixOperatingSystemMXBean;
-import java.lang.management.ManagementFactory;
+import io.mlog.storage.file.NoDescriptorException;
+import io.mlog.storage.file.ProcessDescriptors;
 import java.util.Optional;
-import java.util.regex.Pattern;
 
-/** Tells failures that come of too few file descriptors: each socket and each open file has one. */
-public final class FileDescriptors {
-    /** The system's words, or its number of the error as Netty's own sockets tell it. */
-    private static final Pattern WANT = Pattern.compile("Too many open files|\\berror\\(-2[34]\\)");
+/**
+ * The file descriptors of this process, and their division among client connections, segment files
+ * and a reserve (decision 41). The reserve is for the metadata log, checkpoints, indexes, event
+ * loops and the sockets that this broker opens to others.
+ *
+ * @param limit most descriptors of the process
+ * @param inUse descriptors that were open before the broker started, mostly jars
+ */
+public record FileDescriptors(int limit, int inUse) {
+    private static final int LEAST_RESERVE = 80;
+    private static final int MOST_RESERVE = 2048;
 
-    private static final int MOST_CAUSES = 20;
+    /** Connections and segment files get this many each, however low the limit is. */
+    private static final int LEAST_SHARE = 8;
 
-    private FileDescriptors() {}
+    private static final FileDescriptors OF_PROCESS = read();
 
-    /** A sentence for the operator when the failure comes of this; else empty. */
-    public static Optional<String> want(Throwable failure) {
-        Throwable cause = failure;
-        for (int i = 0; cause != null && i < MOST_CAUSES; i++) {
-            if (WANT.matcher(String.valueOf(cause.getMessage())).find()) {
-                return Optional.of(
-                        "this process has no file descriptor left%s: raise that limit, ulimit -n in a shell or LimitNOFILE of a service"
-                                .formatted(limit()));
-            }
-            cause = cause.getCause();
-        }
-        return Optional.empty();
+    /** The limit and the use when this class was first needed. */
+    public static FileDescriptors ofProcess() {
+        return OF_PROCESS;
     }
 
-    private static String limit() {
-        return ManagementFactory.getOperatingSystemMXBean()
-                        instanceof UnixOperatingSystemMXBean unix
-                ? " of the " + unix.getMaxFileDescriptorCount() + " that it may have"
-                : "";
+    private static FileDescriptors read() {
+        ProcessDescriptors now = ProcessDescriptors.now();
+        return new FileDescriptors(now.limit(), now.open());
+    }
+
+    /**
+     * Most client connections, given {@code max-connections}. They may take the larger part,
+     * because a connection beyond the limit is closed, whereas a file is only opened later.
+     */
+    public int forConnections(int maxConnections) {
+        return Math.min(maxConnections, Math.max(LEAST_SHARE, available() / 4 * 3));
+    }
+
+    /** Most open segment files, given {@code max-connections}. */
+    public int forSegments(int maxConnections) {
+        return Math.max(LEAST_SHARE, available() - forConnections(maxConnections));
+    }
+
+    private int available() {
+        return limit - inUse - Math.min(MOST_RESERVE, LEAST_RESERVE + limit / 32);
+    }
+
+    /** Why a connection is closed while {@code open} others are served, for the operator. */
+    String tooManyConnections(int open) {
+        return open != forConnections(Integer.MAX_VALUE)
+                ? open + " connections are open already (max.connections)"
+                : "%d connections are open already, and connections have no file descriptor left of the %d that this process may have: raise ulimit -n or LimitNOFILE"
+                        .formatted(open, limit);
+    }
+
+    /** A sentence for the operator when the failure is a lack of descriptors; else empty. */
+    public static Optional<String> want(Throwable failure) {
+        return NoDescriptorException.isCauseOf(failure)
+                ? Optional.of(
+                        "this process has no file descriptor left of the %d that it may have: raise that limit, ulimit -n in a shell or LimitNOFILE of a service"
+                                .formatted(OF_PROCESS.limit))
+                : Optional.empty();
     }
 }

@@ -37,6 +37,19 @@ public interface FileStore {
     StoreFile open(Path file, Open how) throws IOException;
 
     /**
+     * As {@link #open}, for a file that stays in use for a long time. {@link FileCache} may close
+     * its descriptor between two calls.
+     */
+    default StoreFile openCached(Path file, Open how) throws IOException {
+        return open(file, how);
+    }
+
+    /** Whether a call has found no file descriptor in the last seconds. Does not block. */
+    default boolean isOutOfDescriptors() {
+        return false;
+    }
+
+    /**
      * The first {@code mostBytes} of a file, or all of a shorter one.
      *
      * @throws java.nio.file.NoSuchFileException when it is missing

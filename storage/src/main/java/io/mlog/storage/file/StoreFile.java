@@ -39,6 +39,19 @@ public interface StoreFile extends Closeable {
      */
     void force() throws IOException;
 
+    /** A count of the completed writes and truncations, for {@link #synced}. */
+    default long changes() {
+        return 0;
+    }
+
+    /**
+     * Notes that a sync of the whole disk has made the file durable, as far as it was written when
+     * {@link #changes} returned that count.
+     *
+     * @throws IOException when an earlier fsync of this file has failed
+     */
+    default void synced(long changesBefore) throws IOException {}
+
     /**
      * The first {@code size} bytes as read-only memory, which stays readable after the file is
      * closed or unlinked. The file must never be cut below that size.
@@ -51,8 +64,17 @@ public interface StoreFile extends Closeable {
      */
     boolean isInMemory(long position, int bytes) throws IOException;
 
-    /** The operating system's file for zero-copy sending, or null when this store has none. */
+    /**
+     * The operating system's file for zero-copy sending, or null when none is available. It stays
+     * open until the caller calls {@link #releaseChannel}. Does not block.
+     */
     @Nullable FileChannel channel();
+
+    /** Ends the use of one result of {@link #channel} that was not null. */
+    default void releaseChannel() {}
+
+    /** A hint that the file will not be used soon, so it needs no descriptor. */
+    default void releaseDescriptor() {}
 
     @Override
     void close() throws IOException;

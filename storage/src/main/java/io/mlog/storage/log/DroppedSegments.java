@@ -3,11 +3,13 @@ package io.mlog.storage.log;
 import io.mlog.storage.segment.LogContext;
 import io.mlog.storage.segment.Segment;
 import java.io.IOException;
+import java.nio.file.Path;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Deque;
 import java.util.Iterator;
 import java.util.List;
+import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -18,7 +20,8 @@ import org.slf4j.LoggerFactory;
 final class DroppedSegments {
     private static final Logger LOGGER = LoggerFactory.getLogger(DroppedSegments.class);
 
-    private record Dropped(Segment segment, boolean unlink) {}
+    /** A segment, and the file to unlink unless it is only to be closed. */
+    private record Dropped(Segment segment, @Nullable Path renamed) {}
 
     private final LogContext context;
     private final Deque<Dropped> waiting = new ArrayDeque<>(0);
@@ -29,21 +32,20 @@ final class DroppedSegments {
 
     /** Removes a segment: renames its files now, frees their bytes later. */
     void add(Segment segment) throws IOException {
-        segment.files().renameAway(context.store());
-        addRenamed(segment);
+        addRenamed(segment, segment.files().renameAway(context.store()));
     }
 
     /** Adds a segment whose files are already renamed. */
-    void addRenamed(Segment segment) {
+    void addRenamed(Segment segment, Path renamed) {
         synchronized (waiting) {
-            waiting.add(new Dropped(segment, true));
+            waiting.add(new Dropped(segment, renamed));
         }
     }
 
     /** Adds a segment whose file is only to be closed. */
     void addClosing(Segment segment) {
         synchronized (waiting) {
-            waiting.add(new Dropped(segment, false));
+            waiting.add(new Dropped(segment, null));
         }
     }
 
@@ -62,18 +64,19 @@ final class DroppedSegments {
             empty = waiting.isEmpty();
         }
         for (Dropped next : closed) {
-            if (next.unlink()) {
-                unlink(next.segment());
+            Path renamed = next.renamed();
+            if (renamed != null) {
+                unlink(renamed);
             }
         }
         return empty;
     }
 
-    private void unlink(Segment segment) {
+    private void unlink(Path file) {
         try {
-            segment.files().unlink(context.store());
+            context.store().delete(file);
         } catch (IOException e) {
-            LOGGER.warn("cannot delete {}: {}", segment.path(), e.getMessage());
+            LOGGER.warn("cannot delete {}: {}", file, e.getMessage());
         }
     }
 }

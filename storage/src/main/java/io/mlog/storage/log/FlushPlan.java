@@ -22,8 +22,8 @@ final class FlushPlan {
     private final LeaderEpochs epochs;
     private final boolean names;
 
-    /** A segment to force, and how often it had been truncated when the plan was made. */
-    private record Dirty(Segment segment, int cuts) {}
+    /** A segment to force, and its counts of truncations and changes when the plan was made. */
+    private record Dirty(Segment segment, int cuts, long changes) {}
 
     private FlushPlan(
             List<Dirty> dirty,
@@ -61,7 +61,7 @@ final class FlushPlan {
         for (int i = list.length - 1; i >= 0; i--) {
             int cuts = list[i].cuts();
             if (!list[i].isFlushed()) {
-                dirty.add(new Dirty(list[i], cuts));
+                dirty.add(new Dirty(list[i], cuts, list[i].file().changes()));
             } else if (i < list.length - 1) {
                 break;
             }
@@ -96,6 +96,17 @@ final class FlushPlan {
             segment.force();
         } finally {
             segment.release();
+        }
+    }
+
+    /**
+     * Tells the files that they are durable, so that the file cache need not fsync them again.
+     *
+     * @throws IOException when the cache's own fsync of one of them has failed
+     */
+    void synced() throws IOException {
+        for (Dirty each : dirty) {
+            each.segment.file().synced(each.changes);
         }
     }
 

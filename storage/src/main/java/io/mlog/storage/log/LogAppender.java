@@ -1,7 +1,9 @@
 package io.mlog.storage.log;
 
 import io.mlog.records.BatchHeader;
+import io.mlog.storage.file.DescriptorWait;
 import io.mlog.storage.file.DiskShare;
+import io.mlog.storage.file.NoDescriptorException;
 import io.mlog.storage.file.NoSpaceException;
 import io.mlog.storage.segment.BatchBoundary;
 import io.mlog.storage.segment.LeaderEpochs;
@@ -143,6 +145,8 @@ final class LogAppender {
             log.segments().add(next);
         } catch (NoSpaceException e) {
             throw log.disk().exhausted();
+        } catch (NoDescriptorException e) {
+            throw e.retriable();
         } catch (IOException e) {
             throw log.health().fail("a segment that could not be rolled", e);
         }
@@ -153,6 +157,9 @@ final class LogAppender {
         try {
             active.append(batches, nowMs, config.indexIntervalBytes());
             log.moved();
+        } catch (NoDescriptorException nothingWritten) {
+            log.epochs(before);
+            throw nothingWritten.retriable();
         } catch (IOException e) {
             log.epochs(before);
             undo(active);
@@ -165,7 +172,7 @@ final class LogAppender {
 
     private void undo(Segment active) {
         try {
-            active.cutToEnd();
+            DescriptorWait.run(active::cutToEnd);
         } catch (IOException e) {
             throw log.health().fail("a failed write that could not be undone", e);
         }

@@ -1,7 +1,9 @@
 package io.mlog.storage.log;
 
+import io.mlog.model.MlogException;
 import io.mlog.storage.file.CheckedFile;
 import io.mlog.storage.file.FileKind;
+import io.mlog.storage.file.NoDescriptorException;
 import io.mlog.storage.file.NoSpaceException;
 import io.mlog.storage.recovery.LogPosition;
 import io.mlog.storage.segment.LeaderEpochs;
@@ -180,9 +182,16 @@ final class LogFlush {
     void force(FlushPlan plan) {
         try {
             plan.force(log.context());
+        } catch (NoDescriptorException e) {
+            namesChanged(); // The plan has taken this mark, and the directory is not synced.
+            throw e.retriable();
         } catch (IOException e) {
-            throw log.health().fail("a failed fsync, which cannot be repeated,", e);
+            throw fsyncFailed(e);
         }
+    }
+
+    private MlogException fsyncFailed(IOException e) {
+        return log.health().fail("a failed fsync, which cannot be repeated,", e);
     }
 
     /** Ends a shared flush whose data is all on disk; any thread. */
@@ -204,6 +213,11 @@ final class LogFlush {
     }
 
     private void done(FlushPlan plan) {
+        try {
+            plan.synced();
+        } catch (IOException e) {
+            throw fsyncFailed(e);
+        }
         saveEpochs(plan.epochs());
         flushed = plan.done();
     }
@@ -221,6 +235,8 @@ final class LogFlush {
             epochsAreSaved = true;
         } catch (NoSpaceException e) {
             throw log.disk().exhausted();
+        } catch (NoDescriptorException e) {
+            throw e.retriable();
         } catch (IOException e) {
             throw log.health().fail("the leader epochs could not be saved", e);
         }

@@ -4,6 +4,7 @@ import io.mlog.model.ErrorCode;
 import io.mlog.model.MlogException;
 import io.mlog.records.RecordsSlice;
 import io.mlog.storage.file.Damage;
+import io.mlog.storage.file.NoDescriptorException;
 import io.mlog.storage.segment.BatchBoundary;
 import io.mlog.storage.segment.Boundaries;
 import io.mlog.storage.segment.CorruptBatchException;
@@ -255,6 +256,9 @@ final class LogReader {
     }
 
     MlogException unreadable(Segment segment, IOException e) {
+        if (e instanceof NoDescriptorException shortage) {
+            return shortage.retriable();
+        }
         LOGGER.error("cannot read {}", segment.path(), e);
         return new MlogException(
                 ErrorCode.STORAGE_ERROR,

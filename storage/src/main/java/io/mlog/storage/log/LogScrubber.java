@@ -1,6 +1,7 @@
 package io.mlog.storage.log;
 
 import io.mlog.storage.file.Damage;
+import io.mlog.storage.file.NoDescriptorException;
 import io.mlog.storage.segment.BatchBoundary;
 import io.mlog.storage.segment.CorruptBatchException;
 import io.mlog.storage.segment.Segment;
@@ -35,6 +36,8 @@ final class LogScrubber {
             return scrub(segment, maxBytes);
         } catch (CorruptBatchException e) {
             leaveDamaged(segment, e.damage());
+            return 0;
+        } catch (NoDescriptorException later) {
             return 0;
         } catch (IOException e) {
             LOGGER.error("cannot read {}", segment.path(), e);

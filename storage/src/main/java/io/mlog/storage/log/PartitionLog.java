@@ -11,6 +11,7 @@ import io.mlog.storage.compaction.CompactionBacklog;
 import io.mlog.storage.compaction.CompactionConfig;
 import io.mlog.storage.compaction.CompactionRun;
 import io.mlog.storage.file.Damage;
+import io.mlog.storage.file.DescriptorWait;
 import io.mlog.storage.file.NoSpaceException;
 import io.mlog.storage.recovery.LogPosition;
 import io.mlog.storage.recovery.LogRecovery;
@@ -38,7 +39,8 @@ import org.slf4j.LoggerFactory;
  * "upkeep" by any thread that may block. Calling threads must not be interrupted.
  *
  * <p>Errors: a refusal is an {@link io.mlog.model.MlogException}. A failed write or fsync takes the
- * log offline for good ({@code STORAGE_ERROR}); a full disk does not ({@code DISK_FULL}).
+ * log offline for good ({@code STORAGE_ERROR}); a full disk does not ({@code DISK_FULL}), nor does
+ * a lack of file descriptors ({@code STORAGE_ERROR} for that call only).
  */
 public final class PartitionLog {
     private static final Logger LOGGER = LoggerFactory.getLogger(PartitionLog.class);
@@ -172,8 +174,9 @@ public final class PartitionLog {
     public Path keepCopyFrom(long offset) {
         log.health().check();
         try {
-            return new KeptCopy(log.context(), reader)
-                    .make(Math.max(offset, logStartOffset()), logEndOffset());
+            KeptCopy copy = new KeptCopy(log.context(), reader);
+            return DescriptorWait.call(
+                    () -> copy.make(Math.max(offset, logStartOffset()), logEndOffset()));
         } catch (NoSpaceException e) {
             throw log.disk().exhausted();
         } catch (IOException e) {
@@ -559,10 +562,12 @@ public final class PartitionLog {
     /** Truncates, and brings the producer state to the new end. */
     private void cut(String what, LogFlush.Action action) {
         try {
-            action.run();
-            flush.exclusively(() -> snapshots.endAt(logEndOffset()));
-            new ProducerReplay(snapshots, log.context().buffers())
-                    .run(log.segments().list(), logStartOffset(), producers);
+            DescriptorWait.run(() -> {
+                action.run();
+                flush.exclusively(() -> snapshots.endAt(logEndOffset()));
+                new ProducerReplay(snapshots, log.context().buffers())
+                        .run(log.segments().list(), logStartOffset(), producers);
+            });
         } catch (IOException e) {
             throw log.health().fail(what + " that failed", e);
         } finally {

@@ -1,9 +1,12 @@
 package io.mlog.storage.log;
 
 import io.mlog.model.MlogException;
+import io.mlog.storage.file.DescriptorWait;
 import io.mlog.storage.segment.Segment;
 import io.mlog.storage.segment.SegmentFiles;
 import java.io.IOException;
+import java.nio.file.Path;
+import java.util.ArrayList;
 import java.util.List;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -66,7 +69,7 @@ final class SegmentSwap {
             SegmentFiles swap = written.files().at(SegmentFiles.SWAP);
             log.store().rename(written.path(), swap.log());
             try {
-                persistIndex(replace(old, written, swap));
+                persistIndex(DescriptorWait.call(() -> replace(old, written, swap)));
             } catch (IOException e) {
                 throw log.health().fail("segments that were replaced only in part", e);
             }
@@ -80,8 +83,9 @@ final class SegmentSwap {
     private Segment replace(List<Segment> old, Segment written, SegmentFiles swap)
             throws IOException {
         log.store().syncDirectory(log.directory());
+        List<Path> renamed = new ArrayList<>();
         for (Segment each : old) {
-            each.files().renameAway(log.store());
+            renamed.add(each.files().renameAway(log.store()));
         }
         log.store().syncDirectory(log.directory());
         SegmentFiles files = swap.at("");
@@ -95,7 +99,9 @@ final class SegmentSwap {
                         written.index().named(files),
                         old.getFirst().firstAppendMs());
         log.segments().replace(old, compacted);
-        old.forEach(log.dropped()::addRenamed);
+        for (int i = 0; i < old.size(); i++) {
+            log.dropped().addRenamed(old.get(i), renamed.get(i));
+        }
         return compacted;
     }
 

@@ -95,6 +95,17 @@ public final class LogRecovery {
                 segment.force();
             }
         }
+
+        /**
+         * Notes that a sync of the whole disk has made the log durable.
+         *
+         * @throws IOException when an fsync of one of its files failed before that sync
+         */
+        public void synced() throws IOException {
+            for (Segment segment : unforced) {
+                segment.file().synced(segment.file().changes());
+            }
+        }
     }
 
     public Recovered run() throws IOException {
@@ -171,8 +182,7 @@ public final class LogRecovery {
             if (each.baseOffset() >= point.logStartOffset()) {
                 kept.add(each);
             } else {
-                each.renameAway(context.store());
-                each.unlink(context.store());
+                context.store().delete(each.renameAway(context.store()));
             }
         }
         return kept;
@@ -284,9 +294,9 @@ public final class LogRecovery {
     /** The log ended below its start: none of it is readable. */
     private void restartAt(long offset) throws IOException {
         for (Segment segment : notes.segments) {
-            segment.files().renameAway(context.store());
+            Path dropped = segment.files().renameAway(context.store());
             segment.closeUnlessHeld();
-            segment.files().unlink(context.store());
+            context.store().delete(dropped);
         }
         notes.segments.clear();
         notes.unforced.clear();

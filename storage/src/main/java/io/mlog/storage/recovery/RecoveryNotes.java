@@ -34,7 +34,7 @@ final class RecoveryNotes {
 
     /** Opens a segment's file, which is closed if the recovery fails. */
     StoreFile open(FileStore store, SegmentFiles files) throws IOException {
-        StoreFile file = store.open(files.log(), FileStore.Open.WRITE);
+        StoreFile file = store.openCached(files.log(), FileStore.Open.WRITE);
         lastOpened = file;
         return file;
     }

@@ -203,8 +203,7 @@ final class TailScan {
             try (StoreFile file = context.store().open(files.log(), FileStore.Open.READ)) {
                 notes.cutBytes += file.size();
             }
-            files.renameAway(context.store());
-            files.unlink(context.store());
+            context.store().delete(files.renameAway(context.store()));
             notes.noteCut(reason);
         }
     }

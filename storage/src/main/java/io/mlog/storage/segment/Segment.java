@@ -70,7 +70,7 @@ public final class Segment {
 
     /** A new, empty, active segment. */
     public static Segment create(FileStore store, SegmentFiles files) throws IOException {
-        StoreFile file = store.open(files.log(), FileStore.Open.CREATE);
+        StoreFile file = store.openCached(files.log(), FileStore.Open.CREATE);
         Segment segment =
                 new Segment(store, files, file, 0, new BatchBoundary(files.baseOffset(), 0));
         segment.maxTimestamp = Long.MIN_VALUE;
@@ -97,6 +97,7 @@ public final class Segment {
         segment.sealed = true;
         segment.flushedPosition = end.position();
         segment.stampTimes();
+        file.releaseDescriptor();
         return segment;
     }
 
@@ -114,7 +115,7 @@ public final class Segment {
             SegmentIndex index,
             long firstAppendMs)
             throws IOException {
-        StoreFile file = store.open(files.log(), FileStore.Open.WRITE);
+        StoreFile file = store.openCached(files.log(), FileStore.Open.WRITE);
         Segment segment = new Segment(store, files, file, 0, written.end());
         segment.index = index;
         segment.maxTimestamp = written.maxTimestamp();

@@ -63,21 +63,19 @@ public record SegmentFiles(Path directory, long baseOffset, String stage, Path l
     /**
      * Renames the log file so that the next start ignores it, and deletes the indexes, so that a
      * new segment may have this base offset.
+     *
+     * @return the new name; an earlier segment of this base offset that is still read keeps its own
      */
-    public void renameAway(FileStore store) throws IOException {
-        store.rename(log(), dropped());
+    public Path renameAway(FileStore store) throws IOException {
+        Path dropped = log.resolveSibling(log.getFileName() + DROPPED);
+        for (int n = 1; store.exists(dropped); n++) {
+            dropped = directory.resolve(digits(baseOffset) + "-" + n + LOG + DROPPED);
+        }
+        store.rename(log, dropped);
         store.delete(index());
         store.delete(timeIndex());
         store.delete(transactionIndex());
-    }
-
-    /** Unlinks the files that {@link #renameAway} renamed. */
-    public void unlink(FileStore store) throws IOException {
-        store.delete(dropped());
-    }
-
-    private Path dropped() {
-        return log().resolveSibling(log().getFileName() + DROPPED);
+        return dropped;
     }
 
     /** The segments of a stage in a directory, in offset order. */

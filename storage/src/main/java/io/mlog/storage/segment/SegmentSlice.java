@@ -18,6 +18,9 @@ public final class SegmentSlice implements RecordsSlice {
     private final long endOffset;
     private final AtomicBoolean released = new AtomicBoolean();
 
+    /** Stays open until the release; only the slice's owner sets it. */
+    private volatile @Nullable FileChannel channel;
+
     /** Takes over one hold on the segment from the caller. */
     public SegmentSlice(Segment segment, BatchBoundary from, BatchBoundary to) {
         this.segment = segment;
@@ -42,7 +45,10 @@ public final class SegmentSlice implements RecordsSlice {
 
     @Override
     public @Nullable FileChannel fileChannel() {
-        return segment.file().channel();
+        if (channel == null) {
+            channel = segment.file().channel();
+        }
+        return channel;
     }
 
     @Override
@@ -81,6 +87,9 @@ public final class SegmentSlice implements RecordsSlice {
     public void release() {
         if (!released.compareAndSet(false, true)) {
             throw new IllegalStateException("a slice of " + segment.path() + " released twice");
+        }
+        if (channel != null) {
+            segment.file().releaseChannel();
         }
         segment.release();
     }

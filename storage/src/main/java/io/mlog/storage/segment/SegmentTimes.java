@@ -2,6 +2,7 @@ package io.mlog.storage.segment;
 
 import io.mlog.records.BatchHeader;
 import io.mlog.records.RewrittenBatch;
+import io.mlog.storage.file.NoDescriptorException;
 import io.mlog.storage.file.StoreFile;
 import java.io.IOException;
 import java.nio.ByteBuffer;
@@ -92,6 +93,8 @@ final class SegmentTimes {
         ByteBuffer header = ByteBuffer.allocate(BatchHeader.SIZE);
         try {
             return file.read(header, 0) == BatchHeader.SIZE ? timestamp(header, 0) : NONE;
+        } catch (NoDescriptorException later) {
+            return UNREAD;
         } catch (IOException e) {
             return NONE; // Whoever needs the records learns of it.
         }
