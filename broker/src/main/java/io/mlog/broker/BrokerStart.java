@@ -18,6 +18,7 @@ import io.mlog.broker.life.PeerCalls;
 import io.mlog.broker.life.RegisteredBudgets;
 import io.mlog.broker.life.RemoteCommittedOffsets;
 import io.mlog.broker.metrics.Metrics;
+import io.mlog.broker.net.FileDescriptors;
 import io.mlog.broker.net.PeerSecurity;
 import io.mlog.broker.net.Sockets;
 import io.mlog.broker.partition.HostedPartitions;
@@ -46,6 +47,7 @@ import io.mlog.model.TopicPartition;
 import io.mlog.services.GroupService;
 import io.mlog.services.MemoryBudget;
 import io.mlog.storage.DataDirectory;
+import io.mlog.storage.file.FileCache;
 import io.mlog.storage.file.FileStore;
 import java.io.IOException;
 import java.security.SecureRandom;
@@ -166,7 +168,7 @@ final class BrokerStart {
         DataDirectory directory =
                 closing.begun(
                         DataDirectory.open(
-                                given.files(),
+                                cachedFiles(),
                                 storage.dataDir(),
                                 () ->
                                         given.cluster()
@@ -189,6 +191,16 @@ final class BrokerStart {
         metrics.add(new LogMetrics(hosted, flushes));
         metrics.add(new ReplicaMetrics(hosted));
         return serve(directory, member, services, groups, reconciler, selfCheck);
+    }
+
+    private FileCache cachedFiles() {
+        ExecutorService evictions =
+                BrokerThreads.onDemand("mlog-evict-", FileCache.EVICTORS, FileCache.EVICTORS);
+        closing.onEnd(evictions::shutdown);
+        int limit = FileDescriptors.ofProcess().forSegments(config.network().maxConnections());
+        FileCache cache = new FileCache(given.files(), limit, evictions);
+        metrics.add(new FileCacheMetrics(cache));
+        return cache;
     }
 
     private Member join(DataDirectory directory) throws IOException, InterruptedException {

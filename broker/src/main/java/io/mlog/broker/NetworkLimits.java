@@ -2,6 +2,7 @@ package io.mlog.broker;
 
 import io.mlog.broker.config.NetworkConfig;
 import io.mlog.broker.net.ConnectionLimits;
+import io.mlog.broker.net.FileDescriptors;
 
 /** Computes the listener's bounds from the configuration. */
 final class NetworkLimits {
@@ -18,7 +19,7 @@ final class NetworkLimits {
                 network.maxIdleMs(),
                 Math.min(FIRST_FRAME_MS, network.maxIdleMs()),
                 network.stallMs(),
-                network.maxConnections(),
+                FileDescriptors.ofProcess().forConnections(network.maxConnections()),
                 network.maxRequests(),
                 network.maxResponseBytes(),
                 Math.max(PARTIAL_FRAME_BYTES, network.maxFrameBytes()));

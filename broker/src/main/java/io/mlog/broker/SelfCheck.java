@@ -75,7 +75,8 @@ final class SelfCheck implements MetricSource {
                             Kind.CUT_OFF,
                             "nothing is written here, since nothing was heard of the cluster's metadata for some seconds"));
         }
-        boolean serves = replicas(problems);
+        boolean serves = descriptors(problems);
+        serves &= replicas(problems);
         problems.addAll(ofPartitions.of(metadata.get()));
         return new Health(serves, problems);
     }
@@ -94,6 +95,18 @@ final class SelfCheck implements MetricSource {
                             "the disk of %s is full: no records are taken here; delete topics or records, lower their retention, or add space"
                                     .formatted(directory.root())));
         }
+    }
+
+    /** Whether files can be opened. */
+    private boolean descriptors(List<Problem> problems) {
+        if (!directory.isOutOfDescriptors()) {
+            return true;
+        }
+        problems.add(
+                new Problem(
+                        Kind.NO_FILE_DESCRIPTORS,
+                        "files cannot be opened because no file descriptor is available: raise ulimit -n or LimitNOFILE"));
+        return false;
     }
 
     /** Whether any replica can be used, or there are no replicas. */

@@ -29,6 +29,8 @@ public record Health(boolean serves, List<Problem> problems) {
         DISK_STALLED,
         /** There is no space left for records. */
         DISK_FULL,
+        /** Files cannot be opened, because the process has no file descriptor left. */
+        NO_FILE_DESCRIPTORS,
         /** No metadata has arrived for seconds, so nothing is written. */
         CUT_OFF,
         /** Replicas of this broker cannot be used. */

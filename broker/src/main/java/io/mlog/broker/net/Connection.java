@@ -157,8 +157,8 @@ final class Connection extends ChannelInboundHandlerAdapter {
         if (!admitted) {
             closeFor(
                     CloseReason.TOO_MANY,
-                    context.limits().maxConnections()
-                            + " connections are open already (max.connections)");
+                    FileDescriptors.ofProcess()
+                            .tooManyConnections(context.limits().maxConnections()));
             return;
         }
         LOG.debug("connection of {} begins", channel.remoteAddress());

@@ -86,6 +86,7 @@ public final class Listener implements AutoCloseable {
                         .option(ChannelOption.SO_REUSEADDR, true)
                         .childOption(ChannelOption.TCP_NODELAY, true)
                         .childOption(ChannelOption.SO_KEEPALIVE, true)
+                        .handler(new AcceptLimit(context.limits().maxConnections()))
                         .childHandler(new ConnectionInitializer(context))
                         .bind(address.toSocketAddress())
                         .awaitUninterruptibly();

@@ -61,12 +61,12 @@ final class ReplyWriter {
      * @throws IOException when the disk cannot be read; the frame is then incomplete
      */
     void records(RecordsSlice slice) throws IOException {
-        FileChannel file = encrypted ? null : slice.fileChannel();
         bytesOut.add(slice.sizeBytes());
         if (slice.sizeBytes() <= SMALL_BYTES) {
             copy(slice);
         } else {
             pass();
+            FileChannel file = encrypted ? null : slice.fileChannel();
             write(file == null ? new RecordsStream(slice) : new RecordsRegion(slice, file));
         }
     }

@@ -10,6 +10,7 @@ import io.mlog.records.RecordsSlice;
 import io.mlog.services.Enlistment;
 import io.mlog.services.MarkerCommand;
 import io.mlog.services.ProduceCommand;
+import io.mlog.storage.file.DescriptorWait;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.util.Optional;
@@ -241,6 +242,11 @@ public final class PartitionWriter implements CoordinatorLog {
 
     @Override
     public ByteBuffer read(long offset, int maxBytes) {
+        // A coordinator whose load fails stays unavailable until the next leader election.
+        return DescriptorWait.call(() -> readBatches(offset, maxBytes));
+    }
+
+    private ByteBuffer readBatches(long offset, int maxBytes) {
         RecordsSlice slice = replica.log().read(offset, maxBytes, endOffset(), true);
         try {
             ByteBuffer batches = ByteBuffer.allocate(slice.sizeBytes());

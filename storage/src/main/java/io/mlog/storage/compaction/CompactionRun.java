@@ -3,6 +3,7 @@ package io.mlog.storage.compaction;
 import io.mlog.model.MlogException;
 import io.mlog.storage.compaction.CompactionReport.End;
 import io.mlog.storage.file.Damage;
+import io.mlog.storage.file.NoDescriptorException;
 import io.mlog.storage.file.NoSpaceException;
 import io.mlog.storage.segment.CorruptBatchException;
 import io.mlog.storage.segment.Segment;
@@ -78,6 +79,9 @@ public final class CompactionRun {
         Optional<String> ended = log.offlineReason();
         if (ended.isPresent()) {
             return report(End.STOPPED, ended.get(), memory, meter, false);
+        }
+        if (NoDescriptorException.isCauseOf(e)) {
+            return report(End.STOPPED, String.valueOf(e.getMessage()), memory, meter, false);
         }
         Damage damage =
                 new Damage(
