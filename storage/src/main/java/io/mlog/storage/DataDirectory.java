@@ -53,6 +53,7 @@ public final class DataDirectory implements AutoCloseable {
     private final List<DeletedLog> deleted = new ArrayList<>();
     private final AtomicBoolean closed = new AtomicBoolean();
     private final AtomicBoolean unsound = new AtomicBoolean();
+    private final AtomicBoolean largeSegments = new AtomicBoolean();
     private final LongAdder changes = new LongAdder();
     private DirectoryMetadata.Identity identity;
 
@@ -289,6 +290,7 @@ public final class DataDirectory implements AutoCloseable {
                 buffers,
                 checkpoints::writeRecoveryPoints,
                 unsound,
+                largeSegments,
                 changes);
     }
 
@@ -302,6 +304,23 @@ public final class DataDirectory implements AutoCloseable {
     /** Whether a log was offline or damaged since the start: only then it pays to look for one. */
     public boolean hadUnsoundLog() {
         return unsound.get();
+    }
+
+    /** The sum of {@link PartitionLog#segmentHeapBytes} of all open logs. Does not block. */
+    public long segmentHeapBytes() {
+        long bytes = 0;
+        for (PartitionLog log : checkpoints.logs()) {
+            bytes += log.segmentHeapBytes();
+        }
+        return bytes;
+    }
+
+    /**
+     * Sets whether logs ignore segment sizes and ages below those of {@link LogConfig#DEFAULT}, so
+     * that they add few segments while memory is short.
+     */
+    public void useLargeSegments(boolean yes) {
+        largeSegments.set(yes);
     }
 
     /** Creates an empty log, durably. */
@@ -333,6 +352,7 @@ public final class DataDirectory implements AutoCloseable {
     /** Renames a log's directory out of the way, durably, and deletes it as readers let it go. */
     public void deleteLog(PartitionLog log) throws IOException {
         checkpoints.remove(log);
+        changes.increment();
         log.retire();
         Path renamed = DescriptorWait.call(() -> directories.markDeleted(log.directory()));
         synchronized (deleted) {

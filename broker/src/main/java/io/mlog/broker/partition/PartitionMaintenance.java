@@ -139,6 +139,7 @@ public final class PartitionMaintenance implements FlushTarget {
             }
         });
         replica.log().reapDeleted();
+        replica.log().unloadIdleSegments();
         return dropped[0];
     }
 

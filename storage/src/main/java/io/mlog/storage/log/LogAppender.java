@@ -129,11 +129,14 @@ final class LogAppender {
     /** Whether the segment, which is not empty, has reached {@code segment.ms}. */
     boolean isTooOld(Segment active, long nowMs) {
         long number = active.baseOffset() + ((long) log.topicPartition().hashCode() << 32);
-        return nowMs - active.firstAppendMs() >= config.segmentMs(number);
+        long ageMs = nowMs - active.firstAppendMs();
+        return ageMs >= config.segmentMs(number)
+                && (!log.context().largeSegments().get() || ageMs >= LogConfig.DEFAULT.segmentMs());
     }
 
     private int segmentBytes() {
-        return log.disk().segmentBytes(config.segmentBytes());
+        int least = log.context().largeSegments().get() ? LogConfig.DEFAULT.segmentBytes() : 0;
+        return log.disk().segmentBytes(Math.max(least, config.segmentBytes()));
     }
 
     private void rollActive() {

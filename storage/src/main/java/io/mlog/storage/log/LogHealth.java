@@ -2,6 +2,7 @@ package io.mlog.storage.log;
 
 import io.mlog.model.ErrorCode;
 import io.mlog.model.MlogException;
+import io.mlog.model.TopicPartition;
 import io.mlog.storage.file.Damage;
 import java.io.IOException;
 import java.util.ArrayDeque;
@@ -23,7 +24,7 @@ final class LogHealth {
 
     private static final int KEPT_DAMAGES = 100;
 
-    private final String name;
+    private final TopicPartition name;
     private final AtomicBoolean anyUnsound;
     private final Deque<Damage> damages = new ArrayDeque<>(0);
     private volatile @Nullable MlogException refusal;
@@ -34,7 +35,7 @@ final class LogHealth {
      *
      * @param anyUnsound set when this log goes offline or is found damaged
      */
-    LogHealth(String name, AtomicBoolean anyUnsound) {
+    LogHealth(TopicPartition name, AtomicBoolean anyUnsound) {
         this.name = name;
         this.anyUnsound = anyUnsound;
     }

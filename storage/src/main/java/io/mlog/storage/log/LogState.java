@@ -25,7 +25,7 @@ final class LogState {
 
     LogState(LogContext context, List<Segment> segments, LeaderEpochs epochs, long startOffset) {
         this.context = context;
-        this.health = new LogHealth(context.topicPartition().toString(), context.unsound());
+        this.health = new LogHealth(context.topicPartition(), context.unsound());
         this.segments = new LogSegments(segments);
         this.dropped = new DroppedSegments(context);
         this.search = new SegmentSearch(context.buffers());

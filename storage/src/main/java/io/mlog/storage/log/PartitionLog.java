@@ -290,6 +290,19 @@ public final class PartitionLog {
         return log.segments().list().length;
     }
 
+    /**
+     * An estimate of the heap that grows with the log: the segments after the first, the index
+     * entries that are not mapped, and the leader epochs.
+     */
+    public long segmentHeapBytes() {
+        Segment[] list = log.segments().list();
+        long bytes = log.epochs().heapBytes() + (list.length - 1L) * list[0].fixedHeapBytes();
+        for (Segment segment : list) {
+            bytes += segment.indexHeapBytes();
+        }
+        return bytes;
+    }
+
     /** Whether the disk has space for a compaction, as of the last measurement. */
     public boolean mayCompact() {
         return log.disk().mayCompact();
@@ -451,6 +464,16 @@ public final class PartitionLog {
     /** Unlinks the dropped segments that no reader holds any more. */
     public void reapDeleted() {
         log.dropped().reap();
+    }
+
+    /**
+     * Releases the indexes and file descriptors of the closed segments that were not read since the
+     * last call.
+     */
+    public void unloadIdleSegments() {
+        for (Segment segment : log.segments().list()) {
+            segment.unloadIfIdle();
+        }
     }
 
     /**

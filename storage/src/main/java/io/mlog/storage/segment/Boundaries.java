@@ -10,16 +10,26 @@ import org.jspecify.annotations.Nullable;
 public final class Boundaries {
     private static final int SLOTS = 16;
 
-    private final AtomicReferenceArray<@Nullable BatchBoundary> slots =
-            new AtomicReferenceArray<>(SLOTS);
+    /** Null while empty, as it is for most closed segments. */
+    private volatile @Nullable AtomicReferenceArray<@Nullable BatchBoundary> slots;
 
     @Nullable BatchBoundary at(long offset) {
-        BatchBoundary boundary = slots.get(slot(offset));
+        var present = slots;
+        BatchBoundary boundary = present == null ? null : present.get(slot(offset));
         return boundary != null && boundary.offset() == offset ? boundary : null;
     }
 
     public void remember(BatchBoundary boundary) {
-        slots.setRelease(slot(boundary.offset()), boundary);
+        var present = slots;
+        if (present == null) {
+            present = new AtomicReferenceArray<@Nullable BatchBoundary>(SLOTS);
+            slots = present;
+        }
+        present.setRelease(slot(boundary.offset()), boundary);
+    }
+
+    void clear() {
+        slots = null;
     }
 
     private static int slot(long offset) {

@@ -17,6 +17,9 @@ public final class IndexEntries {
     public static final int TIME_INDEX_BYTES = 12;
     static final ByteBuffer NONE = ByteBuffer.allocate(0);
 
+    /** Has no room, so the first entry goes to a copy. */
+    private static final IndexEntries EMPTY = mapped(NONE, NONE, 0);
+
     private final ByteBuffer mappedIndex;
     private final ByteBuffer mappedTimes;
     private final int mapped;
@@ -40,7 +43,7 @@ public final class IndexEntries {
     }
 
     static IndexEntries empty() {
-        return mapped(NONE, NONE, 0);
+        return EMPTY;
     }
 
     static IndexEntries mapped(ByteBuffer index, ByteBuffer times, int count) {
@@ -49,6 +52,12 @@ public final class IndexEntries {
 
     int mapped() {
         return mapped;
+    }
+
+    long heapBytes() {
+        long copied = mappedIndex.isDirect() ? 0 : mappedIndex.capacity();
+        copied += mappedTimes.isDirect() ? 0 : mappedTimes.capacity();
+        return copied + (long) offsets.length * (2 * Integer.BYTES + Long.BYTES);
     }
 
     int relativeOffset(int i) {

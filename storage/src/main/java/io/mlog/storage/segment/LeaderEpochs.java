@@ -147,4 +147,9 @@ public final class LeaderEpochs {
         }
         return count == 0 ? all : new LeaderEpochs(epochs, starts);
     }
+
+    /** Bytes of heap that the entries take. */
+    public long heapBytes() {
+        return (long) epochs.length * (Integer.BYTES + Long.BYTES);
+    }
 }

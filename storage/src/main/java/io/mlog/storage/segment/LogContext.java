@@ -15,6 +15,7 @@ import java.util.concurrent.atomic.LongAdder;
  * @param directory of the partition
  * @param disk the disk space that the log may use
  * @param unsound true for good once any log of the directory was offline or damaged
+ * @param largeSegments true while logs must ignore segment limits below the defaults
  * @param changes rises after the start or end of any log of the directory has moved
  */
 public record LogContext(
@@ -26,6 +27,7 @@ public record LogContext(
         ScanBuffers buffers,
         RecoveryPointWriter recoveryPoints,
         AtomicBoolean unsound,
+        AtomicBoolean largeSegments,
         LongAdder changes) {
     /** Writes the present recovery points of all logs, durably. */
     @FunctionalInterface

@@ -35,6 +35,9 @@ public final class Segment {
      */
     private static final int MOST_ASKED_BYTES = 4 << 20;
 
+    /** Heap of a closed segment without its index and path, from a class histogram. */
+    private static final int HEAP_BYTES = 620;
+
     private final FileStore store;
     private final SegmentFiles files;
     private final StoreFile file;
@@ -53,6 +56,9 @@ public final class Segment {
     private volatile long sealedModifiedMs;
     private volatile boolean retired;
     private int bytesSinceEntry;
+
+    /** Set by every reader without synchronization; a lost update only costs a reload. */
+    private boolean recentlyRead;
 
     private Segment(
             FileStore store,
@@ -207,7 +213,9 @@ public final class Segment {
         store.delete(files.transactionIndex());
         end = cut;
         boundaries = new Boundaries();
-        index = shorter;
+        synchronized (this) {
+            index = shorter;
+        }
         transactions = new TransactionIndex(store, this, cut.position() == 0);
         maxTimestamp = largestTimestamp;
         if (cut.position() == 0) {
@@ -280,6 +288,41 @@ public final class Segment {
             index = present;
         }
         return present;
+    }
+
+    /**
+     * Releases the index and the descriptor of a sealed segment that nobody has held since the last
+     * call. Otherwise the heap and the memory mappings of a process would limit retention.
+     */
+    public void unloadIfIdle() {
+        boolean read = recentlyRead;
+        recentlyRead = false;
+        if (read || !sealed || holders.get() != 1) {
+            return;
+        }
+        if (index != null) {
+            unloadIndex();
+        }
+        boundaries.clear();
+        file.releaseDescriptor();
+    }
+
+    private synchronized void unloadIndex() {
+        SegmentIndex present = index;
+        if (present != null && present.isComplete()) {
+            index = null;
+        }
+    }
+
+    /** An estimate of the heap that a closed segment of this log takes without its index. */
+    public long fixedHeapBytes() {
+        return HEAP_BYTES + 2L * files.log().toString().length();
+    }
+
+    /** An estimate of the heap that the index takes at present. */
+    public long indexHeapBytes() {
+        SegmentIndex present = index;
+        return present == null ? 0 : present.heapBytes(sealed);
     }
 
     /** Rebuilds the index of a sealed segment from the log, since an entry was wrong. */
@@ -355,6 +398,7 @@ public final class Segment {
                 return false;
             }
             if (holders.compareAndSet(present, present + 1)) {
+                recentlyRead = true;
                 return true;
             }
         }

@@ -47,13 +47,16 @@ public final class SegmentIndex {
     /** Entries from which {@link #load} maps a file. */
     private static final int SHORT_ENTRIES = 64;
 
+    /** Heap of the objects of a loaded index, without its entries. */
+    private static final int HEAP_BYTES = 300;
+
     private final FileStore store;
     private final SegmentFiles files;
     private final Object persistLock = new Object();
     private volatile IndexEntries entries;
     private volatile int count;
     private int persisted;
-    private boolean endPersisted;
+    private volatile boolean endPersisted;
     private boolean stale = true;
     private volatile @Nullable BatchBoundary sealedEnd;
     private volatile long sealedTimestamp;
@@ -201,6 +204,16 @@ public final class SegmentIndex {
         return files;
     }
 
+    /** Whether the files hold the whole index of a sealed segment, so it can be loaded again. */
+    boolean isComplete() {
+        return endPersisted;
+    }
+
+    /** The objects of an active segment's index are counted with the replica. */
+    long heapBytes(boolean sealed) {
+        return (sealed ? HEAP_BYTES : 0) + entries.heapBytes();
+    }
+
     public int count() {
         return count;
     }
@@ -282,7 +295,8 @@ public final class SegmentIndex {
                     force(index, times);
                     writeEnd(times, known, end);
                 }
-                if (known - entries.mapped() >= REMAP_ENTRIES || writeEnd) {
+                if (known - entries.mapped() >= REMAP_ENTRIES
+                        || (writeEnd && known >= SHORT_ENTRIES)) {
                     remap(index, times, known);
                 }
             }
