@@ -1,5 +1,6 @@
 package io.mlog.broker.life;
 
+import io.mlog.core.metadata.command.CommandAdmission;
 import io.mlog.core.metadata.command.CommandResult;
 import io.mlog.core.metadata.command.MetadataCommand;
 import io.mlog.core.metadata.command.MetadataLog;
@@ -51,6 +52,7 @@ final class MetadataInMemory implements MetadataLog, MetadataQuorum, SharedMetad
     private final List<QuorumListener> listeners = new ArrayList<>(); // guarded by this
     private long toldTerm; // guarded by this
     private volatile MetadataImage image;
+    private volatile CommandAdmission admission = CommandAdmission.ALL;
 
     private MetadataInMemory(
             PeerId self,
@@ -85,10 +87,20 @@ final class MetadataInMemory implements MetadataLog, MetadataQuorum, SharedMetad
     @Override
     public CompletableFuture<CommandResult> submit(MetadataCommand command) {
         return inOrder(() -> {
-            CommandResult result = shared.apply(this, command);
+            CommandResult result = shared.apply(this, command, admission);
             catchUp();
             return result;
         });
+    }
+
+    @Override
+    public void admitBy(CommandAdmission check) {
+        admission = check;
+    }
+
+    @Override
+    public CommandAdmission admission() {
+        return admission;
     }
 
     @Override

@@ -1,6 +1,7 @@
 package io.mlog.broker.life;
 
 import io.mlog.core.metadata.MetadataMachine;
+import io.mlog.core.metadata.command.CommandAdmission;
 import io.mlog.core.metadata.command.CommandResult;
 import io.mlog.core.metadata.command.MetadataCommand;
 import io.mlog.core.metadata.image.MetadataImage;
@@ -97,12 +98,22 @@ final class SharedMetadata {
     }
 
     /** A node that is not connected gets a refusal: after a failure it would ask again. */
-    synchronized CommandResult apply(Node from, MetadataCommand command) {
+    synchronized CommandResult apply(
+            Node from, MetadataCommand command, CommandAdmission admission) {
         if (!connected.contains(from)) {
             return new CommandResult.Refused(
                     ErrorCode.NOT_READY, from.self().nodeId() + " is cut off from the metadata");
         }
-        CommandResult result = machine.apply(machine.image().appliedIndex() + 1, command);
+        MetadataImage before = machine.image();
+        long index = before.appliedIndex() + 1;
+        if (CommandAdmission.appliesTo(command)) {
+            MetadataImage after = MetadataMachine.step(before, index, command).image();
+            Optional<CommandResult.Refused> rejection = admission.rejection(command, before, after);
+            if (rejection.isPresent()) {
+                return rejection.get();
+            }
+        }
+        CommandResult result = machine.apply(index, command);
         connected.forEach(Node::changed);
         return result;
     }

@@ -124,8 +124,9 @@ public final class StoredAccess implements SecurityService {
                 .thenApply(acted -> null);
     }
 
-    private static CompletableFuture<Void> preview(MetadataImage image, MetadataCommand command) {
-        return CompletableFuture.completedFuture(MetadataMachine.preview(image, command))
+    private CompletableFuture<Void> preview(MetadataImage image, MetadataCommand command) {
+        return CompletableFuture.completedFuture(
+                        MetadataMachine.preview(image, command, log.admission()))
                 .thenAccept(StoredAccess::index);
     }
 

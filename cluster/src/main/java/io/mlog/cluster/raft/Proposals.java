@@ -1,5 +1,9 @@
 package io.mlog.cluster.raft;
 
+import io.mlog.core.metadata.codec.CommandCodec;
+import io.mlog.core.metadata.image.MetadataFormatException;
+import io.mlog.core.metadata.command.CommandAdmission;
+import io.mlog.core.metadata.command.MetadataCommand;
 import io.mlog.model.ErrorCode;
 import java.io.IOException;
 import java.util.Map;
@@ -24,6 +28,7 @@ final class Proposals {
     private final AtomicInteger count = new AtomicInteger();
     private final Map<ClientInvocationId, Proposal> open = new ConcurrentHashMap<>();
     private volatile @Nullable Throwable logFailure;
+    private volatile @Nullable AdmissionQueue admissions;
 
     /**
      * @param most commands that may wait at once
@@ -52,8 +57,28 @@ final class Proposals {
                     open.remove(id);
                     count.decrementAndGet();
                 });
-        handOver(id, command, proposal);
+        AdmissionQueue checked = admissions;
+        MetadataCommand decoded = checked == null ? null : decode(command);
+        if (checked != null && decoded != null && CommandAdmission.appliesTo(decoded)) {
+            checked.add(decoded, proposal, () -> handOver(id, command, proposal));
+        } else {
+            handOver(id, command, proposal);
+        }
         return proposal;
+    }
+
+    /** Null for a command of a newer release, which is left to the state machine. */
+    private static @Nullable MetadataCommand decode(ByteString command) {
+        try {
+            return CommandCodec.decode(command.asReadOnlyByteBuffer());
+        } catch (MetadataFormatException unknown) {
+            return null;
+        }
+    }
+
+    /** From now on administrative commands pass this queue before they are appended. */
+    void admitThrough(AdmissionQueue queue) {
+        admissions = queue;
     }
 
     /** The proposal that {@code request} carries the command of. */

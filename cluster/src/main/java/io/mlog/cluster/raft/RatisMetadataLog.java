@@ -14,6 +14,7 @@ import io.mlog.cluster.raft.rpc.RaftPort;
 import io.mlog.cluster.raft.rpc.SocketRpcType;
 import io.mlog.cluster.raft.rpc.TransportEvents;
 import io.mlog.core.metadata.codec.CommandCodec;
+import io.mlog.core.metadata.command.CommandAdmission;
 import io.mlog.core.metadata.command.CommandResult;
 import io.mlog.core.metadata.command.MetadataCommand;
 import io.mlog.core.metadata.command.MetadataLog.Leadership;
@@ -210,6 +211,11 @@ public final class RatisMetadataLog implements ReopeningMetadataLog.MetadataLogI
             commands.route(submission);
         }
         return submission.result();
+    }
+
+    @Override
+    public void admitBy(CommandAdmission admission) {
+        proposals.admitThrough(new AdmissionQueue(admission, this::image));
     }
 
     @Override

@@ -2,6 +2,7 @@ package io.mlog.cluster.raft;
 
 import io.mlog.cluster.raft.rpc.PeerAddresses;
 import io.mlog.cluster.raft.rpc.RaftPort;
+import io.mlog.core.metadata.command.CommandAdmission;
 import io.mlog.core.metadata.command.CommandResult;
 import io.mlog.core.metadata.command.MetadataCommand;
 import io.mlog.core.metadata.command.MetadataLog;
@@ -69,6 +70,7 @@ public final class ReopeningMetadataLog implements MetadataLog, MetadataQuorum {
     private final Consumer<MetadataImage> images;
     private final List<ForwardingListener> listeners = new CopyOnWriteArrayList<>();
     private boolean closed; // guarded by this
+    private volatile CommandAdmission admission = CommandAdmission.ALL;
     private volatile MetadataImage shown = MetadataImage.EMPTY;
     private volatile MetadataLogInstance present; // written with the monitor held
 
@@ -128,6 +130,17 @@ public final class ReopeningMetadataLog implements MetadataLog, MetadataQuorum {
     @Override
     public CompletableFuture<CommandResult> submit(MetadataCommand command) {
         return present.submit(command);
+    }
+
+    @Override
+    public synchronized void admitBy(CommandAdmission check) {
+        admission = check;
+        present.admitBy(check);
+    }
+
+    @Override
+    public CommandAdmission admission() {
+        return admission;
     }
 
     @Override
@@ -269,6 +282,7 @@ public final class ReopeningMetadataLog implements MetadataLog, MetadataQuorum {
         synchronized (this) {
             resumed = !closed;
             if (resumed) {
+                next.admitBy(admission);
                 present = next;
             }
         }

@@ -3,6 +3,7 @@ package io.mlog.core.metadata;
 import io.mlog.core.metadata.Decision.Accepted;
 import io.mlog.core.metadata.Decision.Rejected;
 import io.mlog.core.metadata.codec.ImageHashes;
+import io.mlog.core.metadata.command.CommandAdmission;
 import io.mlog.core.metadata.command.CommandResult;
 import io.mlog.core.metadata.command.CommandResult.Done;
 import io.mlog.core.metadata.command.MetadataCommand;
@@ -65,6 +66,15 @@ public final class MetadataMachine {
     /** The result {@code command} would have against {@code image}; changes nothing. Any thread. */
     public static CommandResult preview(MetadataImage image, MetadataCommand command) {
         return step(image, image.appliedIndex() + 1, command).result();
+    }
+
+    /** As the other {@code preview}, and with the check that a controller runs first. */
+    public static CommandResult preview(
+            MetadataImage image, MetadataCommand command, CommandAdmission admission) {
+        Step step = step(image, image.appliedIndex() + 1, command);
+        Optional<CommandResult.Refused> rejection =
+                admission.rejection(command, image, step.image());
+        return rejection.isPresent() ? rejection.get() : step.result();
     }
 
     /**

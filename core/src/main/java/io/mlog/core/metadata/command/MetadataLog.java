@@ -51,6 +51,17 @@ public interface MetadataLog extends AutoCloseable {
         return image().appliedIndex();
     }
 
+    /**
+     * Sets the check that this node runs, while it is the controller, before it appends a command.
+     * A rejected command is not applied; its submission fails or is refused.
+     */
+    default void admitBy(CommandAdmission admission) {}
+
+    /** The check that was set. */
+    default CommandAdmission admission() {
+        return CommandAdmission.ALL;
+    }
+
     /** The leader and the voters, as far as this node knows. */
     Leadership leadership();
 

@@ -1,0 +1,34 @@
+package io.mlog.core.metadata.command;
+
+import io.mlog.core.metadata.image.MetadataImage;
+import java.util.Optional;
+
+/**
+ * The controller's check of an administrative command before the command enters the log. It is not
+ * part of the replicated decision: a committed command is applied whatever this check would say, so
+ * the check may differ between releases and may use local state. Any thread; does not block.
+ */
+@FunctionalInterface
+public interface CommandAdmission {
+    /** Admits everything. */
+    CommandAdmission ALL = (command, before, after) -> Optional.empty();
+
+    /** Why the command, which turns {@code before} into {@code after}, must not be appended. */
+    Optional<CommandResult.Refused> rejection(
+            MetadataCommand command, MetadataImage before, MetadataImage after);
+
+    /**
+     * Whether the command changes topics, assignments, configs or permissions. The commands that
+     * keep the cluster running are never checked or delayed.
+     */
+    static boolean appliesTo(MetadataCommand command) {
+        return command instanceof MetadataCommand.CreateTopic
+                || command instanceof MetadataCommand.DeleteTopic
+                || command instanceof MetadataCommand.CreatePartitions
+                || command instanceof MetadataCommand.ReassignPartitions
+                || command instanceof MetadataCommand.SetTopicConfigs
+                || command instanceof MetadataCommand.ReplaceTopicConfigs
+                || command instanceof MetadataCommand.SetConfigs
+                || command instanceof MetadataCommand.ChangeAccess;
+    }
+}
