@@ -92,7 +92,8 @@ final class StoredConfigs implements ConfigService {
             return CompletableFuture.completedFuture(null);
         }
         if (validateOnly) {
-            return CompletableFuture.completedFuture(MetadataMachine.preview(image, command))
+            return CompletableFuture.completedFuture(
+                            MetadataMachine.preview(image, command, log.admission()))
                     .thenAccept(StoredConfigs::done);
         }
         return log.submit(command)

@@ -254,7 +254,7 @@ public final class MetadataTopics implements TopicService {
     private CompletableFuture<CommandResult> preview(MetadataCommand command) {
         try {
             return CompletableFuture.supplyAsync(
-                    () -> MetadataMachine.preview(log.image(), command), previews);
+                    () -> MetadataMachine.preview(log.image(), command, log.admission()), previews);
         } catch (RejectedExecutionException full) {
             return CompletableFuture.failedFuture(
                     new MlogException(

@@ -1,0 +1,91 @@
+package io.mlog.broker.topics;
+
+import io.mlog.core.access.AccessImage;
+import io.mlog.core.metadata.image.MetadataImage;
+import io.mlog.core.metadata.image.PartitionImage;
+import io.mlog.core.metadata.image.TopicImage;
+import java.util.HashMap;
+import java.util.Map;
+
+/**
+ * An estimate of the heap that a metadata image costs each broker. The constants are from class
+ * histograms of a broker with compressed object pointers.
+ *
+ * @param topicBytes topics and partitions, which every broker holds
+ * @param configBytes configs, ACLs, users and quotas, which every broker holds
+ * @param replicaBytes the replicas of each broker that has any, each with one segment
+ */
+record MetadataFootprint(long topicBytes, long configBytes, Map<Integer, Long> replicaBytes) {
+    private static final int TOPIC_BYTES = 200;
+    private static final int PARTITION_BYTES = 130;
+    private static final int REPLICA_BYTES = 4100;
+
+    /** Replication state of a hosted replica, for each other replica of its partition. */
+    private static final int PEER_BYTES = 300;
+
+    /** The topic's name is in the paths of a replica's directory and segment, as bytes and text. */
+    private static final int NAMES_OF_REPLICA = 4;
+
+    private static final int CONFIG_BYTES = 120;
+    private static final int ACL_BYTES = 400;
+    private static final int CREDENTIAL_BYTES = 600;
+    private static final int QUOTA_BYTES = 400;
+
+    static MetadataFootprint of(MetadataImage image) {
+        long topics = 0;
+        long configs = accessBytes(image.access());
+        Map<Integer, Long> replicas = new HashMap<>();
+        for (TopicImage topic : image.topicsByName().values()) {
+            int nameBytes = topic.name().length();
+            topics += TOPIC_BYTES + nameBytes + (long) PARTITION_BYTES * topic.partitions().size();
+            configs += configBytes(topic.configs());
+            for (PartitionImage partition : topic.partitions()) {
+                long peers = partition.replicas().size() - 1L;
+                long each =
+                        REPLICA_BYTES + PEER_BYTES * peers + NAMES_OF_REPLICA * (long) nameBytes;
+                partition.replicas().forEach(broker -> replicas.merge(broker, each, Long::sum));
+            }
+        }
+        for (var owner : image.configs().entrySet()) {
+            configs +=
+                    CONFIG_BYTES + textBytes(owner.getKey().name()) + configBytes(owner.getValue());
+        }
+        return new MetadataFootprint(topics, configs, replicas);
+    }
+
+    private static long configBytes(Map<String, String> configs) {
+        long bytes = 0;
+        for (Map.Entry<String, String> config : configs.entrySet()) {
+            bytes += CONFIG_BYTES + textBytes(config.getKey()) + textBytes(config.getValue());
+        }
+        return bytes;
+    }
+
+    private static long accessBytes(AccessImage access) {
+        long bytes = 0;
+        for (var acl : access.acls()) {
+            bytes +=
+                    ACL_BYTES
+                            + textBytes(acl.name())
+                            + textBytes(acl.principal())
+                            + textBytes(acl.host());
+        }
+        for (var user : access.users().entrySet()) {
+            bytes += textBytes(user.getKey()) + (long) CREDENTIAL_BYTES * user.getValue().size();
+        }
+        for (var entity : access.quotas().keySet()) {
+            bytes += QUOTA_BYTES + textBytes(entity.toString());
+        }
+        return bytes;
+    }
+
+    /** Clients choose the characters, and one beyond Latin-1 doubles the size of a string. */
+    private static long textBytes(String text) {
+        return 2L * text.length();
+    }
+
+    /** Everything that this broker holds. */
+    long bytesOn(int brokerId) {
+        return topicBytes + configBytes + replicaBytes.getOrDefault(brokerId, 0L);
+    }
+}

@@ -1,0 +1,95 @@
+package io.mlog.broker.topics;
+
+import io.mlog.broker.life.RegisteredBudgets;
+import io.mlog.core.metadata.command.CommandAdmission;
+import io.mlog.core.metadata.command.CommandResult;
+import io.mlog.core.metadata.command.MetadataCommand;
+import io.mlog.core.metadata.image.BrokerImage;
+import io.mlog.core.metadata.image.MetadataImage;
+import io.mlog.model.ErrorCode;
+import io.mlog.model.InternalTopics;
+import io.mlog.services.MemoryBudget;
+import io.mlog.services.MemoryKind;
+import java.util.Optional;
+import java.util.function.LongSupplier;
+
+/**
+ * Rejects a metadata change that would make any registered broker exceed its share for {@link
+ * MemoryKind#PARTITIONS}. A change that adds nothing to such a broker is admitted, and so is every
+ * change of the internal topics. Any thread.
+ */
+public final class PartitionAdmission implements CommandAdmission {
+    /**
+     * Configs and permissions may take this part of the share even when partitions have used all of
+     * it: an operator must still be able to lower a retention or to grant a permission.
+     */
+    private static final int CONFIG_RESERVE_DIVISOR = 10;
+
+    private final int self;
+    private final LongSupplier segmentBytes;
+
+    /**
+     * The check of broker {@code self}.
+     *
+     * @param segmentBytes heap of this broker's segments; that of other brokers is not known here
+     */
+    public PartitionAdmission(int self, LongSupplier segmentBytes) {
+        this.self = self;
+        this.segmentBytes = segmentBytes;
+    }
+
+    @Override
+    public Optional<CommandResult.Refused> rejection(
+            MetadataCommand command, MetadataImage before, MetadataImage after) {
+        if (isInternal(command)) {
+            return Optional.empty();
+        }
+        MetadataFootprint old = MetadataFootprint.of(before);
+        MetadataFootprint next = MetadataFootprint.of(after);
+        boolean onlyConfigs =
+                next.topicBytes() == old.topicBytes()
+                        && next.replicaBytes().equals(old.replicaBytes());
+        for (BrokerImage broker : after.brokers().values()) {
+            long share = MemoryKind.PARTITIONS.shareOf(RegisteredBudgets.bytesOf(broker));
+            long segments = broker.id() == self ? segmentBytes.getAsLong() : 0;
+            long needed = next.bytesOn(broker.id());
+            boolean inReserve = onlyConfigs && next.configBytes() <= share / CONFIG_RESERVE_DIVISOR;
+            if (needed > old.bytesOn(broker.id()) && needed + segments > share && !inReserve) {
+                return Optional.of(rejection(command, broker, needed + segments, share));
+            }
+        }
+        return Optional.empty();
+    }
+
+    private static boolean isInternal(MetadataCommand command) {
+        return switch (command) {
+            case MetadataCommand.CreateTopic create -> InternalTopics.contains(create.name());
+            case MetadataCommand.ReassignPartitions reassign ->
+                    reassign.reassignments().stream()
+                            .allMatch(each -> InternalTopics.contains(each.partition().topic()));
+            default -> false;
+        };
+    }
+
+    private static CommandResult.Refused rejection(
+            MetadataCommand command, BrokerImage broker, long neededBytes, long shareBytes) {
+        String what =
+                "%s, with which broker '%s' would need %d bytes,"
+                        .formatted(subject(command), broker.nodeId(), neededBytes);
+        return new CommandResult.Refused(
+                ErrorCode.POLICY_VIOLATION,
+                MemoryBudget.rejection(MemoryKind.PARTITIONS, what, shareBytes));
+    }
+
+    private static String subject(MetadataCommand command) {
+        return switch (command) {
+            case MetadataCommand.CreateTopic create -> "the new topic '" + create.name() + "'";
+            case MetadataCommand.CreatePartitions more ->
+                    "the increase of topic '%s' to %d partitions"
+                            .formatted(more.topic(), more.total());
+            case MetadataCommand.ReassignPartitions _ -> "the reassignment";
+            case MetadataCommand.ChangeAccess _ -> "the change of users, ACLs or quotas";
+            default -> "the config change";
+        };
+    }
+}
