@@ -34,6 +34,8 @@ import io.mlog.broker.topics.IsrProposalSender;
 import io.mlog.broker.topics.LogReports;
 import io.mlog.broker.topics.MetadataPlacement;
 import io.mlog.broker.topics.MetadataTopics;
+import io.mlog.broker.topics.PartitionAdmission;
+import io.mlog.broker.topics.PartitionMemory;
 import io.mlog.broker.topics.ProducerIds;
 import io.mlog.broker.topics.Reconciler;
 import io.mlog.core.metadata.command.MetadataLog;
@@ -184,6 +186,7 @@ final class BrokerStart {
         Member member = join(directory);
         ConsumerGroups groups = new ConsumerGroups(config, hosted, fatal);
         PartitionServices services = partitionServices(member, groups);
+        limitPartitions(directory, member, services.timer());
         Reconciler reconciler = recover(directory, member, services, groups, recovery);
         SelfCheck selfCheck = maintain(directory, member, services, reconciler);
         closing.begun(groups);
@@ -289,6 +292,17 @@ final class BrokerStart {
                 records,
                 producerIds,
                 transactions);
+    }
+
+    /**
+     * Counts the memory of partitions, and checks metadata changes while this is the controller.
+     */
+    private void limitPartitions(DataDirectory directory, Member member, ScheduledTimer timer) {
+        int self = member.identity().brokerId();
+        MetadataLog log = member.log();
+        PartitionMemory memory = new PartitionMemory(self, log::image, directory, given.memory());
+        log.admitBy(new PartitionAdmission(self, memory::segmentBytes));
+        timer.every(TICK_MS, memory::measure);
     }
 
     /** Opens the logs on the disk, follows the metadata from there on, and enters service. */
