@@ -1,0 +1,100 @@
+package io.mlog.systemtests;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import io.mlog.systemtests.harness.BrokerProcess;
+import io.mlog.systemtests.harness.KafkaClients;
+import io.mlog.systemtests.harness.Launch;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.Future;
+import org.apache.kafka.clients.admin.Admin;
+import org.apache.kafka.clients.admin.NewPartitions;
+import org.apache.kafka.clients.admin.NewTopic;
+import org.apache.kafka.clients.producer.ProducerRecord;
+import org.apache.kafka.common.errors.PolicyViolationException;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.io.TempDir;
+
+/** A broker with few file descriptors or little heap for its partitions. */
+@Timeout(170)
+class PartitionLimitsTest {
+    private static final int PARTITIONS = 600;
+
+    @TempDir private Path folder;
+
+    @Test
+    void morePartitionsAndSegmentsThanDescriptorsAreWrittenRecoveredReadAndDeleted()
+            throws Exception {
+        try (BrokerProcess broker = BrokerProcess.in(folder)) {
+            List<String> command = new ArrayList<>(broker.launch().command());
+            command.addAll(0, List.of("sh", "-c", "ulimit -n 400; exec \"$@\"", "sh"));
+            Launch limited = Launch.of(command.toArray(String[]::new));
+            broker.start(limited);
+            try (Admin admin = KafkaClients.admin(broker.address())) {
+                NewTopic topic = new NewTopic("many", PARTITIONS, (short) 1);
+                admin.createTopics(List.of(topic.configs(Map.of("segment.ms", "1")))).all().get();
+            }
+            write(broker, 0);
+            write(broker, 1);
+            broker.kill9();
+            broker.start(limited);
+            write(broker, 2);
+
+            var read = KafkaClients.readEverything(broker.address());
+            assertThat(read).hasSize(PARTITIONS);
+            read.forEach((name, values) ->
+                    assertThat(values.stream().map(value -> new String(value, UTF_8)))
+                            .containsExactly(
+                                    name.partition() + "/0",
+                                    name.partition() + "/1",
+                                    name.partition() + "/2"));
+            try (Admin admin = KafkaClients.admin(broker.address())) {
+                admin.deleteTopics(List.of("many")).all().get();
+            }
+            assertThat(broker.http("/ready").body().strip()).isEqualTo("ready");
+            assertThat(broker.http("/metrics").body())
+                    .containsPattern("\nmlog_file_cache_evictions_total [1-9]");
+        }
+    }
+
+    private static void write(BrokerProcess broker, int round) throws Exception {
+        try (var producer = KafkaClients.producer(broker.address(), Map.of())) {
+            List<Future<?>> sent = new ArrayList<>();
+            for (int partition = 0; partition < PARTITIONS; partition++) {
+                byte[] value = (partition + "/" + round).getBytes(UTF_8);
+                sent.add(producer.send(new ProducerRecord<>("many", partition, null, value)));
+            }
+            for (Future<?> each : sent) {
+                each.get();
+            }
+        }
+    }
+
+    @Test
+    void partitionsBeyondTheMemoryShareAreRejectedWithTheLimitAndTheSetting() throws Exception {
+        try (BrokerProcess broker = BrokerProcess.in(folder).environment("MLOG_HEAP", "128m")) {
+            broker.start();
+            try (Admin admin = KafkaClients.admin(broker.address())) {
+                admin.createTopics(List.of(new NewTopic("small", 1, (short) 1))).all().get();
+                for (Future<?> rejected :
+                        List.of(
+                                admin.createTopics(List.of(new NewTopic("large", 6000, (short) 1)))
+                                        .all(),
+                                admin.createPartitions(
+                                                Map.of("small", NewPartitions.increaseTo(6000)))
+                                        .all())) {
+                    assertThatThrownBy(rejected::get)
+                            .hasCauseInstanceOf(PolicyViolationException.class)
+                            .hasMessageContainingAll("memory limit of", "MLOG_HEAP");
+                }
+                assertThat(admin.listTopics().names().get()).containsExactly("small");
+            }
+        }
+    }
+}
