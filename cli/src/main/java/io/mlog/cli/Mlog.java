@@ -84,7 +84,19 @@ public final class Mlog implements Runnable {
 
     /** Runs the process's command and ends the process. */
     public static void main(String[] args) {
-        int status = run(List.of(args));
+        int status;
+        try {
+            status = run(List.of(args));
+        } catch (RuntimeException | Error e) {
+            // Such as a missing class after the jars were replaced. Other threads would keep the
+            // process alive, and a shutdown hook might not finish.
+            try {
+                e.printStackTrace();
+            } finally {
+                Runtime.getRuntime().halt(1);
+            }
+            return;
+        }
         System.out.flush();
         ProcessEnd.exit(status);
     }

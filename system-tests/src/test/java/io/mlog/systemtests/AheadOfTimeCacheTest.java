@@ -2,6 +2,7 @@ package io.mlog.systemtests;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.mlog.systemtests.harness.Await;
 import io.mlog.systemtests.harness.BrokerProcess;
 import io.mlog.systemtests.harness.Checkout;
 import io.mlog.systemtests.harness.Commands;
@@ -84,6 +85,46 @@ class AheadOfTimeCacheTest {
      * A checkout of its own whose Java writes caches and dies when it is started with a bad one.
      */
     private Ran makeWithJavaWhoseFirstCachesAreBad(int bad) throws Exception {
+        return Commands.run(LIMIT, makeWithFakeJava(bad));
+    }
+
+    @Test
+    void aTrainingRunThatHangsIsKilledAtItsDeadlineAndLeavesNothing() throws Exception {
+        Launch make = makeWithFakeJava(0);
+        Path tmp = Files.createDirectory(folder.resolve("tmp"));
+        Files.writeString(
+                folder.resolve("jdk/bin/java"),
+                """
+                #!/bin/sh
+                trap '' TERM
+                for word; do
+                  case $word in -XX:AOTCacheOutput=*) echo >"${word#*=}.config" ;; esac
+                done
+                echo "peer: ${MLOG_PEER:-none}"
+                sleep 100 &
+                echo $! >'%s/child'
+                wait
+                """
+                        .formatted(folder));
+
+        Ran ran =
+                Commands.run(
+                        LIMIT,
+                        make.with("5")
+                                .env("TMPDIR", tmp.toString())
+                                .env("MLOG_PEER", "127.0.0.1:1"));
+
+        assertThat(ran.err()).contains("deadline of 5 s", "peer: none");
+        assertThat(caches()).isEmpty();
+        assertThat(tmp).isEmptyDirectory();
+        long child = Long.parseLong(Files.readString(folder.resolve("child")).strip());
+        Await.until(
+                Duration.ofSeconds(20),
+                "the end of the run's child",
+                () -> ProcessHandle.of(child).flatMap(each -> each.info().command()).isEmpty());
+    }
+
+    private Launch makeWithFakeJava(int bad) throws Exception {
         Path bin = Files.createDirectories(folder.resolve("bin"));
         for (String script : List.of("mlog", "aot-cache", "find-jdk")) {
             Files.copy(Path.of(Checkout.bin(script)), bin.resolve(script));
@@ -111,10 +152,8 @@ class AheadOfTimeCacheTest {
                 """
                         .formatted(jdk, bad));
         assertThat(java.toFile().setExecutable(true)).isTrue();
-        return Commands.run(
-                LIMIT,
-                Launch.of(bin.resolve("aot-cache").toString(), "make")
-                        .env("MLOG_JAVA_HOME", jdk.toString()));
+        return Launch.of(bin.resolve("aot-cache").toString(), "make")
+                .env("MLOG_JAVA_HOME", jdk.toString());
     }
 
     private List<Path> caches() throws Exception {
