@@ -79,6 +79,7 @@ final class ChaosRun {
                     network.delay(step, stage.resolve(target), by);
             case Fault.Reset(Target target) -> network.reset(step, stage.resolve(target));
             case Fault.Wipe(Target target) -> disks.wipe(step, target);
+            case Fault.WipeFirstNode() -> disks.wipeFirstNode(step);
             case Fault.FullDisk(Target target, boolean toTheLastByte) ->
                     disks.fill(step, stage.resolve(target), toTheLastByte);
             case Fault.HangingDisk(Target target) -> disks.hang(step, stage.resolve(target));

@@ -1,5 +1,9 @@
 package io.mlog.systemtests.chaos;
 
+import java.util.concurrent.FutureTask;
+import java.time.Duration;
+import io.mlog.systemtests.harness.BrokerProcess;
+import io.mlog.systemtests.harness.Await;
 import io.mlog.systemtests.faults.FaultyCluster;
 import io.mlog.systemtests.harness.Folders;
 import java.nio.file.Path;
@@ -30,6 +34,42 @@ final class DiskFaults {
         stage.hold(step);
         cluster.startAgain(List.of(node));
         stage.awaitAllInSync(List.of(node));
+    }
+
+    /** The node must wait for its paused peers, and then replicate from them. */
+    void wipeFirstNode(Step step) throws Exception {
+        stage.awaitAllInSync(cluster.nodes());
+        stage.begin(
+                step, "node-1 loses its disk and starts with --bootstrap; the others are paused");
+        cluster.kill9(1);
+        cluster.wipe(1);
+        cluster.network().open(1);
+        for (int peer : cluster.othersThan(1)) {
+            cluster.pause(peer);
+        }
+        BrokerProcess first = cluster.node(1);
+        FutureTask<Duration> start =
+                new FutureTask<>(() ->
+                        first.start(first.launch().with("--bootstrap"), Duration.ofMinutes(2)));
+        Thread.ofPlatform().start(start);
+        try {
+            Await.until(
+                    Duration.ofMinutes(1),
+                    "node-1 waits for its peers",
+                    () ->
+                            start.isDone()
+                                    || first.http("/ready").body().contains("has not responded"));
+            stage.hold(step);
+            if (start.isDone()) {
+                throw new AssertionError("node-1 was ready without its peers after " + start.get());
+            }
+        } finally {
+            for (int peer : cluster.othersThan(1)) {
+                cluster.resume(peer);
+            }
+        }
+        start.get();
+        stage.awaitAllInSync(cluster.nodes());
     }
 
     void fill(Step step, int node, boolean toTheLastByte) throws Exception {

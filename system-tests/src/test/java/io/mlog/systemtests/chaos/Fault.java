@@ -61,6 +61,9 @@ sealed interface Fault {
     /** {@code kill -9}, and its disk is lost; it is started again afterwards. */
     record Wipe(Target target) implements Fault {}
 
+    /** Node 1 loses its disk and starts with {@code --bootstrap} while its peers are paused. */
+    record WipeFirstNode() implements Fault {}
+
     /** Its disk has no room, for records only or for anything. */
     record FullDisk(Target target, boolean toTheLastByte) implements Fault {}
 

@@ -32,6 +32,7 @@ final class Schedule {
                     s -> new Fault.Delay(s.target(), s.between(5, 300)),
                     s -> new Fault.Reset(s.target()),
                     s -> new Fault.Wipe(s.target()),
+                    s -> new Fault.WipeFirstNode(),
                     s -> new Fault.FullDisk(s.target(), s.random.nextBoolean()),
                     s -> new Fault.HangingDisk(s.target()),
                     s -> new Fault.SwappedDisks(s.target(), s.neighbour()),
