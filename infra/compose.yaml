@@ -18,7 +18,8 @@ services:
     hostname: node1
     environment: {MLOG_RPC_PORT: 9094}
     command: server --insecure --node-id node-1
-      --advertise-addr node1 --advertise-client-addr 127.0.0.1:9094 --bootstrap --peer node2:9092 --peer node3:9092
+      --advertise-addr node1 --advertise-client-addr 127.0.0.1:9094
+      --bootstrap-expect 3 --peer node1:9092 --peer node2:9092 --peer node3:9092
     ports: ["127.0.0.1:9094:9094"]
     volumes: ["node1:/var/lib/mlog"]
   node2:
@@ -26,7 +27,8 @@ services:
     hostname: node2
     environment: {MLOG_RPC_PORT: 9097}
     command: server --insecure --node-id node-2
-      --advertise-addr node2 --advertise-client-addr 127.0.0.1:9097 --peer node1:9092 --peer node3:9092
+      --advertise-addr node2 --advertise-client-addr 127.0.0.1:9097
+      --bootstrap-expect 3 --peer node1:9092 --peer node2:9092 --peer node3:9092
     ports: ["127.0.0.1:9097:9097"]
     volumes: ["node2:/var/lib/mlog"]
   node3:
@@ -34,7 +36,8 @@ services:
     hostname: node3
     environment: {MLOG_RPC_PORT: 9100}
     command: server --insecure --node-id node-3
-      --advertise-addr node3 --advertise-client-addr 127.0.0.1:9100 --peer node1:9092 --peer node2:9092
+      --advertise-addr node3 --advertise-client-addr 127.0.0.1:9100
+      --bootstrap-expect 3 --peer node1:9092 --peer node2:9092 --peer node3:9092
     ports: ["127.0.0.1:9100:9100"]
     volumes: ["node3:/var/lib/mlog"]
 

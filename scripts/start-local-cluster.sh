@@ -64,11 +64,10 @@ for n in $missing; do
   for other in $nodes; do
     [ "$other" = "$n" ] || peers="$peers --peer $host:$(gossip "$other")"
   done
-  [ "$n" = 1 ] && [ ! -e "$dir/node1" ] && peers="$peers --bootstrap"
   [ ! -s "$dir/node$n.log" ] || mv "$dir/node$n.log" "$dir/node$n.log.1"
   # shellcheck disable=SC2086 # the peers are several words
   setsid "$home/bin/server" --node-id "node-$n" --data-dir "$dir/node$n" --bind-addr "$host:$(gossip "$n")" \
-    --raft-addr "$host:$(raft "$n")" --rpc-port "$(rpc "$n")" $peers "$@" \
+    --raft-addr "$host:$(raft "$n")" --rpc-port "$(rpc "$n")" --bootstrap-expect 3 $peers "$@" \
     >"$dir/node$n.log" 2>&1 </dev/null &
   echo $! >"$(pid_file "$n")"
 done

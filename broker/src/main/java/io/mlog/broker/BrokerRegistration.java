@@ -1,5 +1,7 @@
 package io.mlog.broker;
 
+import io.mlog.core.metadata.quorum.VoterPlan;
+import io.mlog.cluster.raft.files.BootstrapMark;
 import io.mlog.broker.config.BrokerConfig;
 import io.mlog.broker.config.Exposure;
 import io.mlog.broker.http.Readiness;
@@ -46,6 +48,7 @@ import org.slf4j.LoggerFactory;
  * @param identity this boot of the broker, as the cluster knows it
  * @param index of the registration: the broker acts on images from there on
  * @param founded whether this start founded the cluster
+ * @param expectedNodes see {@link #awaitExpectedNodes}
  */
 record BrokerRegistration(
         MetadataLog log,
@@ -54,11 +57,15 @@ record BrokerRegistration(
         ImageRelay images,
         BrokerSession.Identity identity,
         long index,
-        boolean founded) {
+        boolean founded,
+        int expectedNodes) {
     private static final Logger LOG = LoggerFactory.getLogger(BrokerRegistration.class);
     private static final long SAY_EVERY_MS = 10_000;
     private static final long ASK_AGAIN_MS = 100;
     private static final long LOOK_AROUND_MS = 1000;
+
+    /** The end of the error for an early registration, which has no error code of its own. */
+    private static final String NOT_CREATED = "the cluster has not been founded";
 
     /** The resources that a start needs. */
     record Start(
@@ -135,22 +142,69 @@ record BrokerRegistration(
         if (!returns) {
             checkExposure(start, cluster.id());
         }
+        Optional<BootstrapMark> mark =
+                start.services()
+                        .bootstrapMark(start.directory().root().resolve("raft"), cluster.id());
+        if (mark.isPresent() && mark.get().isSet()) {
+            LOG.info("continuing the interrupted bootstrap of cluster {}", cluster.id());
+            cluster =
+                    new ClusterDiscovery.Cluster(
+                            cluster.id(), true, start.config().node().bootstrapExpect());
+        }
         QuorumNode quorumNode = quorumNode(start, cluster, returns, clusterMembers);
         if (quorumNode.founds()) {
+            if (mark.isPresent() && !alone) {
+                mark.get().set();
+            }
             // Before the log is opened: its Raft group is named after the cluster.
             start.directory().claim(cluster.id(), start.config().node().nodeId());
         }
         ImageRelay images = new ImageRelay();
         OpenMetadata metadata = start.services().openMetadata(quorumNode, images, start.fatal());
         closing.begun(metadata.log());
-        clusterMembers.belongTo(cluster.id());
+        if (cluster.expectedNodes() == 0 || !cluster.founds()) {
+            clusterMembers.belongTo(cluster.id());
+        }
         BrokerRegistration registration =
-                register(start, quorumNode, returns, metadata, clusterMembers, images);
+                register(
+                        start,
+                        quorumNode,
+                        returns,
+                        metadata,
+                        clusterMembers,
+                        images,
+                        cluster.expectedNodes());
+        if (cluster.expectedNodes() > 0 && cluster.founds()) {
+            // No other node can bootstrap meanwhile, and none joins before the cluster exists.
+            clusterMembers.belongTo(cluster.id());
+        }
+        if (mark.isPresent()) {
+            mark.get().clear();
+        }
         start.directory().claim(cluster.id(), start.config().node().nodeId());
         if (alone && !returns) {
             clusterMembers.beginLater(gossip);
         }
         return registration;
+    }
+
+    /**
+     * After a bootstrap by {@code bootstrap-expect}, blocks until the expected nodes are registered
+     * and the voters are promoted: until then the only copy of the metadata that counts is on the
+     * first node's disk. Returns at once after any other start.
+     */
+    void awaitExpectedNodes(Readiness readiness) throws InterruptedException {
+        int voters = Math.min(VoterPlan.MOST_VOTERS, expectedNodes - 1 + expectedNodes % 2);
+        while (expectedNodes > 1
+                && (log.image().brokers().size() < expectedNodes
+                        || !quorum.view().stable()
+                        || quorum.view().voters().size() < voters)) {
+            readiness.become(
+                    Readiness.Phase.STARTING,
+                    "waiting for the %d nodes of bootstrap-expect to join the metadata quorum"
+                            .formatted(expectedNodes));
+            TimeUnit.MILLISECONDS.sleep(ASK_AGAIN_MS);
+        }
     }
 
     private static void checkExposure(Start start, String clusterId) {
@@ -209,7 +263,8 @@ record BrokerRegistration(
             boolean returns,
             OpenMetadata metadata,
             ClusterMembers clusterMembers,
-            ImageRelay images)
+            ImageRelay images,
+            int expectedNodes)
             throws IOException, InterruptedException {
         MetadataLog log = metadata.log();
         if (quorumNode.founds() || returns) {
@@ -223,6 +278,12 @@ record BrokerRegistration(
         }
         CommandResult registered =
                 untilDone(start, () -> log.submit(registration(start)), clusterMembers);
+        while (registered instanceof CommandResult.Refused refused
+                && refused.message().endsWith(NOT_CREATED)) {
+            // The first node has announced the cluster and has not yet created it.
+            TimeUnit.MILLISECONDS.sleep(ASK_AGAIN_MS);
+            registered = untilDone(start, () -> log.submit(registration(start)), clusterMembers);
+        }
         Optional<BrokerImage> self = registeredSelf(start, log);
         if (self.isEmpty()) {
             done(registered); // Throws the reason of the failure.
@@ -237,7 +298,8 @@ record BrokerRegistration(
                 images,
                 new BrokerSession.Identity(self.get().id(), self.get().bootEpoch()),
                 index,
-                founded);
+                founded,
+                expectedNodes);
     }
 
     /**

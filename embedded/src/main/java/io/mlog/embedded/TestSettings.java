@@ -18,6 +18,7 @@ final class TestSettings {
                     "data-dir",
                     "node-id",
                     "bootstrap",
+                    "bootstrap-expect",
                     "peer",
                     "flush-method",
                     "disk-reserve-bytes",

@@ -2,6 +2,7 @@ package io.mlog.systemtests;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.mlog.systemtests.harness.Folders;
 import io.mlog.systemtests.harness.Await;
 import io.mlog.systemtests.harness.BrokerProcess;
 import io.mlog.systemtests.harness.Child;
@@ -98,6 +99,21 @@ class JoiningTest {
                 assertThat(stranger.http("/ready").body()).contains("not ready");
                 assertThat(describe(first)).doesNotContain("node-9");
             }
+        }
+    }
+
+    @Test
+    void aLoneNodeThatHearsOfAnotherClusterWithItsKeyStopsBeingReady() throws Exception {
+        first.kill9();
+        Folders.delete(first.dataDir());
+        try (Child _ = Child.start(first.launch())) {
+            Await.until(
+                    LIMIT,
+                    "the warning",
+                    () -> first.http("/ready").body().contains("belongs to cluster"));
+            assertThat(first.http("/ready").statusCode()).isEqualTo(503);
+            assertThat(JsonRpc.call(first.rpcPort(), "{\"id\":1,\"type\":\"ListFindings\"}"))
+                    .contains("OTHER_CLUSTER");
         }
     }
 

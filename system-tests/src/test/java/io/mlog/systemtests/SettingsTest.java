@@ -144,6 +144,7 @@ class SettingsTest {
         given.put("advertise-client-addr", broker.address());
         given.put("node-id", "another-1");
         given.put("bootstrap", "true");
+        given.put("bootstrap-expect", "1");
         given.put("rack", "eu-1/a");
         given.put("sealing", "optional");
         given.put("cluster-key", "a-key-of-22-characters-or-more");

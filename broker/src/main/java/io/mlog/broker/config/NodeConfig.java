@@ -17,6 +17,7 @@ import java.util.Optional;
  *     in clear
  * @param sealingOptional whether nodes without a key are served in clear
  * @param bootstrap whether the operator asked to found a cluster
+ * @param bootstrapExpect number of nodes that bootstrap a cluster together; 0 when not set
  */
 public record NodeConfig(
         String nodeId,
@@ -27,7 +28,8 @@ public record NodeConfig(
         Optional<String> rack,
         List<Secret> clusterKeys,
         boolean sealingOptional,
-        boolean bootstrap) {
+        boolean bootstrap,
+        int bootstrapExpect) {
     /** Whether other nodes must have the cluster key. */
     public enum Sealing {
         OPTIONAL,
@@ -38,6 +40,12 @@ public record NodeConfig(
         nodeId = Settings.NODE_ID.check(nodeId);
         peers = List.copyOf(peers);
         clusterKeys = List.copyOf(clusterKeys);
+        long named = peers.stream().distinct().count();
+        if (named < bootstrapExpect - 1) {
+            throw new ConfigRefusedException(
+                    "bootstrap-expect is %d, but peer has only %d different addresses: name all %d nodes in peer (this node's own address is optional)"
+                            .formatted(bootstrapExpect, named, bootstrapExpect));
+        }
     }
 
     static NodeConfig from(SettingValues values) {
@@ -50,6 +58,7 @@ public record NodeConfig(
                 values.find(Settings.RACK),
                 values.find(Settings.CLUSTER_KEY).orElse(List.of()),
                 values.of(SecuritySettings.SEALING) == Sealing.OPTIONAL,
-                values.of(Settings.BOOTSTRAP));
+                values.of(Settings.BOOTSTRAP),
+                values.intOf(Settings.BOOTSTRAP_EXPECT));
     }
 }

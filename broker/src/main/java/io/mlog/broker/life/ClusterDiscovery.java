@@ -1,5 +1,11 @@
 package io.mlog.broker.life;
 
+import java.util.concurrent.TimeUnit;
+import io.mlog.broker.config.ConfigRefusedException;
+import io.mlog.core.membership.PeerContact;
+import io.mlog.core.membership.MemberState;
+import io.mlog.core.membership.BootstrapRule.Step;
+import io.mlog.core.membership.BootstrapRule;
 import io.mlog.broker.config.NodeConfig;
 import io.mlog.broker.http.Readiness;
 import io.mlog.core.membership.Member;
@@ -20,8 +26,9 @@ import org.slf4j.LoggerFactory;
  * <table>
  * <caption>Cases</caption>
  * <tr><td>the directory belongs to a cluster</td><td>returns to it, no flag needed</td></tr>
- * <tr><td>empty directory, no peer, or {@code --bootstrap}</td><td>founds a cluster, unless a peer
- * already is in one</td></tr>
+ * <tr><td>empty directory, no peer</td><td>bootstraps a cluster</td></tr>
+ * <tr><td>empty directory, peers, {@code bootstrap} or {@code bootstrap-expect}</td><td>joins the
+ * cluster of its peers, or bootstraps one as {@link BootstrapRule} decides</td></tr>
  * <tr><td>empty directory, peers</td><td>waits until one of them knows a cluster, and joins
  * it</td></tr>
  * </table>
@@ -29,10 +36,11 @@ import org.slf4j.LoggerFactory;
 public final class ClusterDiscovery {
     private static final Logger LOG = LoggerFactory.getLogger(ClusterDiscovery.class);
 
-    /** How long a founder waits for peers, which may already be in a cluster. */
-    private static final long FOUNDING_MS = 1000;
+    /** How long the check for another process with this node id waits for a peer. */
+    private static final long FIRST_RESPONSE_MS = 1000;
 
     private static final long SAY_EVERY_MS = 10_000;
+    private static final long DECIDE_EVERY_MS = 20;
 
     private final NodeConfig config;
     private final DataDirectory directory;
@@ -40,8 +48,13 @@ public final class ClusterDiscovery {
     private final Readiness readiness;
     private final RandomGenerator random;
 
-    /** The id of a cluster, and whether this node founds it. */
-    public record Cluster(String id, boolean founds) {}
+    /**
+     * The id of a cluster, and whether this node founds it.
+     *
+     * @param expectedNodes the nodes with which this start bootstraps it by {@code
+     *     bootstrap-expect}; otherwise 0
+     */
+    public record Cluster(String id, boolean founds, int expectedNodes) {}
 
     /** For the start of one broker; gossip is running if there are peers. */
     public ClusterDiscovery(
@@ -72,32 +85,73 @@ public final class ClusterDiscovery {
                         identity.get().clusterId());
             }
             refuseRivals();
-            return new Cluster(identity.get().clusterId(), false);
+            return new Cluster(identity.get().clusterId(), false, 0);
         }
-        if (config.peers().isEmpty() || config.bootstrap()) {
-            refuseToFoundBesideAnother();
-            return new Cluster(ClusterIds.next(random), true);
+        if (config.peers().isEmpty()) {
+            return new Cluster(ClusterIds.next(random), true, 0);
         }
-        String clusterId = learn();
-        refuseRivals();
-        return new Cluster(clusterId, false);
+        Cluster cluster =
+                config.bootstrap() || config.bootstrapExpect() > 0
+                        ? joinOrBootstrap()
+                        : new Cluster(learn(), false, 0);
+        if (!cluster.founds()) {
+            refuseRivals();
+        }
+        return cluster;
     }
 
-    private void refuseToFoundBesideAnother() throws IOException, InterruptedException {
-        if (config.peers().isEmpty()) {
-            return;
+    private Cluster joinOrBootstrap() throws IOException, InterruptedException {
+        if (config.bootstrap() && config.bootstrapExpect() > 0) {
+            LOG.warn("bootstrap is ignored because bootstrap-expect is set");
         }
-        clusterMembers.await(
-                () -> knownCluster().isPresent() || clusterMembers.joined(), FOUNDING_MS);
-        Optional<Member> settled = knownCluster();
-        if (settled.isPresent()) {
-            throw new IOException(
-                    "--bootstrap would found a second cluster: node %s at %s belongs to cluster %s; start without --bootstrap to join it"
-                            .formatted(
-                                    settled.get().nodeId(),
-                                    settled.get().gossipAddress(),
-                                    settled.get().clusterId()));
+        String state = MemberState.JOINING;
+        int confirmed = 0;
+        long loggedNanos = System.nanoTime();
+        while (true) {
+            switch (nextStep()) {
+                case Step.Join(String clusterId) -> {
+                    return new Cluster(clusterId, false, confirmed);
+                }
+                case Step.Bootstrap() -> {
+                    return new Cluster(ClusterIds.next(random), true, config.bootstrapExpect());
+                }
+                case Step.Reject(String reason) -> throw new ConfigRefusedException(reason);
+                case Step.Wait(String next, String reason) -> {
+                    if (!next.equals(state)) {
+                        state = next;
+                        clusterMembers.say(state);
+                    }
+                    if (BootstrapRule.isConfirmation(state)) {
+                        confirmed = config.bootstrapExpect();
+                    }
+                    String waiting = "looking for the cluster of its peers: " + reason;
+                    readiness.become(Readiness.Phase.STARTING, waiting);
+                    if (System.nanoTime() - loggedNanos
+                            > TimeUnit.MILLISECONDS.toNanos(SAY_EVERY_MS)) {
+                        loggedNanos = System.nanoTime();
+                        LOG.info("{}", waiting);
+                    }
+                }
+            }
+            if (!clusterMembers.rivals().isEmpty()) {
+                refuseRivals();
+            }
+            TimeUnit.MILLISECONDS.sleep(DECIDE_EVERY_MS);
         }
+    }
+
+    private Step nextStep() {
+        List<PeerContact> peers = clusterMembers.peers();
+        List<Member> members = clusterMembers.members();
+        if (config.bootstrapExpect() == 0) {
+            return BootstrapRule.ofFirstNode(members, peers);
+        }
+        Member self =
+                members.stream()
+                        .filter(member -> member.nodeId().equals(config.nodeId()))
+                        .findAny()
+                        .orElseThrow();
+        return BootstrapRule.ofExpected(config.bootstrapExpect(), self, members, peers);
     }
 
     private String learn() throws InterruptedException {
@@ -119,9 +173,9 @@ public final class ClusterDiscovery {
     private void refuseRivals() throws IOException, InterruptedException {
         if (!config.peers().isEmpty()) {
             // Rivals are visible only after a peer has answered.
-            clusterMembers.await(clusterMembers::joined, FOUNDING_MS);
+            clusterMembers.await(clusterMembers::joined, FIRST_RESPONSE_MS);
         }
-        long patienceMs = Membership.FAILURE_DETECTION_MS + FOUNDING_MS;
+        long patienceMs = Membership.FAILURE_DETECTION_MS + FIRST_RESPONSE_MS;
         if (!clusterMembers.await(() -> clusterMembers.rivals().isEmpty(), patienceMs)) {
             List<Member> rivals = clusterMembers.rivals();
             if (!rivals.isEmpty()) {

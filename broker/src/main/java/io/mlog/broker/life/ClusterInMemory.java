@@ -1,5 +1,7 @@
 package io.mlog.broker.life;
 
+import io.mlog.core.membership.OtherCluster;
+import io.mlog.core.membership.PeerContact;
 import io.mlog.core.membership.Member;
 import io.mlog.core.membership.Membership;
 import io.mlog.core.membership.MembershipEvent;
@@ -103,6 +105,16 @@ public final class ClusterInMemory implements ClusterServices {
         @Override
         public List<Member> members() {
             return present.values().stream().map(Present::self).toList();
+        }
+
+        @Override
+        public List<PeerContact> peers() {
+            return List.of();
+        }
+
+        @Override
+        public Optional<OtherCluster> otherCluster() {
+            return Optional.empty();
         }
 
         @Override

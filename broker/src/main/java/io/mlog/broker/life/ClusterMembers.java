@@ -1,5 +1,8 @@
 package io.mlog.broker.life;
 
+import java.util.Optional;
+import io.mlog.core.membership.OtherCluster;
+import io.mlog.core.membership.PeerContact;
 import io.mlog.core.membership.Member;
 import io.mlog.core.membership.MemberState;
 import io.mlog.core.membership.Membership;
@@ -126,6 +129,18 @@ public final class ClusterMembers implements Consumer<MembershipEvent>, AutoClos
     public List<Member> rivals() {
         Membership present = membership;
         return present == null ? List.of() : present.rivals();
+    }
+
+    /** The configured peers, see {@link Membership#peers}; empty before gossip has started. */
+    public List<PeerContact> peers() {
+        Membership present = membership;
+        return present == null ? List.of() : present.peers();
+    }
+
+    /** See {@link Membership#otherCluster}. */
+    public Optional<OtherCluster> otherCluster() {
+        Membership present = membership;
+        return present == null ? Optional.empty() : present.otherCluster();
     }
 
     /** The Raft addresses of the present nodes, by peer id. */

@@ -1,5 +1,6 @@
 package io.mlog.broker.life;
 
+import io.mlog.cluster.raft.files.BootstrapMark;
 import io.mlog.core.membership.Member;
 import io.mlog.core.membership.Membership;
 import io.mlog.core.membership.MembershipEvent;
@@ -85,4 +86,9 @@ public interface ClusterServices extends AutoCloseable {
     /** Frees the ports of services that were not opened. */
     @Override
     void close() throws IOException;
+
+    /** The mark of an unfinished bootstrap; empty when the metadata is not kept in files. */
+    default Optional<BootstrapMark> bootstrapMark(Path directory, String clusterId) {
+        return Optional.empty();
+    }
 }

@@ -1,5 +1,6 @@
 package io.mlog.broker.life;
 
+import io.mlog.cluster.raft.files.BootstrapMark;
 import io.mlog.broker.config.NodeConfig;
 import io.mlog.broker.config.Secret;
 import io.mlog.broker.life.ClusterServices.OpenMetadata;
@@ -112,6 +113,11 @@ public final class NetworkClusterServices implements ClusterServices {
                 .map(found ->
                         new DirectoryIdentity(
                                 found.clusterId(), nodeId, found.peer().directoryId()));
+    }
+
+    @Override
+    public Optional<BootstrapMark> bootstrapMark(Path directory, String clusterId) {
+        return Optional.of(new BootstrapMark(directory, clusterId));
     }
 
     private RaftSettings settings(QuorumNode quorumNode) {

@@ -1,5 +1,7 @@
 package io.mlog.cli.security;
 
+import java.nio.file.Path;
+import java.nio.file.Files;
 import io.mlog.broker.config.Secret;
 import io.mlog.broker.config.SecuritySettings;
 import io.mlog.broker.config.SettingValues;
@@ -19,7 +21,8 @@ import picocli.CommandLine.Spec;
 /** Makes the folder of a node that joins later. */
 @Command(
         name = "add-node",
-        description = "Make the certificate and configuration of a further node.",
+        description =
+                "Make the certificate and configuration of a further node, and add it to the peers of the others.",
         mixinStandardHelpOptions = true,
         footerHeading = "%nExamples:%n",
         footer = "  mlog security add-node --dir secure --host log4")
@@ -57,21 +60,41 @@ final class AddNodeCommand implements Callable<Integer> {
                 folder.validAuthority(),
                 options.validity(),
                 nodeOptions,
-                sharedBy(present.getFirst()));
+                sharedBy(present.getFirst(), present.size() + 1));
+        PrivateFiles updated = new PrivateFiles();
+        List<Path> configs =
+                folder.nodeFolders().stream()
+                        .map(each -> each.resolve(SecurityFolder.NODE_CONFIG))
+                        .toList();
+        for (int i = 0; i < configs.size(); i++) {
+            updated.add(
+                    configs.get(i),
+                    NodeFiles.withPeer(
+                            Files.readString(configs.get(i)),
+                            present.get(i).find(Settings.PEER).orElse(List.of()),
+                            address.gossip(),
+                            present.size() + 1));
+        }
         files.create();
+        updated.replace();
         PrintWriter out = spec.commandLine().getOut();
         out.println("Copy the folder of " + node.nodeId() + " to its machine, and start it:");
         out.println("  mlog server --config " + node.configFile());
+        out.println(
+                "These files now name it as a peer. Copy each to its machine; no restart is needed:");
+        configs.forEach(config -> out.println("  " + config));
+        out.println("A node without peers bootstraps a second cluster after it loses its disk.");
         out.flush();
         return 0;
     }
 
-    private static String sharedBy(SettingValues node) {
+    private static String sharedBy(SettingValues node, int nodes) {
         return NodeFiles.shared(
                 node.textOf(SecuritySettings.SUPER_USERS).orElse(""),
                 node.find(Settings.CLUSTER_KEY).orElse(List.of()).stream()
                         .map(Secret::text)
-                        .collect(Collectors.joining(",")));
+                        .collect(Collectors.joining(",")),
+                nodes);
     }
 
     private static String nextId(List<SettingValues> present) {

@@ -62,14 +62,14 @@ final class InitCommand implements Callable<Integer> {
         files.add(folder.root().resolve(SecurityFolder.CA), caPem);
 
         String password = RandomSecret.next();
-        String shared = NodeFiles.shared("User:" + user, RandomSecret.next());
+        String shared = NodeFiles.shared("User:" + user, RandomSecret.next(), nodes.size());
         for (NodeFiles node : nodes) {
             node.addTo(
                     files,
                     authority,
                     validity,
                     nodeOptions,
-                    node.equals(nodes.getFirst()) ? shared + founding() : shared);
+                    node.equals(nodes.getFirst()) ? shared + firstUser() : shared);
         }
         files.add(nodes.getFirst().folder().resolve("first-password"), password + "\n");
         ClientFiles client = new ClientFiles(folder.client(user), hosts, caPem);
@@ -79,11 +79,10 @@ final class InitCommand implements Callable<Integer> {
         return 0;
     }
 
-    private String founding() {
+    private String firstUser() {
         return """
 
-        # This node founds the cluster and makes its first user. Once it runs, these lines and that file may go.
-        bootstrap=true
+        # This node creates the first user. Once the cluster runs, the next line and its file can be removed.
         bootstrap-user=%s:first-password
         """
                 .formatted(user);

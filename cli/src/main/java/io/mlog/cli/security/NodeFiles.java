@@ -1,5 +1,6 @@
 package io.mlog.cli.security;
 
+import java.util.stream.Stream;
 import io.mlog.broker.pki.Authority;
 import io.mlog.broker.pki.Identity;
 import io.mlog.broker.pki.Validity;
@@ -51,8 +52,14 @@ record NodeFiles(Path folder, String nodeId, NodeAddress address, List<NodeAddre
     }
 
     /** The lines that all nodes of a cluster have alike. */
-    static String shared(String superUsers, String clusterKeys) {
-        return "super-users=" + superUsers + "\ncluster-key=" + clusterKeys + "\n";
+    static String shared(String superUsers, String clusterKeys, int nodes) {
+        return "super-users="
+                + superUsers
+                + "\ncluster-key="
+                + clusterKeys
+                + "\nbootstrap-expect="
+                + nodes
+                + "\n";
     }
 
     private String config(Path dataDir) {
@@ -72,5 +79,23 @@ record NodeFiles(Path folder, String nodeId, NodeAddress address, List<NodeAddre
                 peers.stream()
                         .map(peer -> peer.gossip().toString())
                         .collect(Collectors.joining(",")));
+    }
+
+    /**
+     * An existing node's configuration with one more peer. The node then cannot bootstrap a cluster
+     * without that peer. All other lines are kept.
+     */
+    static String withPeer(String config, List<HostPort> peers, HostPort added, int nodes) {
+        String kept =
+                config.replaceAll(
+                        "(?m)^[ \\t]*(peer|bootstrap|bootstrap-expect)[ \\t]*=.*\\R?", "");
+        return "%s\npeer=%s\nbootstrap-expect=%d\n"
+                .formatted(
+                        kept.stripTrailing(),
+                        Stream.concat(peers.stream(), Stream.of(added))
+                                .distinct()
+                                .map(HostPort::toString)
+                                .collect(Collectors.joining(",")),
+                        nodes);
     }
 }

@@ -46,7 +46,9 @@ final class SecurityCommandsTest {
                 .isEqualTo(password);
         assertThat(first.node().peers()).containsExactly(new HostPort("192.0.2.7", 6998));
         assertThat(List.of(first.node().bootstrap(), second.node().bootstrap()))
-                .containsExactly(true, false);
+                .containsExactly(false, false);
+        assertThat(List.of(first.node().bootstrapExpect(), second.node().bootstrapExpect()))
+                .containsExactly(2, 2);
         assertThat(second.node().clusterKeys()).hasSize(1).isEqualTo(first.node().clusterKeys());
         assertThat(second.security().superUsers()).containsExactly("User:admin");
         assertThat(said).doesNotContain(password, first.node().clusterKeys().getFirst().text());
@@ -60,7 +62,7 @@ final class SecurityCommandsTest {
     }
 
     @Test
-    void addingChangesNothingThatIsThere() throws Exception {
+    void addingChangesOnlyThePeersOfExistingNodes() throws Exception {
         assertThat(run("init --hosts a")).isZero();
         Map<Path, String> before = contents();
 
@@ -73,6 +75,14 @@ final class SecurityCommandsTest {
         assertThat(run("add-node --host b")).isZero();
         assertThat(run("add-client --name shop")).isZero();
 
+        Path firstConfig = dir.resolve("a/mlog.conf");
+        assertThat(Files.readAllLines(firstConfig))
+                .containsExactlyInAnyOrderElementsOf(
+                        String.valueOf(before.remove(firstConfig))
+                                .replace("peer=", "peer=b:9092")
+                                .replace("bootstrap-expect=1", "bootstrap-expect=2")
+                                .lines()
+                                .toList());
         assertThat(contents()).containsAllEntriesOf(before);
         NodeConfig added = config(dir.resolve("b")).node();
         assertThat(added.nodeId()).isEqualTo("node-2");

@@ -1,5 +1,7 @@
 package io.mlog.cluster.gossip;
 
+import io.mlog.core.membership.OtherCluster;
+import io.mlog.core.membership.PeerContact;
 import io.mlog.cluster.gossip.wire.GossipMessage;
 import io.mlog.cluster.gossip.wire.GossipTransport;
 import io.mlog.cluster.gossip.wire.Packet;
@@ -29,15 +31,20 @@ import org.jspecify.annotations.Nullable;
 public final class GossipMembership implements Membership {
     private static final long SPREAD_MS = 1_500;
     private static final long LEAVE_MS = 5_000;
+    private static final long OTHER_CLUSTER_NANOS = TimeUnit.MINUTES.toNanos(1);
 
     private final MemberRegistry registry;
+    private final PeerContacts contacts;
     private final JoinTask joining;
     private final GossipTransport transport;
     private final ScalecubeGossip library;
     private final AtomicBoolean closed = new AtomicBoolean();
     private volatile Member self;
+    private volatile @Nullable Heard heard;
     private CompletableFuture<Void> lastSpread = CompletableFuture.completedFuture(null);
     private @Nullable CompletableFuture<Void> leaving;
+
+    private record Heard(OtherCluster cluster, long atNanos) {}
 
     private GossipMembership(
             BoundPort port, GossipSettings settings, Consumer<MembershipEvent> listener) {
@@ -45,6 +52,9 @@ public final class GossipMembership implements Membership {
         JoinSchedule schedule = new JoinSchedule(settings.peers());
         schedule.isSelf(self.gossipAddress());
         schedule.isSelf(port.address());
+        contacts = new PeerContacts(settings.peers(), self.bootEpoch());
+        contacts.isSelf(self.gossipAddress());
+        contacts.isSelf(port.address());
         transport =
                 new GossipTransport(
                         port,
@@ -53,6 +63,7 @@ public final class GossipMembership implements Membership {
         joining =
                 new JoinTask(
                         schedule,
+                        contacts,
                         transport,
                         this::self,
                         this::view,
@@ -109,6 +120,18 @@ public final class GossipMembership implements Membership {
     @Override
     public List<Member> members() {
         return registry.view().members();
+    }
+
+    @Override
+    public List<PeerContact> peers() {
+        return contacts.all();
+    }
+
+    @Override
+    public Optional<OtherCluster> otherCluster() {
+        return Optional.ofNullable(heard)
+                .filter(last -> System.nanoTime() - last.atNanos() < OTHER_CLUSTER_NANOS)
+                .map(Heard::cluster);
     }
 
     @Override
@@ -201,6 +224,16 @@ public final class GossipMembership implements Membership {
         @Override
         public void sending(Packet packet) {
             joining.sending(packet);
+        }
+
+        @Override
+        public void attempted(HostPort peer, boolean accepted) {
+            contacts.attempted(peer, accepted);
+        }
+
+        @Override
+        public void otherCluster(OtherCluster other) {
+            heard = new Heard(other, System.nanoTime());
         }
 
         @Override

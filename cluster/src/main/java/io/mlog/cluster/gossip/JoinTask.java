@@ -48,6 +48,7 @@ final class JoinTask implements AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(JoinTask.class);
 
     private final JoinSchedule schedule;
+    private final PeerContacts contacts;
     private final GossipTransport transport;
     private final Supplier<Member> self;
     private final Supplier<MemberRegistry.View> view;
@@ -70,11 +71,13 @@ final class JoinTask implements AutoCloseable {
      */
     JoinTask(
             JoinSchedule schedule,
+            PeerContacts contacts,
             GossipTransport transport,
             Supplier<Member> self,
             Supplier<MemberRegistry.View> view,
             long describeMs) {
         this.schedule = schedule;
+        this.contacts = contacts;
         this.transport = transport;
         this.self = self;
         this.view = view;
@@ -113,6 +116,7 @@ final class JoinTask implements AutoCloseable {
     void received(GossipMessage message) {
         if (message.packet() instanceof Sync sync && sync.isAnswer()) {
             schedule.answered();
+            contacts.responded(message);
             if (firstAnswer == null) {
                 firstAnswer = new Answer(others(sync), nowMs() + describeMs);
                 wakeUps.release();
@@ -150,6 +154,7 @@ final class JoinTask implements AutoCloseable {
     void refused(HostPort peer, Refusal refusal) {
         if (refusal == Refusal.OURSELVES) {
             schedule.isSelf(peer);
+            contacts.isSelf(peer);
             wakeUps.release();
         } else {
             schedule.refused(peer);
@@ -206,7 +211,7 @@ final class JoinTask implements AutoCloseable {
                         false,
                         List.of(new MemberStatusRecord(boot, Status.ALIVE, incarnation.get())));
         transport
-                .contact(address, introduction)
+                .contact(address, contacts.correlation(address), introduction)
                 .whenComplete((done, e) -> {
                     if (e == null) {
                         schedule.delivered(address, nowMs());

@@ -3,6 +3,7 @@ package io.mlog.cluster.gossip;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
+import io.mlog.core.membership.OtherCluster;
 import io.mlog.cluster.gossip.wire.Logged;
 import io.mlog.cluster.net.BoundPort;
 import io.mlog.core.membership.MembershipEvent.Left;
@@ -68,6 +69,24 @@ class GossipRefusalTest {
                                     .start()) {
                 other.awaitMembers(changing);
                 changing.awaitMembers(other);
+            }
+        }
+    }
+
+    @Test
+    void onlyHoldersOfTheKeyCanReportAnotherCluster() throws Exception {
+        try (Logged log = new Logged();
+                Gossiper node = Gossiper.of("node-1").keys(KEY).sealingOptional().start();
+                Gossiper _ = Gossiper.of("node-2").cluster("D").peers(node).start()) {
+            Gossiper.eventually("the rejection", () -> log.has("(D, ours is C)"));
+            assertThat(node.membership.otherCluster()).isEmpty();
+
+            try (Gossiper holder =
+                    Gossiper.of("node-3").cluster("E").keys(KEY).peers(node).start()) {
+                Gossiper.eventually(
+                        "the response", () -> holder.membership.otherCluster().isPresent());
+                assertThat(node.membership.otherCluster())
+                        .contains(new OtherCluster("E", holder.address(), true));
             }
         }
     }

@@ -1,5 +1,6 @@
 package io.mlog.core.membership;
 
+import java.util.Optional;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 
@@ -45,6 +46,15 @@ public interface Membership extends AutoCloseable {
      * Cancelled when the membership is closed first.
      */
     CompletableFuture<Void> joined();
+
+    /** The configured peers, except this node itself. An immutable snapshot. */
+    List<PeerContact> peers();
+
+    /**
+     * The other cluster that was last heard of, within the last minute. A node with a cluster key
+     * counts only gossip that was encrypted with its key.
+     */
+    Optional<OtherCluster> otherCluster();
 
     /** Tells all other nodes the state of this one; see {@link MemberState}. */
     void updateState(String state);

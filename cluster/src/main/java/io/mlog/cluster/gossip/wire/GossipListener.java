@@ -39,6 +39,9 @@ final class GossipListener {
         boolean isOurs(byte[] random);
 
         void take(GossipMessage message);
+
+        /** A message of another cluster is about to be rejected. */
+        void otherCluster(GossipMessage message, boolean authenticated);
     }
 
     private final BoundPort port;

@@ -1,5 +1,7 @@
 package io.mlog.cluster.gossip.wire;
 
+import io.mlog.core.membership.OtherCluster;
+import java.util.List;
 import io.mlog.cluster.net.BoundPort;
 import io.mlog.model.HostPort;
 import io.scalecube.cluster.transport.api.Message;
@@ -101,7 +103,12 @@ public final class GossipTransport implements Transport, GossipListener.Context 
      *     IOException}
      */
     public CompletableFuture<Void> contact(HostPort peer, Packet packet) {
-        return post(peer, "", packet, true);
+        return contact(peer, "", packet);
+    }
+
+    /** The same with a correlation id, which the response carries. */
+    public CompletableFuture<Void> contact(HostPort peer, String correlation, Packet packet) {
+        return post(peer, correlation, packet, true);
     }
 
     /** Closes the port and all connections; does not wait for the threads to end. */
@@ -141,15 +148,27 @@ public final class GossipTransport implements Transport, GossipListener.Context 
     }
 
     @Override
+    public void otherCluster(GossipMessage message, boolean authenticated) {
+        events.otherCluster(new OtherCluster(message.clusterId(), message.sender(), authenticated));
+        // The rejection is not authenticated, so the sender also gets a message that is. That
+        // message is a response, and a response is never responded to.
+        if (authenticated && message.packet() instanceof Packet.Sync sync && !sync.isAnswer()) {
+            var _ = contact(message.sender(), new Packet.Sync(true, List.of()));
+        }
+    }
+
+    @Override
     public void take(GossipMessage message) {
         Optional<Packet> admitted = events.admit(message);
         if (admitted.isPresent()) {
+            // The library ignores a member list that responds to a correlation id of ours.
+            boolean respondsToUs = message.packet() instanceof Packet.Sync sync && sync.isAnswer();
             Message passed =
                     LibraryMessages.message(
                             new GossipMessage(
                                     message.clusterId(),
                                     message.sender(),
-                                    message.correlation(),
+                                    respondsToUs ? "" : message.correlation(),
                                     admitted.get()));
             synchronized (incoming) {
                 var _ = incoming.tryEmitNext(passed);

@@ -13,6 +13,7 @@ import java.util.List;
  */
 final class IncomingMessages {
     private final GossipListener.Context context;
+    private final boolean encrypted;
 
     /** The ciphers that may have sealed the first frame; afterwards only the one that has. */
     private List<FrameCipher> sealings;
@@ -23,6 +24,7 @@ final class IncomingMessages {
     IncomingMessages(Handshake ours, Handshake theirs, GossipListener.Context context)
             throws RefusedException {
         this.context = context;
+        this.encrypted = theirs.sealed();
         if (context.isOurs(theirs.random())) {
             throw new RefusedException(Refusal.OURSELVES, "");
         }
@@ -52,6 +54,9 @@ final class IncomingMessages {
         if (!cluster.isEmpty()
                 && !message.clusterId().isEmpty()
                 && !message.clusterId().equals(cluster)) {
+            if (encrypted || !context.settings().sealing().hasKey()) {
+                context.otherCluster(message, encrypted);
+            }
             throw new RefusedException(
                     Refusal.OTHER_CLUSTER,
                     "%s, ours is %s".formatted(message.clusterId(), cluster));

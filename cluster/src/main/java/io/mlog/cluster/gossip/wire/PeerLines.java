@@ -114,4 +114,9 @@ final class PeerLines implements PeerLine.Owner {
         }
         listener.refused(peer, reason);
     }
+
+    @Override
+    public void attempted(HostPort peer, boolean accepted) {
+        listener.attempted(peer, accepted);
+    }
 }

@@ -36,6 +36,9 @@ final class PeerLink {
 
         void forget(byte[] random);
 
+        /** An attempt to connect has ended, before any handshake. */
+        void attempted(HostPort peer, boolean accepted);
+
         /**
          * The peer has closed the connection, or it broke; not called when this node closed it
          * first. Called once, on a thread of the connection.
@@ -71,7 +74,7 @@ final class PeerLink {
         owner.greeted(greeting.random());
         try {
             socket.setTcpNoDelay(true);
-            socket.connect(new InetSocketAddress(peer.host(), peer.port()), CONNECT_MS);
+            connect();
             sealing = greet(owner.settings().sealing());
             socket.setSoTimeout(0);
             out = new DataOutputStream(new BufferedOutputStream(socket.getOutputStream()));
@@ -81,6 +84,14 @@ final class PeerLink {
             throw e;
         }
         Thread.ofVirtual().name("gossip-end").start(this::awaitEnd);
+    }
+
+    private void connect() throws IOException {
+        try {
+            socket.connect(new InetSocketAddress(peer.host(), peer.port()), CONNECT_MS);
+        } finally {
+            owner.attempted(peer, socket.isConnected());
+        }
     }
 
     boolean isOpen() {

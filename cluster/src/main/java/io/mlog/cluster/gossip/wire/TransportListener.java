@@ -1,5 +1,6 @@
 package io.mlog.cluster.gossip.wire;
 
+import io.mlog.core.membership.OtherCluster;
 import io.mlog.model.HostPort;
 import java.util.Optional;
 
@@ -25,4 +26,10 @@ public interface TransportListener {
 
     /** That peer refuses our messages; already logged, unless the peer is this node itself. */
     void refused(HostPort peer, Refusal refusal);
+
+    /** An attempt to connect to that peer has ended, before any handshake. */
+    void attempted(HostPort peer, boolean accepted);
+
+    /** Gossip of another cluster was rejected; see {@link OtherCluster}. */
+    void otherCluster(OtherCluster other);
 }

@@ -103,6 +103,11 @@ class PeerLinkTest {
         }
 
         @Override
+        public void attempted(HostPort peer, boolean accepted) {
+            // Of no interest here.
+        }
+
+        @Override
         public void ended(HostPort peer, Optional<Refusal> refusal) {
             told.add(peer);
         }

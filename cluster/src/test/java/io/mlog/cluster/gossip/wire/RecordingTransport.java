@@ -1,5 +1,6 @@
 package io.mlog.cluster.gossip.wire;
 
+import io.mlog.core.membership.OtherCluster;
 import io.mlog.cluster.net.BoundPort;
 import io.mlog.cluster.net.ClusterKey;
 import io.mlog.cluster.net.Sealing;
@@ -115,6 +116,11 @@ final class RecordingTransport implements TransportListener, AutoCloseable {
     }
 
     @Override
+    public void attempted(HostPort peer, boolean accepted) {
+        // Of no interest here.
+    }
+
+    @Override
     public void broken(HostPort peer) {
         broken.add(peer);
     }
@@ -122,6 +128,11 @@ final class RecordingTransport implements TransportListener, AutoCloseable {
     @Override
     public void refused(HostPort peer, Refusal refusal) {
         refusals.add(refusal);
+    }
+
+    @Override
+    public void otherCluster(OtherCluster other) {
+        // Of no interest here.
     }
 
     @Override

@@ -1,0 +1,76 @@
+package io.mlog.systemtests;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.mlog.systemtests.harness.Await;
+import io.mlog.systemtests.harness.BrokerProcess;
+import io.mlog.systemtests.harness.Child;
+import io.mlog.systemtests.harness.ClusterProcesses;
+import io.mlog.systemtests.harness.Folders;
+import java.nio.file.Path;
+import java.time.Duration;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.io.TempDir;
+
+/** A first node that loses its disk rejoins its cluster. Real processes. */
+@Timeout(300)
+class BootstrapTest {
+    private static final Duration LIMIT = Duration.ofSeconds(90);
+
+    @TempDir private Path folder;
+
+    @Test
+    void theEmptiedFirstNodeWaitsForPausedPeersAndJoinsThem() throws Exception {
+        try (ClusterProcesses cluster = ClusterProcesses.in(folder, 3)) {
+            cluster.node(1).flag("--bootstrap");
+            cluster.startAgain();
+            rejoinsPausedPeers(cluster);
+        }
+    }
+
+    @Test
+    void expectedNodesFormOneClusterThatOutlivesTheFirstNodesDisk() throws Exception {
+        try (ClusterProcesses cluster = ClusterProcesses.in(folder, 3)) {
+            for (int node = 1; node <= 3; node++) {
+                cluster.node(node)
+                        .flag(
+                                "--bootstrap-expect",
+                                "3",
+                                "--peer",
+                                "localhost:" + cluster.node(node).gossipPort());
+            }
+            cluster.startAgain();
+            rejoinsPausedPeers(cluster);
+        }
+    }
+
+    private static void rejoinsPausedPeers(ClusterProcesses cluster) throws Exception {
+        BrokerProcess first = cluster.node(1);
+        String clusterId = clusterId(cluster, 2);
+        first.kill9();
+        Folders.delete(first.dataDir());
+        cluster.node(2).process().signal("STOP");
+        cluster.node(3).process().signal("STOP");
+        try (Child emptied = Child.start(first.launch())) {
+            // The first log line about the wait comes after ten seconds.
+            Await.until(
+                    LIMIT,
+                    "a decision",
+                    () ->
+                            emptied.output().contains("has not responded")
+                                    || first.http("/ready").statusCode() == 200);
+            assertThat(first.http("/ready").statusCode()).isEqualTo(503);
+            cluster.node(2).process().signal("CONT");
+            cluster.node(3).process().signal("CONT");
+            Await.until(LIMIT, "node-1 is ready", () -> first.http("/ready").statusCode() == 200);
+            assertThat(clusterId(cluster, 1)).isEqualTo(clusterId);
+        }
+    }
+
+    private static String clusterId(ClusterProcesses cluster, int node) throws Exception {
+        String id = cluster.describe(node).replaceFirst("(?s).*\"clusterId\":\"([^\"]*)\".*", "$1");
+        assertThat(id).startsWith("mlog-");
+        return id;
+    }
+}
