@@ -234,6 +234,7 @@ final class BrokerStart {
                         fatal,
                         given.whenLeft(),
                         closing);
+        registration.awaitExpectedNodes(given.readiness());
         return new Member(registration, participation);
     }
 
@@ -411,7 +412,8 @@ final class BrokerStart {
                         disk::verdict,
                         hosted,
                         services.records(),
-                        log::image);
+                        log::image,
+                        member.registration().clusterMembers()::otherCluster);
         metrics.add(selfCheck);
         timer.every(
                 storage.flushIntervalMs(),

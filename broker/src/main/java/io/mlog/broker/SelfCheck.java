@@ -1,5 +1,6 @@
 package io.mlog.broker;
 
+import io.mlog.core.membership.OtherCluster;
 import io.mlog.broker.life.FencingRecordService;
 import io.mlog.broker.life.FencingRecordService.From;
 import io.mlog.broker.metrics.MetricSource;
@@ -44,6 +45,7 @@ final class SelfCheck implements MetricSource {
     private final HostedPartitions hosted;
     private final FencingRecordService records;
     private final Supplier<MetadataImage> metadata;
+    private final Supplier<Optional<OtherCluster>> otherCluster;
     private final FromImage<List<Problem>> ofPartitions = new FromImage<>(this::partitions);
 
     /**
@@ -57,17 +59,20 @@ final class SelfCheck implements MetricSource {
             Supplier<Verdict> disk,
             HostedPartitions hosted,
             FencingRecordService records,
-            Supplier<MetadataImage> metadata) {
+            Supplier<MetadataImage> metadata,
+            Supplier<Optional<OtherCluster>> otherCluster) {
         this.self = self;
         this.directory = directory;
         this.disk = disk;
         this.hosted = hosted;
         this.records = records;
         this.metadata = metadata;
+        this.otherCluster = otherCluster;
     }
 
     Health health() {
         List<Problem> problems = new ArrayList<>();
+        boolean split = otherCluster(problems);
         disk(problems);
         if (records.isCutOff(From.METADATA)) {
             problems.add(
@@ -78,7 +83,25 @@ final class SelfCheck implements MetricSource {
         boolean serves = descriptors(problems);
         serves &= replicas(problems);
         problems.addAll(ofPartitions.of(metadata.get()));
-        return new Health(serves, problems);
+        return new Health(serves && !split, problems);
+    }
+
+    /** Whether this broker is alone in its cluster while holders of its key are in another. */
+    private boolean otherCluster(List<Problem> problems) {
+        Optional<OtherCluster> other = otherCluster.get();
+        if (other.isEmpty()) {
+            return false;
+        }
+        MetadataImage image = metadata.get();
+        problems.add(
+                new Problem(
+                        Kind.OTHER_CLUSTER,
+                        "the node at %s belongs to cluster %s, and this broker to cluster %s; if this broker lost its disk, stop it, move its data directory away and start it with peer=%1$s; otherwise correct the peer settings"
+                                .formatted(
+                                        other.get().sender(),
+                                        other.get().clusterId(),
+                                        image.clusterId())));
+        return other.get().authenticated() && image.brokers().size() == 1;
     }
 
     private void disk(List<Problem> problems) {

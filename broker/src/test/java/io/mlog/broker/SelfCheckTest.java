@@ -3,6 +3,7 @@ package io.mlog.broker;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import java.util.Optional;
 import io.mlog.broker.life.FencingRecordService;
 import io.mlog.broker.life.FencingRecordService.From;
 import io.mlog.broker.metrics.Metrics;
@@ -52,7 +53,9 @@ class SelfCheckTest {
         directory =
                 DataDirectory.open(
                         store, Path.of("/srv/mlog"), 0, Clock.systemUTC(), new Random(1));
-        check = new SelfCheck(1, directory, () -> disk, hosted, records, () -> image);
+        check =
+                new SelfCheck(
+                        1, directory, () -> disk, hosted, records, () -> image, Optional::empty);
     }
 
     @AfterEach

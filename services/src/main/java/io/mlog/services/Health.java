@@ -5,7 +5,8 @@ import java.util.List;
 /**
  * A broker's view of its own health.
  *
- * @param serves false when it can neither read nor write anything
+ * @param serves false when it can neither read nor write anything, or is a cluster of one beside
+ *     another cluster
  * @param problems the known problems
  */
 public record Health(boolean serves, List<Problem> problems) {
@@ -25,6 +26,9 @@ public record Health(boolean serves, List<Problem> problems) {
 
     /** The kinds of problems, the most serious first. */
     public enum Kind {
+        /** Nodes of another cluster contact this broker: the cluster may be split in two. */
+        OTHER_CLUSTER,
+
         /** The disk has not finished a write for seconds. */
         DISK_STALLED,
         /** There is no space left for records. */

@@ -78,6 +78,14 @@ public final class Settings {
                     false,
                     "Found a new cluster. Implied when there is no peer and the data directory is"
                             + " empty.");
+    public static final Setting<Long> BOOTSTRAP_EXPECT =
+            number(
+                    "bootstrap-expect",
+                    0,
+                    0,
+                    1000,
+                    "",
+                    "Bootstrap one cluster when this many nodes, all named in peer, confirm that they have none. Overrides bootstrap; 0 is off.");
     public static final Setting<List<HostPort>> PEER =
             new Setting<>(
                     "peer",
@@ -471,6 +479,7 @@ public final class Settings {
                     DATA_DIR,
                     NODE_ID,
                     BOOTSTRAP,
+                    BOOTSTRAP_EXPECT,
                     PEER,
                     RACK,
                     CLUSTER_KEY,

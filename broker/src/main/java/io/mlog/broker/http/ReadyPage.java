@@ -14,7 +14,14 @@ final class ReadyPage {
 
     static HttpAnswer of(Health health) {
         List<String> lines = new ArrayList<>();
-        lines.add(health.serves() ? "ready" : "not ready: nothing can be read or written here");
+        boolean otherCluster =
+                health.problems().stream()
+                        .anyMatch(each -> each.kind() == Health.Kind.OTHER_CLUSTER);
+        String reason =
+                otherCluster
+                        ? "another cluster contacts this broker"
+                        : "nothing can be read or written here";
+        lines.add(health.serves() ? "ready" : "not ready: " + reason);
         lines.addAll(health.sentences());
         return HttpAnswer.text(health.serves() ? 200 : 503, String.join("\n", lines));
     }

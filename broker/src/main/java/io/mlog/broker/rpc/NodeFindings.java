@@ -205,7 +205,10 @@ final class NodeFindings {
                         && problem.kind() != Health.Kind.TOO_FEW_IN_SYNC) {
                     findings.add(
                             new Finding(
-                                    Finding.PROBLEM,
+                                    problem.kind() == Health.Kind.OTHER_CLUSTER
+                                                    && services.broker().health().serves()
+                                            ? Finding.WARNING
+                                            : Finding.PROBLEM,
                                     problem.kind().name(),
                                     "broker",
                                     node,
