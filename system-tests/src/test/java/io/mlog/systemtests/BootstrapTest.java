@@ -16,7 +16,7 @@ import org.junit.jupiter.api.io.TempDir;
 /** A first node that loses its disk rejoins its cluster. Real processes. */
 @Timeout(300)
 class BootstrapTest {
-    private static final Duration LIMIT = Duration.ofSeconds(90);
+    private static final Duration LIMIT = Duration.ofSeconds(40);
 
     @TempDir private Path folder;
 
@@ -63,7 +63,16 @@ class BootstrapTest {
             assertThat(first.http("/ready").statusCode()).isEqualTo(503);
             cluster.node(2).process().signal("CONT");
             cluster.node(3).process().signal("CONT");
-            Await.until(LIMIT, "node-1 is ready", () -> first.http("/ready").statusCode() == 200);
+            try {
+                Await.until(
+                        LIMIT, "node-1 is ready", () -> first.http("/ready").statusCode() == 200);
+            } catch (AssertionError e) {
+                throw new AssertionError(
+                        emptied.output()
+                                + cluster.node(2).process().output()
+                                + cluster.node(3).process().output(),
+                        e);
+            }
             assertThat(clusterId(cluster, 1)).isEqualTo(clusterId);
         }
     }

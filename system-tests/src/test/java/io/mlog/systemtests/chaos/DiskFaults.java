@@ -43,14 +43,11 @@ final class DiskFaults {
                 step, "node-1 loses its disk and starts with --bootstrap; the others are paused");
         cluster.kill9(1);
         cluster.wipe(1);
-        cluster.network().open(1);
         for (int peer : cluster.othersThan(1)) {
             cluster.pause(peer);
         }
         BrokerProcess first = cluster.node(1);
-        FutureTask<Duration> start =
-                new FutureTask<>(() ->
-                        first.start(first.launch().with("--bootstrap"), Duration.ofMinutes(2)));
+        FutureTask<Duration> start = new FutureTask<>(() -> cluster.startWith(1, "--bootstrap"));
         Thread.ofPlatform().start(start);
         try {
             Await.until(

@@ -179,6 +179,12 @@ public final class FaultyCluster implements AutoCloseable {
         processes.startAgain(nodes);
     }
 
+    /** Starts a dead node with further flags; returns the time until it was ready. */
+    public Duration startWith(int node, String... flags) throws Exception {
+        network.open(node);
+        return node(node).start(node(node).launch().with(flags), LIMIT.multipliedBy(2));
+    }
+
     /** Stops a node's threads; its connections stay, and nothing answers on them. */
     public void pause(int node) throws IOException, InterruptedException {
         node(node).process().signal("STOP");
