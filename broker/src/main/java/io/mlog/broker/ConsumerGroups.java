@@ -11,6 +11,7 @@ import io.mlog.broker.partition.HostedPartitions;
 import io.mlog.broker.partition.Timer;
 import io.mlog.core.metadata.image.MetadataImage;
 import io.mlog.core.metadata.image.TopicImage;
+import io.mlog.groups.GroupUsage;
 import io.mlog.groups.GroupsConfig;
 import io.mlog.groups.OffsetsTopic;
 import io.mlog.groups.api.NoGroups;
@@ -19,6 +20,7 @@ import io.mlog.groups.embed.GroupConfigTable;
 import io.mlog.services.GroupCaller;
 import io.mlog.services.GroupService;
 import io.mlog.services.MarkerCommand;
+import io.mlog.services.MemoryBudget;
 import io.mlog.services.NewTopic;
 import io.mlog.services.TopicService;
 import java.util.List;
@@ -48,20 +50,22 @@ final class ConsumerGroups implements MetricSource, AutoCloseable {
     /** Completes before the first client is served. */
     private final CompletableFuture<TopicService> clientTopics = new CompletableFuture<>();
 
-    private volatile int groups;
-
     /**
      * Starts nothing yet.
      *
      * @param fatal called with an internal error; the broker then stops
      */
-    ConsumerGroups(BrokerConfig config, HostedPartitions hosted, Consumer<Throwable> fatal) {
+    ConsumerGroups(
+            BrokerConfig config,
+            HostedPartitions hosted,
+            MemoryBudget memory,
+            Consumer<Throwable> fatal) {
         this.config = groupsConfig(config.groups());
         offsetsReplicas = config.groups().offsetsReplicas();
         coordinator =
                 new LocalCoordinator(
                         new HostedLogs(hosted),
-                        logs -> KafkaGroups.start(this.config, logs, this::create),
+                        logs -> KafkaGroups.start(this.config, logs, this::create, memory),
                         turns(),
                         fatal);
     }
@@ -142,22 +146,33 @@ final class ConsumerGroups implements MetricSource, AutoCloseable {
                         OffsetsTopic.configs()),
                 coordinator,
                 NoGroups::handle,
+                NoGroups::whileLoading,
                 barrier,
                 timer);
     }
 
-    /** The coordinator counts the groups in its next turn, so the next scrape shows the number. */
+    /** The number of groups, and how close they are to the memory limit. */
+    GroupUsage usage() {
+        return coordinator.usage();
+    }
+
     @Override
     public void collect(Samples samples) {
-        coordinator.count(number -> groups = number);
+        GroupUsage usage = usage();
         samples.gauge(
                 "mlog_group_coordinator",
                 "1 once this broker has started a coordinator of consumer groups.",
                 coordinator.isPresent() ? 1 : 0);
         samples.gauge(
-                "mlog_groups",
-                "Consumer groups that this broker coordinates, as of the last time that this page was asked for.",
-                groups);
+                "mlog_groups", "Consumer groups that this broker coordinates.", usage.groups());
+        samples.gauge(
+                "mlog_groups_unloaded",
+                "Consumer groups that did not fit into memory and are only on disk.",
+                usage.unloadedGroups());
+        samples.gauge(
+                "mlog_group_memory_ratio",
+                "Memory of the fullest partition of __consumer_offsets that this broker leads, divided by its limit; new groups are rejected at 1.",
+                usage.fullness());
     }
 
     /** A thread that exists only while there is work; at most one turn waits. */

@@ -15,6 +15,8 @@ import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.time.InstantSource;
 import java.util.ArrayList;
+import java.util.Collections;
+import java.util.Iterator;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
@@ -30,6 +32,9 @@ import java.util.function.BooleanSupplier;
 final class GroupLagMetrics implements MetricSource {
     /** Most figures: a page of more is no use to anybody. */
     private static final int MOST = 10_000;
+
+    /** Every figure repeats its group's name, which may have 32,767 characters. */
+    private static final int MAX_GROUP_NAME_LENGTH = 255;
 
     private final BooleanSupplier coordinates;
     private final GroupService groups;
@@ -85,15 +90,35 @@ final class GroupLagMetrics implements MetricSource {
     }
 
     private CompletableFuture<List<Lag>> search() {
-        return groups.list()
-                .thenCompose(all -> {
-                    List<Lag> lags = new ArrayList<>();
-                    CompletableFuture<?> last = CompletableFuture.completedFuture(null);
-                    for (GroupListing each : all) {
-                        last = last.thenCompose(before -> add(each.group(), lags));
-                    }
-                    return last.thenApply(done -> List.copyOf(lags));
-                });
+        CompletableFuture<List<Lag>> done = new CompletableFuture<>();
+        groups.list()
+                .whenComplete((all, failure) ->
+                        searchNext(
+                                all == null
+                                        ? Collections.emptyIterator()
+                                        : all.stream().filter(GroupLagMetrics::isShown).iterator(),
+                                new ArrayList<>(),
+                                done));
+        return done;
+    }
+
+    /** Asking for the offsets of an unloaded group would load it. */
+    private static boolean isShown(GroupListing group) {
+        return !group.state().equals(GroupListing.UNLOADED)
+                && group.group().length() <= MAX_GROUP_NAME_LENGTH;
+    }
+
+    /** One group at a time, until the page is full. */
+    private void searchNext(
+            Iterator<GroupListing> rest, List<Lag> lags, CompletableFuture<List<Lag>> done) {
+        while (rest.hasNext() && lags.size() < MOST) {
+            CompletableFuture<?> added = add(rest.next().group(), lags);
+            if (!added.isDone()) {
+                added.thenRun(() -> searchNext(rest, lags, done));
+                return;
+            }
+        }
+        done.complete(List.copyOf(lags));
     }
 
     /** A group that was deleted meanwhile has no lag. */

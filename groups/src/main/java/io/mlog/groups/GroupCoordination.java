@@ -75,6 +75,9 @@ public interface GroupCoordination extends AutoCloseable {
     /** The groups that are coordinated here. */
     CompletableFuture<List<GroupListing>> list();
 
+    /** The number of groups, and how close they are to the memory limit. */
+    GroupUsage usage();
+
     /** The group's present state; empty when there is no such group. */
     CompletableFuture<Optional<GroupDescription>> describe(String group);
 

@@ -9,4 +9,7 @@ package io.mlog.services;
  *     offsets were committed
  * @param state as Kafka names it, such as {@code Stable} or {@code Empty}
  */
-public record GroupListing(String group, String type, String protocolType, String state) {}
+public record GroupListing(String group, String type, String protocolType, String state) {
+    /** The state of a group that did not fit into memory and is only on disk. */
+    public static final String UNLOADED = "Unknown";
+}

@@ -28,7 +28,9 @@ import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Function;
+import java.util.function.IntPredicate;
 import java.util.function.Supplier;
+import java.util.stream.IntStream;
 
 /**
  * Answers requests about consumer groups: finds the broker that coordinates a group, and passes
@@ -49,10 +51,19 @@ public final class Groups implements GroupService {
     /** Kafka's API key of OffsetFetch. */
     private static final short OFFSET_FETCH = 9;
 
+    private static final short LIST_GROUPS = 16;
+
+    /** See {@link io.mlog.groups.api.NoGroups#whileLoading}. */
+    @FunctionalInterface
+    public interface WhileLoading {
+        Optional<ByteBuffer> respond(GroupRequest request, IntPredicate loading, IntPredicate here);
+    }
+
     private final int brokerId;
     private final TopicService topics;
     private final LocalCoordinator local;
     private final Function<GroupRequest, ByteBuffer> nobodyHere;
+    private final WhileLoading whileLoading;
     private final Timer timer;
     private final InternalTopicCreation offsetsTopic;
     private final Standing standing;
@@ -63,6 +74,7 @@ public final class Groups implements GroupService {
      * @param topics may create {@code __consumer_offsets}
      * @param wanted settings for its creation
      * @param nobodyHere answers on a broker that coordinates no group
+     * @param whileLoading answers while groups of this broker cannot be read yet
      * @param barrier catches up with the metadata, or fails
      * @param timer for the wait until a coordinator has loaded
      */
@@ -72,12 +84,14 @@ public final class Groups implements GroupService {
             NewTopic wanted,
             LocalCoordinator local,
             Function<GroupRequest, ByteBuffer> nobodyHere,
+            WhileLoading whileLoading,
             Supplier<CompletableFuture<Long>> barrier,
             Timer timer) {
         this.brokerId = brokerId;
         this.topics = topics;
         this.local = local;
         this.nobodyHere = nobodyHere;
+        this.whileLoading = whileLoading;
         this.timer = timer;
         this.offsetsTopic = new InternalTopicCreation(topics, wanted);
         this.standing = new Standing(barrier, topics, local, timer);
@@ -85,14 +99,66 @@ public final class Groups implements GroupService {
 
     @Override
     public CompletableFuture<ByteBuffer> handle(GroupRequest request) {
-        return request.apiKey() == OFFSET_FETCH
-                ? standing.isKnown()
-                        .thenCompose(known ->
-                                known
-                                        ? answer(request)
-                                        : CompletableFuture.completedFuture(
-                                                nobodyHere.apply(request)))
-                : answer(request);
+        return switch (request.apiKey()) {
+            case OFFSET_FETCH -> standing.check().thenCompose(verdict -> offsets(request, verdict));
+            case LIST_GROUPS -> local.running().thenCompose(_ -> unlessLoading(request));
+            default -> answer(request);
+        };
+    }
+
+    /**
+     * librdkafka does not send an OffsetFetch request again after NOT_COORDINATOR unless the
+     * coordinator changes, so that error is returned only when another coordinator is likely.
+     */
+    private CompletableFuture<ByteBuffer> offsets(GroupRequest request, Standing.Verdict verdict) {
+        return switch (verdict) {
+            case KNOWN -> local.running().thenCompose(_ -> unlessLoading(request));
+            case UNDECIDED ->
+                    CompletableFuture.completedFuture(
+                            whileLoading
+                                    .respond(request, this::isHere, this::isHere)
+                                    .orElseGet(() -> nobodyHere.apply(request)));
+            case ISOLATED -> CompletableFuture.completedFuture(nobodyHere.apply(request));
+        };
+    }
+
+    /** The coordinator itself knows only the partitions that it was told to lead. */
+    private CompletableFuture<ByteBuffer> unlessLoading(GroupRequest request) {
+        Optional<ByteBuffer> loading =
+                IntStream.range(0, OffsetsTopic.PARTITIONS).anyMatch(this::isAwaited)
+                        ? whileLoading.respond(request, this::isAwaited, this::isHere)
+                        : Optional.empty();
+        return loading.map(CompletableFuture::completedFuture).orElseGet(() -> answer(request));
+    }
+
+    /** Whether this broker leads the partition of the offsets topic, or may be elected next. */
+    private boolean isHere(int number) {
+        return !local.isClosed()
+                && partition(number)
+                        .filter(partition ->
+                                partition.leader() == brokerId
+                                        || (partition.leader() == PartitionImage.NO_LEADER
+                                                && partition.replicas().contains(brokerId)))
+                        .isPresent();
+    }
+
+    /** Whether the partition is here, and the coordinator has not begun to load it. */
+    private boolean isAwaited(int number) {
+        return isHere(number)
+                && partition(number)
+                        .filter(partition -> !local.leads(number, partition.leaderEpoch()))
+                        .isPresent();
+    }
+
+    private boolean isLeader(int number) {
+        return partition(number).filter(partition -> partition.leader() == brokerId).isPresent();
+    }
+
+    private Optional<PartitionImage> partition(int number) {
+        return topics.metadata()
+                .topic(InternalTopics.CONSUMER_OFFSETS)
+                .filter(topic -> number < topic.partitions().size())
+                .map(topic -> topic.partitions().get(number));
     }
 
     private CompletableFuture<ByteBuffer> answer(GroupRequest request) {
@@ -136,9 +202,12 @@ public final class Groups implements GroupService {
 
     @Override
     public CompletableFuture<Map<TopicPartition, CommittedOffset>> committed(String group) {
-        return standing.isKnown()
-                .thenCompose(known ->
-                        known
+        if (!local.isPresent()) {
+            return here(group, coordination -> coordination.committed(group));
+        }
+        return standing.check()
+                .thenCompose(verdict ->
+                        verdict == Standing.Verdict.KNOWN
                                 ? here(group, coordination -> coordination.committed(group))
                                 : CompletableFuture.failedFuture(cutOff(group)));
     }
@@ -151,9 +220,16 @@ public final class Groups implements GroupService {
     @Override
     public CompletableFuture<List<GroupListing>> list() {
         return local.running()
-                .thenCompose(here ->
-                        here.map(GroupCoordination::list)
-                                .orElseGet(() -> CompletableFuture.completedFuture(List.of())));
+                .thenCompose(here -> {
+                    if (IntStream.range(0, OffsetsTopic.PARTITIONS)
+                            .anyMatch(number -> isLeader(number) && isAwaited(number))) {
+                        throw new MlogException(
+                                ErrorCode.COORDINATOR_LOAD_IN_PROGRESS,
+                                "this broker is still loading its consumer groups: try again");
+                    }
+                    return here.map(GroupCoordination::list)
+                            .orElseGet(() -> CompletableFuture.completedFuture(List.of()));
+                });
     }
 
     @Override

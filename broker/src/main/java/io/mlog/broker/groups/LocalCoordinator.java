@@ -6,12 +6,12 @@ import io.mlog.core.metadata.image.TopicImage;
 import io.mlog.groups.CoordinatorLog;
 import io.mlog.groups.CoordinatorLogs;
 import io.mlog.groups.GroupCoordination;
+import io.mlog.groups.GroupUsage;
 import io.mlog.model.ErrorCode;
 import io.mlog.model.InternalTopics;
 import io.mlog.model.MlogException;
 import io.mlog.services.MarkerCommand;
 import java.util.ArrayList;
-import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
@@ -19,10 +19,10 @@ import java.util.Optional;
 import java.util.OptionalInt;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
-import java.util.function.IntConsumer;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -67,7 +67,7 @@ public final class LocalCoordinator implements AutoCloseable {
     // owned by the serial executor
     private @Nullable GroupCoordination coordination;
     private final SubscribableTopics topics = new SubscribableTopics();
-    private final Map<Integer, Integer> led = new HashMap<>();
+    private final Map<Integer, Integer> led = new ConcurrentHashMap<>(); // read by any thread
     private Map<ConfigOwner, Map<String, String>> configured = Map.of();
 
     /**
@@ -143,17 +143,21 @@ public final class LocalCoordinator implements AutoCloseable {
         return present && !closed;
     }
 
-    /**
-     * Passes the number of groups to {@code sink}, some time later; not called without a
-     * coordinator.
-     */
-    public void count(IntConsumer sink) {
-        running()
-                .thenAccept(here ->
-                        here.ifPresent(coordinator ->
-                                coordinator
-                                        .list()
-                                        .thenAccept(groups -> sink.accept(groups.size()))));
+    /** The coordinator's groups and their memory. Any thread. */
+    public GroupUsage usage() {
+        return running()
+                .getNow(Optional.empty())
+                .map(GroupCoordination::usage)
+                .orElse(GroupUsage.NONE);
+    }
+
+    /** Whether the coordinator was told to lead the partition, in that leader epoch or later. */
+    boolean leads(int partition, int leaderEpoch) {
+        return led.getOrDefault(partition, -1) >= leaderEpoch;
+    }
+
+    synchronized boolean isClosed() {
+        return closed;
     }
 
     /** Completes once the coordinator knows every image acted on before the call. */
@@ -270,8 +274,8 @@ public final class LocalCoordinator implements AutoCloseable {
         for (int partition = 0; partition < offsets.partitions().size(); partition++) {
             int epoch = epochOf(partition);
             if (epoch >= 0 && !led.containsKey(partition)) {
-                led.put(partition, epoch);
                 coordinator.becomeLeader(partition, epoch);
+                led.put(partition, epoch);
             }
         }
     }

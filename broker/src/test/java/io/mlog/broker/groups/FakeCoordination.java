@@ -2,6 +2,7 @@ package io.mlog.broker.groups;
 
 import io.mlog.groups.GroupCoordination;
 import io.mlog.groups.GroupTopics;
+import io.mlog.groups.GroupUsage;
 import io.mlog.model.ErrorCode;
 import io.mlog.model.MlogException;
 import io.mlog.model.TopicPartition;
@@ -114,6 +115,11 @@ final class FakeCoordination implements GroupCoordination {
     @Override
     public List<GroupEvent> journal(String group) {
         return List.of(new GroupEvent(1, GroupEvent.Kind.JOINED, 1, group));
+    }
+
+    @Override
+    public GroupUsage usage() {
+        return GroupUsage.NONE;
     }
 
     @Override

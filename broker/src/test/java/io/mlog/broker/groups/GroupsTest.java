@@ -31,6 +31,7 @@ class GroupsTest {
     private static final NewTopic WANTED =
             new NewTopic(InternalTopics.CONSUMER_OFFSETS, 8, 3, List.of(), Map.of());
     private static final short OFFSET_FETCH = 9;
+    private static final int LOADING_BYTES = 2;
     private static final GroupCaller CALLER = new GroupCaller("test", "127.0.0.1");
 
     /** In partition 2. */
@@ -59,6 +60,7 @@ class GroupsTest {
                     WANTED,
                     local,
                     request -> ByteBuffer.allocate(0),
+                    (_, _, _) -> Optional.of(ByteBuffer.allocate(LOADING_BYTES)),
                     this::catchUp,
                     timer);
 
@@ -299,6 +301,12 @@ class GroupsTest {
 
         timer.pass(Standing.WAIT_MS);
 
+        assertThat(kafkas.join().remaining()).isEqualTo(LOADING_BYTES);
+        for (long ms = Standing.WAIT_MS; ms < Standing.ISOLATED_MS; ms += Standing.WAIT_MS) {
+            assertThat(kafkas.join().remaining()).isEqualTo(LOADING_BYTES);
+            kafkas = groups.handle(request(OFFSET_FETCH));
+            timer.pass(Standing.WAIT_MS);
+        }
         assertThat(kafkas.join().remaining()).isZero();
         assertThat(refusal(ours).code()).isEqualTo(ErrorCode.COORDINATOR_NOT_AVAILABLE);
         assertThat(groups.handle(request()).join().remaining())

@@ -1,9 +1,15 @@
 package io.mlog.groups.coordinator;
 
+import io.mlog.groups.OffsetsTopic;
 import io.mlog.groups.api.HashedByIdentity.AnsweredPartition;
 import io.mlog.groups.api.HashedByIdentity.AnsweredTopic;
 import io.mlog.groups.api.HashedByIdentity.DeletedGroup;
+import io.mlog.groups.embed.EmbeddedCoordinator;
+import io.mlog.groups.memory.GroupMemory;
+import io.mlog.groups.memory.HeapCosts;
+import io.mlog.groups.memory.PartitionLedger;
 import io.mlog.model.Operation;
+import io.mlog.model.TopicPartition;
 import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.LinkedHashSet;
@@ -27,33 +33,94 @@ final class Deletions {
     /** A small number, so that names chosen to collide in Kafka's hash table cost little. */
     private static final int GROUPS_AT_ONCE = 20;
 
-    private final JournaledRequests requests;
+    /**
+     * The coordinator writes the tombstones of one deletion in one batch, whose size is limited.
+     */
+    private static final int TOMBSTONE_BYTES_AT_ONCE = 512 << 10;
 
-    Deletions(JournaledRequests requests) {
+    private final JournaledRequests requests;
+    private final GroupMemory memory;
+    private final EmbeddedCoordinator coordinator;
+
+    Deletions(JournaledRequests requests, GroupMemory memory, EmbeddedCoordinator coordinator) {
+        this.memory = memory;
+        this.coordinator = coordinator;
         this.requests = requests;
     }
 
     CompletableFuture<DeleteGroupsResponseData> groups(List<String> names, CallerContext caller) {
         List<String> distinct = new ArrayList<>();
-        DeletableGroupResultCollection denied = new DeletableGroupResultCollection();
+        List<CompletableFuture<DeletableGroupResultCollection>> parts = new ArrayList<>();
         for (String name : new LinkedHashSet<>(names)) {
-            if (caller.allowsOnGroup(Operation.DELETE, name)) {
+            PartitionLedger ledger = memory.find(OffsetsTopic.partitionFor(name));
+            if (!caller.allowsOnGroup(Operation.DELETE, name)) {
+                parts.add(
+                        CompletableFuture.completedFuture(
+                                result(name, Errors.GROUP_AUTHORIZATION_FAILED)));
+            } else if (ledger != null
+                    && !ledger.isUnloaded(name)
+                    && ledger.tombstoneBytes(name) < TOMBSTONE_BYTES_AT_ONCE / GROUPS_AT_ONCE) {
                 distinct.add(name);
             } else {
-                denied.add(
-                        new DeletedGroup()
-                                .setGroupId(name)
-                                .setErrorCode(Errors.GROUP_AUTHORIZATION_FAILED.code()));
+                parts.add(
+                        Futures.asked(() -> alone(name, caller))
+                                .exceptionally(failure -> result(name, Futures.error(failure))));
             }
         }
-        List<CompletableFuture<DeletableGroupResultCollection>> parts = new ArrayList<>();
-        parts.add(CompletableFuture.completedFuture(denied));
         for (int from = 0; from < distinct.size(); from += GROUPS_AT_ONCE) {
             List<String> part =
                     distinct.subList(from, Math.min(from + GROUPS_AT_ONCE, distinct.size()));
             parts.add(requests.deleteGroups(part, caller));
         }
         return Futures.all(parts).thenApply(Deletions::together);
+    }
+
+    /** Deletes a group that is large or unloaded. */
+    private CompletableFuture<DeletableGroupResultCollection> alone(
+            String group, CallerContext caller) {
+        PartitionLedger ledger = memory.ledgerOf(group);
+        if (ledger.isUnloaded(group)) {
+            return coordinator.deleteUnloaded(group).thenApply(_ -> result(group, Errors.NONE));
+        }
+        CompletableFuture<?> smaller = CompletableFuture.completedFuture(null);
+        if (ledger.tombstoneBytes(group) > TOMBSTONE_BYTES_AT_ONCE && !ledger.hasMembers(group)) {
+            for (OffsetDeleteRequestData part : inParts(group, ledger.partitions(group))) {
+                smaller =
+                        smaller.thenCompose(_ -> requests.deleteOffsets(part, caller))
+                                .thenAccept(deleted ->
+                                        Errors.forCode(deleted.errorCode()).maybeThrow());
+            }
+        }
+        return smaller.thenCompose(_ -> requests.deleteGroups(List.of(group), caller));
+    }
+
+    private static List<OffsetDeleteRequestData> inParts(
+            String group, List<TopicPartition> partitions) {
+        List<OffsetDeleteRequestData> parts = new ArrayList<>();
+        long bytes = TOMBSTONE_BYTES_AT_ONCE;
+        for (TopicPartition partition : partitions) {
+            if (bytes >= TOMBSTONE_BYTES_AT_ONCE) {
+                parts.add(new OffsetDeleteRequestData().setGroupId(group));
+                bytes = 0;
+            }
+            OffsetDeleteRequestTopic topic = parts.getLast().topics().find(partition.topic());
+            if (topic == null) {
+                topic = new OffsetDeleteRequestTopic().setName(partition.topic());
+                parts.getLast().topics().add(topic);
+            }
+            topic.partitions()
+                    .add(
+                            new OffsetDeleteRequestPartition()
+                                    .setPartitionIndex(partition.partition()));
+            bytes += HeapCosts.tombstone(group, partition.topic());
+        }
+        return parts;
+    }
+
+    private static DeletableGroupResultCollection result(String group, Errors error) {
+        DeletableGroupResultCollection result = new DeletableGroupResultCollection();
+        result.add(new DeletedGroup().setGroupId(group).setErrorCode(error.code()));
+        return result;
     }
 
     private static DeleteGroupsResponseData together(List<DeletableGroupResultCollection> parts) {

@@ -1,7 +1,9 @@
 package io.mlog.groups.coordinator;
 
+import io.mlog.groups.memory.GroupMemory;
 import io.mlog.model.Operation;
 import io.mlog.services.AuthorizedOperations;
+import io.mlog.services.GroupListing;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
@@ -9,6 +11,7 @@ import java.util.function.BiFunction;
 import java.util.function.Function;
 import java.util.function.UnaryOperator;
 import java.util.stream.Stream;
+import org.apache.kafka.common.errors.ApiException;
 import org.apache.kafka.common.message.ConsumerGroupDescribeRequestData;
 import org.apache.kafka.common.message.ConsumerGroupDescribeResponseData;
 import org.apache.kafka.common.message.DescribeGroupsRequestData;
@@ -25,21 +28,43 @@ import org.apache.kafka.coordinator.group.GroupCoordinator;
  * Kafka, a group whose description would name a topic that the caller may not see is refused.
  */
 final class Descriptions {
-    private final GroupCoordinator coordinator;
 
-    Descriptions(GroupCoordinator coordinator) {
+    private final GroupCoordinator coordinator;
+    private final GroupMemory memory;
+
+    Descriptions(GroupCoordinator coordinator, GroupMemory memory) {
+        this.memory = memory;
         this.coordinator = coordinator;
     }
 
     CompletableFuture<ListGroupsResponseData> list(
             ListGroupsRequestData request, CallerContext caller) {
+        if (memory.isLoading()) {
+            throw Errors.COORDINATOR_LOAD_IN_PROGRESS.exception();
+        }
+        List<ListGroupsResponseData.ListedGroup> unloaded = unloaded(request);
         return coordinator
                 .listGroups(caller, request)
                 .thenApply(all ->
                         all.setGroups(
-                                all.groups().stream()
+                                Stream.concat(all.groups().stream(), unloaded.stream())
                                         .filter(each -> caller.access().seesGroup(each.groupId()))
                                         .toList()));
+    }
+
+    /** Their type and state are not known, so they match no filter. */
+    private List<ListGroupsResponseData.ListedGroup> unloaded(ListGroupsRequestData request) {
+        if (!request.statesFilter().isEmpty() || !request.typesFilter().isEmpty()) {
+            return List.of();
+        }
+        return memory.ledgers().stream()
+                .flatMap(ledger -> ledger.unloaded().stream())
+                .map(group ->
+                        new ListGroupsResponseData.ListedGroup()
+                                .setGroupId(group)
+                                .setGroupType(GroupListing.UNLOADED)
+                                .setGroupState(GroupListing.UNLOADED))
+                .toList();
     }
 
     CompletableFuture<DescribeGroupsResponseData> classic(
@@ -111,7 +136,7 @@ final class Descriptions {
     }
 
     /** Describes the groups that the caller may see, and refuses the others. */
-    private static <G> CompletableFuture<List<G>> allowed(
+    private <G> CompletableFuture<List<G>> allowed(
             List<String> names,
             CallerContext caller,
             Function<List<String>, CompletableFuture<List<G>>> describe,
@@ -120,15 +145,28 @@ final class Descriptions {
         List<String> allowed = new ArrayList<>();
         List<G> denied = new ArrayList<>();
         for (String name : names) {
-            if (caller.allowsOnGroup(Operation.DESCRIBE, name)) {
+            Errors error =
+                    caller.allowsOnGroup(Operation.DESCRIBE, name)
+                            ? availability(name)
+                            : Errors.GROUP_AUTHORIZATION_FAILED;
+            if (error == Errors.NONE) {
                 allowed.add(name);
             } else {
-                denied.add(refused.apply(name, Errors.GROUP_AUTHORIZATION_FAILED));
+                denied.add(refused.apply(name, error));
             }
         }
         return describe.apply(allowed)
                 .thenApply(groups ->
                         Stream.concat(groups.stream().map(told), denied.stream()).toList());
+    }
+
+    /** Tools describe every group, so a description does not load one. */
+    private Errors availability(String group) {
+        try {
+            return memory.ledgerOf(group).isUnloaded(group) ? Errors.POLICY_VIOLATION : Errors.NONE;
+        } catch (ApiException e) {
+            return Errors.forException(e);
+        }
     }
 
     private static Stream<String> topics(ConsumerGroupDescribeResponseData.DescribedGroup group) {

@@ -38,14 +38,19 @@ final class GroupAnswers {
     private final StreamsHeartbeats streams;
 
     GroupAnswers(
-            GroupCoordinator coordinator, JournaledRequests requests, StreamsHeartbeats streams) {
-        descriptions = new Descriptions(coordinator);
+            GroupCoordinator coordinator,
+            JournaledRequests requests,
+            GroupAdmission admission,
+            Descriptions descriptions,
+            Deletions deletions,
+            StreamsHeartbeats streams) {
+        this.descriptions = descriptions;
         this.requests = requests;
         this.streams = streams;
-        commits = new OffsetCommits(requests);
-        transactional = new TransactionalOffsets(coordinator);
-        fetches = new OffsetFetches(coordinator);
-        deletions = new Deletions(requests);
+        this.deletions = deletions;
+        commits = new OffsetCommits(requests, admission);
+        transactional = new TransactionalOffsets(coordinator, admission);
+        fetches = new OffsetFetches(coordinator, admission);
     }
 
     /** The answer; the future never fails. */
@@ -65,7 +70,7 @@ final class GroupAnswers {
             return CompletableFuture.completedFuture(request.refusal(denied));
         }
         return switch (request.message()) {
-            case OffsetCommitRequest commit -> commits.answer(commit, caller, topics);
+            case OffsetCommitRequest commit -> commits.answer(commit, caller, topics, _ -> {});
             case TxnOffsetCommitRequest commit -> transactional.answer(commit, caller, topics);
             case HeartbeatRequest heartbeat -> requests.heartbeat(heartbeat.data(), caller);
             case ConsumerGroupHeartbeatRequest heartbeat ->

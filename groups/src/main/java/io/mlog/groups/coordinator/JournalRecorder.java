@@ -79,18 +79,6 @@ final class JournalRecorder implements RecordObserver {
         journal.loadingEnds(partition, leaderEpoch);
     }
 
-    /**
-     * Commits, records of classic groups, and of KIP-848 groups and Kafka Streams applications:
-     * epoch, members, epoch of the assignment.
-     */
-    @Override
-    public boolean wants(short recordType) {
-        return switch (recordType) {
-            case 0, 1, 2, 3, 5, 6, 17, 19, 20 -> true;
-            default -> false;
-        };
-    }
-
     @Override
     public void loaded(int partition, long atMs, CoordinatorRecord record) {
         written(partition, atMs, record);

@@ -4,6 +4,7 @@ import io.mlog.groups.journal.GroupJournal;
 import io.mlog.groups.journal.OffsetTable;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
+import java.util.function.Supplier;
 import org.apache.kafka.common.message.ConsumerGroupHeartbeatRequestData;
 import org.apache.kafka.common.message.ConsumerGroupHeartbeatResponseData;
 import org.apache.kafka.common.message.DeleteGroupsResponseData.DeletableGroupResultCollection;
@@ -38,8 +39,16 @@ final class JournaledRequests {
 
     private final GroupCoordinator coordinator;
     private final GroupJournal journal;
+    private final GroupAdmission admission;
+    private final MemberAdmission members;
 
-    JournaledRequests(GroupCoordinator coordinator, GroupJournal journal) {
+    JournaledRequests(
+            GroupCoordinator coordinator,
+            GroupJournal journal,
+            GroupAdmission admission,
+            Supplier<TopicDirectory> topics) {
+        this.admission = admission;
+        this.members = new MemberAdmission(coordinator, admission, topics);
         this.coordinator = coordinator;
         this.journal = journal;
     }
@@ -54,7 +63,7 @@ final class JournaledRequests {
                     "member " + request.memberId() + " (" + described(caller) + ")",
                     reason);
         }
-        return coordinator.joinGroup(caller, request, BufferSupplier.NO_CACHING);
+        return members.join(request, caller);
     }
 
     /**
@@ -68,20 +77,19 @@ final class JournaledRequests {
     CompletableFuture<SyncGroupResponseData> sync(
             SyncGroupRequestData request, CallerContext caller) {
         journal.seen(request.groupId(), request.memberId());
-        return coordinator.syncGroup(caller, request, BufferSupplier.NO_CACHING);
+        return members.sync(request, caller);
     }
 
     CompletableFuture<HeartbeatResponseData> heartbeat(
             HeartbeatRequestData request, CallerContext caller) {
         journal.seen(request.groupId(), request.memberId());
-        return coordinator.heartbeat(caller, request);
+        return members.heartbeat(request, caller);
     }
 
     CompletableFuture<ConsumerGroupHeartbeatResponseData> heartbeat(
             ConsumerGroupHeartbeatRequestData request, CallerContext caller) {
         beats(request.groupId(), request.memberId(), request.memberEpoch(), request.instanceId());
-        return coordinator
-                .consumerGroupHeartbeat(caller, request)
+        return members.heartbeat(request, caller)
                 .whenComplete((answer, failure) -> {
                     if (request.memberEpoch() == LEAVE_EPOCH) {
                         journal.leaveAnswered(
@@ -96,8 +104,7 @@ final class JournaledRequests {
     CompletableFuture<StreamsGroupHeartbeatResult> heartbeat(
             StreamsGroupHeartbeatRequestData request, CallerContext caller) {
         beats(request.groupId(), request.memberId(), request.memberEpoch(), request.instanceId());
-        return coordinator
-                .streamsGroupHeartbeat(caller, request)
+        return members.heartbeat(request, caller)
                 .whenComplete((answer, failure) -> {
                     if (request.memberEpoch() == LEAVE_EPOCH) {
                         journal.leaveAnswered(
@@ -119,6 +126,7 @@ final class JournaledRequests {
 
     CompletableFuture<LeaveGroupResponseData> leave(
             LeaveGroupRequestData request, CallerContext caller) {
+        admission.ledgerOf(request.groupId());
         for (MemberIdentity member : request.members()) {
             journal.leaves(
                     request.groupId(),
@@ -178,6 +186,7 @@ final class JournaledRequests {
 
     CompletableFuture<OffsetDeleteResponseData> deleteOffsets(
             OffsetDeleteRequestData request, CallerContext caller) {
+        admission.ledgerOf(request.groupId());
         journal.acts(request.groupId(), described(caller), true);
         return coordinator.deleteOffsets(caller, request, BufferSupplier.NO_CACHING);
     }

@@ -1,12 +1,16 @@
 package io.mlog.groups.coordinator;
 
 import io.mlog.groups.journal.GroupJournal;
+import io.mlog.model.ErrorCode;
+import io.mlog.model.MlogException;
 import io.mlog.model.TopicPartition;
 import io.mlog.services.CommittedOffset;
 import io.mlog.services.GroupCommit;
 import io.mlog.services.GroupMember;
+import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.LinkedHashMap;
+import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
@@ -33,10 +37,16 @@ final class JsonCommits {
     private final GroupCoordinator coordinator;
     private final OffsetCommits commits;
     private final GroupJournal journal;
+    private final GroupAdmission admission;
 
-    JsonCommits(GroupCoordinator coordinator, JournaledRequests requests, GroupJournal journal) {
+    JsonCommits(
+            GroupCoordinator coordinator,
+            JournaledRequests requests,
+            GroupJournal journal,
+            GroupAdmission admission) {
+        this.admission = admission;
         this.coordinator = coordinator;
-        this.commits = new OffsetCommits(requests);
+        this.commits = new OffsetCommits(requests, admission);
         this.journal = journal;
     }
 
@@ -62,10 +72,14 @@ final class JsonCommits {
         CallerContext caller =
                 new CallerContext(commit.caller(), ApiKeys.OFFSET_COMMIT.id, COMMIT_VERSION);
         OffsetCommitRequest message = new OffsetCommitRequest(request, COMMIT_VERSION);
-        return Futures.asked(() -> commits.answer(message, caller, topics))
+        List<String> rejections = new ArrayList<>();
+        return Futures.asked(() -> commits.answer(message, caller, topics, rejections::add))
                 .handle((answer, failure) -> {
                     if (failure != null) {
                         throw Refusals.of(Futures.error(failure), commit.group());
+                    }
+                    if (!rejections.isEmpty()) {
+                        throw new MlogException(ErrorCode.POLICY_VIOLATION, rejections.getFirst());
                     }
                     check(commit, member, answer);
                     return null;
@@ -103,7 +117,11 @@ final class JsonCommits {
         CallerContext caller = CallerContext.ourselves(ApiKeys.OFFSET_FETCH.id, FETCH_VERSION);
         OffsetFetchRequestGroup all =
                 new OffsetFetchRequestGroup().setGroupId(group).setTopics(null);
-        return Futures.asked(() -> coordinator.fetchOffsets(caller, all, false))
+        return Futures.asked(
+                        () -> {
+                            admission.ledgerOf(group);
+                            return coordinator.fetchOffsets(caller, all, false);
+                        })
                 .handle((answer, failure) -> {
                     Errors error =
                             failure == null

@@ -1,6 +1,9 @@
 package io.mlog.groups.coordinator;
 
 import io.mlog.groups.journal.GroupJournal;
+import io.mlog.groups.memory.GroupMemory;
+import io.mlog.model.ErrorCode;
+import io.mlog.model.MlogException;
 import io.mlog.model.TopicPartition;
 import io.mlog.services.GroupDescription;
 import io.mlog.services.GroupListing;
@@ -11,6 +14,7 @@ import java.util.Locale;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import org.apache.kafka.clients.consumer.internals.ConsumerProtocol;
+import org.apache.kafka.common.errors.ApiException;
 import org.apache.kafka.common.message.ConsumerGroupDescribeResponseData;
 import org.apache.kafka.common.message.DescribeGroupsResponseData;
 import org.apache.kafka.common.message.ListGroupsRequestData;
@@ -32,24 +36,37 @@ final class JsonDescriptions {
     private static final short LIST_VERSION = 5;
 
     private final GroupCoordinator coordinator;
-    private final JournaledRequests requests;
+    private final Descriptions descriptions;
+    private final Deletions deletions;
+    private final GroupMemory memory;
     private final GroupJournal journal;
 
     JsonDescriptions(
-            GroupCoordinator coordinator, JournaledRequests requests, GroupJournal journal) {
+            GroupCoordinator coordinator,
+            Descriptions descriptions,
+            Deletions deletions,
+            GroupMemory memory,
+            GroupJournal journal) {
         this.coordinator = coordinator;
-        this.requests = requests;
+        this.descriptions = descriptions;
+        this.deletions = deletions;
+        this.memory = memory;
         this.journal = journal;
     }
 
     CompletableFuture<List<GroupListing>> list() {
         CallerContext caller = CallerContext.ourselves(ApiKeys.LIST_GROUPS.id, LIST_VERSION);
-        return Futures.asked(() -> coordinator.listGroups(caller, new ListGroupsRequestData()))
+        return Futures.asked(() -> descriptions.list(new ListGroupsRequestData(), caller))
                 .handle((answer, failure) -> {
                     Errors error =
                             failure == null
                                     ? Errors.forCode(answer.errorCode())
                                     : Futures.error(failure);
+                    if (error == Errors.COORDINATOR_LOAD_IN_PROGRESS) {
+                        throw new MlogException(
+                                ErrorCode.COORDINATOR_LOAD_IN_PROGRESS,
+                                "this broker is still loading its consumer groups: try again");
+                    }
                     if (error != Errors.NONE) {
                         throw Refusals.of(error, "", "the list");
                     }
@@ -67,6 +84,15 @@ final class JsonDescriptions {
     /** Asks about the group as one of each type: the coordinator finds only the right one. */
     CompletableFuture<Optional<GroupDescription>> describe(String group, TopicDirectory topics) {
         CallerContext caller = CallerContext.ourselves(ApiKeys.CONSUMER_GROUP_DESCRIBE.id, 1);
+        try {
+            if (memory.ledgerOf(group).isUnloaded(group)) {
+                return CompletableFuture.failedFuture(
+                        new MlogException(
+                                ErrorCode.POLICY_VIOLATION, GroupAdmission.notLoaded(group)));
+            }
+        } catch (ApiException e) {
+            return CompletableFuture.failedFuture(Refusals.of(Errors.forException(e), group));
+        }
         return Futures.asked(() -> coordinator.consumerGroupDescribe(caller, List.of(group)))
                 .exceptionally(e -> {
                     throw Refusals.of(Futures.error(e), group);
@@ -189,11 +215,11 @@ final class JsonDescriptions {
 
     CompletableFuture<Void> delete(String group) {
         CallerContext caller = CallerContext.ourselves(ApiKeys.DELETE_GROUPS.id, 2);
-        return Futures.asked(() -> requests.deleteGroups(List.of(group), caller))
+        return Futures.asked(() -> deletions.groups(List.of(group), caller))
                 .handle((answer, failure) -> {
                     Errors error =
                             failure == null
-                                    ? Errors.forCode(answer.iterator().next().errorCode())
+                                    ? Errors.forCode(answer.results().iterator().next().errorCode())
                                     : Futures.error(failure);
                     if (error != Errors.NONE) {
                         throw Refusals.of(error, group);

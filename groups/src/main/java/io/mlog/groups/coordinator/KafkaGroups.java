@@ -3,13 +3,14 @@ package io.mlog.groups.coordinator;
 import io.mlog.groups.CoordinatorLogs;
 import io.mlog.groups.GroupCoordination;
 import io.mlog.groups.GroupTopics;
+import io.mlog.groups.GroupUsage;
 import io.mlog.groups.GroupsConfig;
 import io.mlog.groups.OffsetsTopic;
 import io.mlog.groups.TopicCreation;
 import io.mlog.groups.api.ParsedRequest;
 import io.mlog.groups.embed.EmbeddedCoordinator;
-import io.mlog.groups.embed.RecordObserver;
 import io.mlog.groups.journal.GroupJournal;
+import io.mlog.groups.memory.GroupMemory;
 import io.mlog.model.MlogException;
 import io.mlog.model.TopicPartition;
 import io.mlog.services.CommittedOffset;
@@ -21,6 +22,8 @@ import io.mlog.services.GroupListing;
 import io.mlog.services.GroupMembership;
 import io.mlog.services.GroupRequest;
 import io.mlog.services.MarkerCommand;
+import io.mlog.services.MemoryBudget;
+import io.mlog.services.MemoryKind;
 import java.nio.ByteBuffer;
 import java.time.Duration;
 import java.util.List;
@@ -31,11 +34,17 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import org.apache.kafka.common.protocol.Errors;
 import org.apache.kafka.common.utils.Time;
+import org.apache.kafka.coordinator.group.GroupCoordinator;
+import org.apache.kafka.server.util.timer.SystemTimer;
+import org.apache.kafka.server.util.timer.SystemTimerReaper;
 import org.apache.kafka.server.util.timer.Timer;
 
 /** Runs Kafka's group coordinator: {@link #start} creates it for the broker. */
 public final class KafkaGroups implements GroupCoordination {
     private static final Duration GIVE_UP = Duration.ofSeconds(5);
+
+    /** The journal keeps events in this fraction of the share, on top of it. */
+    private static final int JOURNAL_PARTS_OF_SHARE = 10;
 
     private final GroupJournal journal;
     private final Duration giveUp;
@@ -44,27 +53,62 @@ public final class KafkaGroups implements GroupCoordination {
     private final JsonCommits commits;
     private final JsonHeartbeats heartbeats;
     private final JsonDescriptions descriptions;
+    private final TransactionalOffsets markers;
+    private final GroupMemory memory;
+    private final LargeResponses large;
     private volatile boolean closed;
     private volatile TopicDirectory topics = new TopicDirectory(new GroupTopics(0, Map.of()));
 
-    private KafkaGroups(
-            GroupJournal journal,
-            EmbeddedCoordinator coordinator,
+    /**
+     * Starts a coordinator on any clock. {@link #close} waits for queued work no longer than {@code
+     * giveUp}, by the system's clock.
+     */
+    KafkaGroups(
+            GroupsConfig config,
+            CoordinatorLogs logs,
             TopicCreation creation,
+            MemoryBudget budget,
             Time time,
+            Timer timer,
             Duration giveUp) {
-        this.journal = journal;
         this.giveUp = giveUp;
-        this.coordinator = coordinator;
-        JournaledRequests requests = new JournaledRequests(coordinator.requests(), journal);
+        journal =
+                new GroupJournal(
+                        time::milliseconds,
+                        budget.shareBytes(MemoryKind.GROUPS) / JOURNAL_PARTS_OF_SHARE);
+        memory = new GroupMemory(budget, time::hiResClockMs);
+        large = new LargeResponses(memory, budget);
+        coordinator =
+                new EmbeddedCoordinator(
+                        config,
+                        logs,
+                        new JournalRecorder(journal, config.consumerSessionTimeoutMs()),
+                        memory,
+                        time,
+                        timer);
+        GroupCoordinator service = coordinator.requests();
+        GroupAdmission admission =
+                new GroupAdmission(
+                        memory,
+                        coordinator::reload,
+                        time::hiResClockMs,
+                        config.offsetMetadataMaxBytes());
+        JournaledRequests requests =
+                new JournaledRequests(service, journal, admission, () -> topics);
+        Descriptions described = new Descriptions(service, memory);
+        Deletions deletions = new Deletions(requests, memory, coordinator);
         answers =
                 new GroupAnswers(
-                        coordinator.requests(),
+                        service,
                         requests,
+                        admission,
+                        described,
+                        deletions,
                         new StreamsHeartbeats(requests, journal, creation, time::hiResClockMs));
-        commits = new JsonCommits(coordinator.requests(), requests, journal);
+        markers = new TransactionalOffsets(service, admission);
+        commits = new JsonCommits(service, requests, journal, admission);
         heartbeats = new JsonHeartbeats(requests);
-        descriptions = new JsonDescriptions(coordinator.requests(), requests, journal);
+        descriptions = new JsonDescriptions(service, described, deletions, memory, journal);
     }
 
     /**
@@ -74,36 +118,18 @@ public final class KafkaGroups implements GroupCoordination {
      * @param creation of what Kafka Streams applications need
      */
     public static GroupCoordination start(
-            GroupsConfig config, CoordinatorLogs logs, TopicCreation creation) {
-        GroupJournal journal = new GroupJournal(Time.SYSTEM::milliseconds);
-        RecordObserver watch = new JournalRecorder(journal, config.consumerSessionTimeoutMs());
-        return new KafkaGroups(
-                journal,
-                EmbeddedCoordinator.start(config, logs, watch),
-                creation,
-                Time.SYSTEM,
-                GIVE_UP);
-    }
-
-    /**
-     * The same on any clock; for tests. {@link #close} waits for queued work no longer than {@code
-     * giveUp}, by the system's clock.
-     */
-    static KafkaGroups start(
             GroupsConfig config,
             CoordinatorLogs logs,
             TopicCreation creation,
-            Time time,
-            Timer timer,
-            Duration giveUp) {
-        GroupJournal journal = new GroupJournal(time::milliseconds);
-        RecordObserver watch = new JournalRecorder(journal, config.consumerSessionTimeoutMs());
+            MemoryBudget budget) {
         return new KafkaGroups(
-                journal,
-                EmbeddedCoordinator.start(config, logs, watch, time, timer),
+                config,
+                logs,
                 creation,
-                time,
-                giveUp);
+                budget,
+                Time.SYSTEM,
+                new SystemTimerReaper("group-timer", new SystemTimer("group")),
+                GIVE_UP);
     }
 
     @Override
@@ -118,7 +144,12 @@ public final class KafkaGroups implements GroupCoordination {
             return CompletableFuture.completedFuture(
                     parsed.write(parsed.refusal(Errors.COORDINATOR_NOT_AVAILABLE)));
         }
-        return answers.answer(parsed, topics).thenApply(parsed::write);
+        long bytes = large.bytesOf(parsed.message());
+        if (bytes < 0) {
+            return CompletableFuture.completedFuture(
+                    parsed.write(parsed.refusal(Errors.INVALID_REQUEST)));
+        }
+        return large.build(bytes, () -> answers.answer(parsed, topics).thenApply(parsed::write));
     }
 
     @Override
@@ -151,7 +182,7 @@ public final class KafkaGroups implements GroupCoordination {
 
     @Override
     public CompletableFuture<Void> complete(MarkerCommand marker) {
-        return new TransactionalOffsets(coordinator.requests()).complete(marker);
+        return markers.complete(marker);
     }
 
     @Override
@@ -161,7 +192,7 @@ public final class KafkaGroups implements GroupCoordination {
 
     @Override
     public CompletableFuture<Map<TopicPartition, CommittedOffset>> committed(String group) {
-        return commits.committed(group);
+        return large.build(large.bytesOf(group), () -> commits.committed(group));
     }
 
     @Override
@@ -171,12 +202,17 @@ public final class KafkaGroups implements GroupCoordination {
 
     @Override
     public CompletableFuture<List<GroupListing>> list() {
-        return descriptions.list();
+        return large.build(large.bytesOfList(), descriptions::list);
+    }
+
+    @Override
+    public GroupUsage usage() {
+        return memory.usage();
     }
 
     @Override
     public CompletableFuture<Optional<GroupDescription>> describe(String group) {
-        return descriptions.describe(group, topics);
+        return large.build(large.bytesOf(group), () -> descriptions.describe(group, topics));
     }
 
     @Override

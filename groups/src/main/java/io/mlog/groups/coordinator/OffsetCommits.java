@@ -3,7 +3,10 @@ package io.mlog.groups.coordinator;
 import io.mlog.model.Operation;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
+import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
+import java.util.function.Consumer;
 import org.apache.kafka.common.Uuid;
 import org.apache.kafka.common.message.OffsetCommitRequestData;
 import org.apache.kafka.common.message.OffsetCommitRequestData.OffsetCommitRequestPartition;
@@ -22,13 +25,23 @@ final class OffsetCommits {
     private static final short FIRST_WITH_TOPIC_IDS = 10;
 
     private final JournaledRequests requests;
+    private final GroupAdmission admission;
 
-    OffsetCommits(JournaledRequests requests) {
+    OffsetCommits(JournaledRequests requests, GroupAdmission admission) {
+        this.admission = admission;
         this.requests = requests;
     }
 
+    /**
+     * Commits.
+     *
+     * @param rejection takes the error message if offsets do not fit into memory
+     */
     CompletableFuture<OffsetCommitResponseData> answer(
-            OffsetCommitRequest message, CallerContext caller, TopicDirectory topics) {
+            OffsetCommitRequest message,
+            CallerContext caller,
+            TopicDirectory topics,
+            Consumer<String> rejection) {
         boolean byId = message.version() >= FIRST_WITH_TOPIC_IDS;
         OffsetCommitRequestData request = message.data();
         OffsetCommitResponse.Builder response = OffsetCommitResponse.newBuilder(byId);
@@ -57,8 +70,45 @@ final class OffsetCommits {
         if (known.isEmpty()) {
             return CompletableFuture.completedFuture(response.build().data());
         }
-        return requests.commit(request.setTopics(known), caller)
+        CommitAdmission commit = admission.commit(request.groupId(), false);
+        Map<CommitAdmission.Offset, Errors> errors = commit.admit(offsets(known));
+        if (!errors.isEmpty()) {
+            Optional.ofNullable(commit.rejection()).ifPresent(rejection);
+            known.forEach(topic -> removeRejected(topic, errors, response));
+            known.removeIf(topic -> topic.partitions().isEmpty());
+        }
+        if (known.isEmpty()) {
+            return CompletableFuture.completedFuture(response.build().data());
+        }
+        return commit.send(() -> requests.commit(request.setTopics(known), caller))
                 .thenApply(committed -> response.merge(committed).build().data());
+    }
+
+    private static List<CommitAdmission.Offset> offsets(List<OffsetCommitRequestTopic> topics) {
+        List<CommitAdmission.Offset> offsets = new ArrayList<>();
+        topics.forEach(
+                topic -> topic.partitions().forEach(each -> offsets.add(offset(topic, each))));
+        return offsets;
+    }
+
+    private static CommitAdmission.Offset offset(
+            OffsetCommitRequestTopic topic, OffsetCommitRequestPartition partition) {
+        return new CommitAdmission.Offset(
+                topic.name(), partition.partitionIndex(), partition.committedMetadata());
+    }
+
+    private static void removeRejected(
+            OffsetCommitRequestTopic topic,
+            Map<CommitAdmission.Offset, Errors> errors,
+            OffsetCommitResponse.Builder response) {
+        topic.partitions()
+                .removeIf(partition -> {
+                    Errors error = errors.get(offset(topic, partition));
+                    if (error != null) {
+                        refuse(response, topic, List.of(partition), error);
+                    }
+                    return error != null;
+                });
     }
 
     private static OffsetCommitRequestTopic existing(
@@ -69,6 +119,9 @@ final class OffsetCommits {
         List<OffsetCommitRequestPartition> existing = new ArrayList<>();
         List<OffsetCommitRequestPartition> missing = new ArrayList<>();
         for (OffsetCommitRequestPartition partition : topic.partitions()) {
+            if ("".equals(partition.committedMetadata())) {
+                partition.setCommittedMetadata(""); // the coordinator keeps this object
+            }
             (topics.has(topic.name(), partition.partitionIndex()) ? existing : missing)
                     .add(partition);
         }

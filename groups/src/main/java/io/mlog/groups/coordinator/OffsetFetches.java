@@ -25,8 +25,10 @@ final class OffsetFetches {
     private static final long NO_OFFSET = -1;
 
     private final GroupCoordinator coordinator;
+    private final GroupAdmission admission;
 
-    OffsetFetches(GroupCoordinator coordinator) {
+    OffsetFetches(GroupCoordinator coordinator, GroupAdmission admission) {
+        this.admission = admission;
         this.coordinator = coordinator;
     }
 
@@ -59,7 +61,12 @@ final class OffsetFetches {
                                 group, Errors.GROUP_AUTHORIZATION_FAILED, caller.requestVersion()));
             }
             CompletableFuture<OffsetFetchResponseGroup> answer =
-                    OffsetFetchRequest.requestAllOffsets(group) ? all(group) : named(group);
+                    Futures.asked(() -> {
+                        admission.ledgerOf(group.groupId());
+                        return OffsetFetchRequest.requestAllOffsets(group)
+                                ? all(group)
+                                : named(group);
+                    });
             return answer.exceptionally(e ->
                     OffsetFetchResponse.groupError(
                             group, Futures.error(e), caller.requestVersion()));

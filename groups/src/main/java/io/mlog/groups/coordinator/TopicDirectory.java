@@ -5,6 +5,7 @@ import io.mlog.model.TopicId;
 import java.util.HashMap;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import org.apache.kafka.common.Uuid;
 
 /** The cluster's topics by name and by id, as of one view. Immutable. */
@@ -34,6 +35,16 @@ final class TopicDirectory {
     boolean has(String topic, int partition) {
         GroupTopics.Topic known = byName.get(topic);
         return known != null && partition >= 0 && partition < known.racks().size();
+    }
+
+    /** The number of partitions; 0 for an unknown topic. */
+    int partitions(String topic) {
+        GroupTopics.Topic known = byName.get(topic);
+        return known == null ? 0 : known.racks().size();
+    }
+
+    Set<String> names() {
+        return byName.keySet();
     }
 
     private static Uuid uuid(TopicId id) {

@@ -6,8 +6,10 @@ import io.mlog.model.MlogException;
 import io.mlog.model.Operation;
 import io.mlog.services.MarkerCommand;
 import java.util.List;
+import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import org.apache.kafka.common.TopicPartition;
+import org.apache.kafka.common.errors.ApiException;
 import org.apache.kafka.common.message.TxnOffsetCommitRequestData.TxnOffsetCommitRequestPartition;
 import org.apache.kafka.common.message.TxnOffsetCommitRequestData.TxnOffsetCommitRequestTopic;
 import org.apache.kafka.common.message.TxnOffsetCommitResponseData;
@@ -28,8 +30,10 @@ final class TransactionalOffsets {
     private static final short RAISES_EPOCH = 2;
 
     private final GroupCoordinator coordinator;
+    private final GroupAdmission admission;
 
-    TransactionalOffsets(GroupCoordinator coordinator) {
+    TransactionalOffsets(GroupCoordinator coordinator, GroupAdmission admission) {
+        this.admission = admission;
         this.coordinator = coordinator;
     }
 
@@ -45,11 +49,30 @@ final class TransactionalOffsets {
         if (known.isEmpty()) {
             return CompletableFuture.completedFuture(response.build().data());
         }
-        return coordinator
-                .commitTransactionalOffsets(
-                        caller,
-                        message.data().duplicate().setTopics(known),
-                        BufferSupplier.NO_CACHING)
+        CommitAdmission commit;
+        try {
+            commit = admission.commit(message.data().groupId(), true);
+        } catch (ApiException e) {
+            throw knownTo(message.version(), Errors.forException(e)).exception();
+        }
+        Map<CommitAdmission.Offset, Errors> errors =
+                commit.admit(
+                        known.stream()
+                                .flatMap(topic ->
+                                        topic.partitions().stream()
+                                                .map(each -> offset(topic, each)))
+                                .toList());
+        known.forEach(topic -> removeRejected(topic, errors, message.version(), response));
+        List<TxnOffsetCommitRequestTopic> admitted =
+                known.stream().filter(topic -> !topic.partitions().isEmpty()).toList();
+        if (admitted.isEmpty()) {
+            return CompletableFuture.completedFuture(response.build().data());
+        }
+        return commit.send(() ->
+                        coordinator.commitTransactionalOffsets(
+                                caller,
+                                message.data().duplicate().setTopics(admitted),
+                                BufferSupplier.NO_CACHING))
                 .thenApply(committed -> {
                     committed.topics().stream()
                             .flatMap(topic -> topic.partitions().stream())
@@ -60,6 +83,31 @@ final class TransactionalOffsets {
                                                             Errors.forCode(each.errorCode()))
                                                     .code()));
                     return response.merge(committed).build().data();
+                });
+    }
+
+    private static CommitAdmission.Offset offset(
+            TxnOffsetCommitRequestTopic topic, TxnOffsetCommitRequestPartition partition) {
+        return new CommitAdmission.Offset(
+                topic.name(), partition.partitionIndex(), partition.committedMetadata());
+    }
+
+    private static void removeRejected(
+            TxnOffsetCommitRequestTopic topic,
+            Map<CommitAdmission.Offset, Errors> errors,
+            short version,
+            TxnOffsetCommitResponse.Builder response) {
+        topic.partitions()
+                .removeIf(partition -> {
+                    Errors error = errors.get(offset(topic, partition));
+                    if (error != null) {
+                        response.addPartition(
+                                topic.topicId(),
+                                topic.name(),
+                                partition.partitionIndex(),
+                                knownTo(version, error));
+                    }
+                    return error != null;
                 });
     }
 

@@ -5,14 +5,19 @@ import io.mlog.groups.CoordinatorLogs;
 import io.mlog.groups.GroupTopics;
 import io.mlog.groups.GroupsConfig;
 import io.mlog.groups.OffsetsTopic;
+import io.mlog.groups.memory.GroupMemory;
 import java.util.Map;
 import java.util.Optional;
 import java.util.OptionalInt;
 import java.util.Properties;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.RejectedExecutionException;
+import java.util.concurrent.TimeUnit;
 import org.apache.kafka.common.KafkaException;
 import org.apache.kafka.common.internals.Plugin;
 import org.apache.kafka.common.metrics.Metrics;
+import org.apache.kafka.common.protocol.Errors;
 import org.apache.kafka.common.utils.Time;
 import org.apache.kafka.coordinator.group.GroupConfigManager;
 import org.apache.kafka.coordinator.group.GroupCoordinator;
@@ -20,8 +25,6 @@ import org.apache.kafka.coordinator.group.GroupCoordinatorConfig;
 import org.apache.kafka.coordinator.group.GroupCoordinatorService;
 import org.apache.kafka.coordinator.group.metrics.GroupCoordinatorMetrics;
 import org.apache.kafka.server.share.persister.NoOpStatePersister;
-import org.apache.kafka.server.util.timer.SystemTimer;
-import org.apache.kafka.server.util.timer.SystemTimerReaper;
 import org.apache.kafka.server.util.timer.Timer;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -44,20 +47,30 @@ public final class EmbeddedCoordinator implements AutoCloseable {
     private final GroupCoordinatorService service;
     private final GroupConfigManager configs;
     private final TopicUpdates feed;
+    private final GroupMemory memory;
+    private final LogLoader loader;
+    private final UnloadedDeletion deletion;
+    private final int writeTimeoutMs;
     private volatile boolean closed;
 
-    private EmbeddedCoordinator(
+    /** Starts the coordinator; closing it also closes the timer. */
+    public EmbeddedCoordinator(
             GroupsConfig config,
             CoordinatorLogs logs,
             RecordObserver passing,
+            GroupMemory memory,
             Time time,
             Timer timer) {
+        this.memory = memory;
+        writeTimeoutMs = config.writeTimeoutMs();
+        loader = new LogLoader(logs, tenures, passing, memory, this::reload, time);
+        deletion = new UnloadedDeletion(logs, tenures, memory, time);
         GroupCoordinatorConfig settings = CoordinatorSettings.of(config);
         configs = new GroupConfigManager(settings, CoordinatorSettings.share());
         service =
                 new GroupCoordinatorService.Builder(NO_NODE_ID, settings)
-                        .withWriter(new LogWriter(logs, tenures, passing))
-                        .withLoader(new LogLoader(logs, tenures, passing, time))
+                        .withWriter(new LogWriter(logs, tenures, passing, memory))
+                        .withLoader(loader)
                         .withTime(time)
                         .withTimer(timer)
                         .withCoordinatorRuntimeMetrics(new SilentRuntimeMetrics())
@@ -72,27 +85,6 @@ public final class EmbeddedCoordinator implements AutoCloseable {
                         .build();
         service.startup(() -> OffsetsTopic.PARTITIONS);
         feed = new TopicUpdates(this::apply);
-    }
-
-    /** Starts the coordinator on the system's clock. */
-    public static EmbeddedCoordinator start(
-            GroupsConfig config, CoordinatorLogs logs, RecordObserver passing) {
-        return start(
-                config,
-                logs,
-                passing,
-                Time.SYSTEM,
-                new SystemTimerReaper("group-timer", new SystemTimer("group")));
-    }
-
-    /** Starts the coordinator on any clock; closing it also closes the timer. */
-    public static EmbeddedCoordinator start(
-            GroupsConfig config,
-            CoordinatorLogs logs,
-            RecordObserver passing,
-            Time time,
-            Timer timer) {
-        return new EmbeddedCoordinator(config, logs, passing, time, timer);
     }
 
     /** The object that answers requests. */
@@ -141,7 +133,7 @@ public final class EmbeddedCoordinator implements AutoCloseable {
      * earlier epoch would be refused for ever, and the runtime does not reload by itself for a
      * higher epoch.
      */
-    public void becomeLeader(int partition, int leaderEpoch) {
+    public synchronized void becomeLeader(int partition, int leaderEpoch) {
         if (closed) {
             return;
         }
@@ -151,9 +143,35 @@ public final class EmbeddedCoordinator implements AutoCloseable {
         }
         Integer before = leading.put(partition, leaderEpoch);
         if (before != null) {
-            resign(partition);
+            resign(partition, true);
+        } else {
+            memory.leads(partition, true);
         }
         service.onElection(partition, leaderEpoch);
+    }
+
+    /** Drops the partition's state and loads it again, if this broker leads it. Any thread. */
+    public synchronized void reload(int partition) {
+        Integer epoch = leading.get(partition);
+        if (epoch != null) {
+            becomeLeader(partition, epoch);
+        }
+    }
+
+    /** Deletes a group that did not fit into memory; fails with Kafka's exceptions. */
+    public CompletableFuture<Void> deleteUnloaded(String group) {
+        try {
+            return CompletableFuture.supplyAsync(
+                            () -> deletion.delete(group), loader.betweenLoads())
+                    .thenCompose(committed ->
+                            committed
+                                    .orTimeout(writeTimeoutMs, TimeUnit.MILLISECONDS)
+                                    .exceptionally(_ -> {
+                                        throw Errors.COORDINATOR_NOT_AVAILABLE.exception();
+                                    }));
+        } catch (RejectedExecutionException ended) {
+            return CompletableFuture.failedFuture(Errors.COORDINATOR_NOT_AVAILABLE.exception());
+        }
     }
 
     /**
@@ -163,25 +181,26 @@ public final class EmbeddedCoordinator implements AutoCloseable {
      * @param newEpoch an epoch older than the present leadership ends nothing
      * @return whether the partition was led
      */
-    public boolean stopLeading(int partition, OptionalInt newEpoch) {
+    public synchronized boolean stopLeading(int partition, OptionalInt newEpoch) {
         Integer present = leading.get(partition);
         if (closed || present == null || newEpoch.orElse(present) < present) {
             return false;
         }
         leading.remove(partition);
-        resign(partition);
+        resign(partition, false);
         return true;
     }
 
-    private void resign(int partition) {
+    private void resign(int partition, boolean leadsAgain) {
         tenures.end(partition);
+        memory.leads(partition, leadsAgain);
         service.onResignation(partition, OptionalInt.empty());
     }
 
     /** Unloads every partition, for good: later calls have no effect. */
-    public void stopLeading() {
+    public synchronized void stopLeading() {
         closed = true;
-        leading.keySet().forEach(this::resign);
+        leading.keySet().forEach(partition -> resign(partition, false));
         leading.clear();
     }
 
@@ -189,6 +208,7 @@ public final class EmbeddedCoordinator implements AutoCloseable {
     @Override
     public void close() {
         closed = true;
+        memory.close();
         feed.close();
         service.shutdown();
         feed.await();

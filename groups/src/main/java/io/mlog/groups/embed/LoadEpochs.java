@@ -18,6 +18,7 @@ final class LoadEpochs {
     /** One load, and the leader epoch in which it began. */
     static final class Tenure {
         private final int epoch;
+        private final ShiftedLog log = new ShiftedLog();
         private boolean superseded;
 
         private Tenure(int epoch) {
@@ -26,6 +27,10 @@ final class LoadEpochs {
 
         int epoch() {
             return epoch;
+        }
+
+        ShiftedLog log() {
+            return log;
         }
 
         synchronized boolean superseded() {

@@ -3,12 +3,16 @@ package io.mlog.groups.embed;
 import io.mlog.groups.CoordinatorLog;
 import io.mlog.groups.CoordinatorLogs;
 import io.mlog.groups.embed.LoadEpochs.Tenure;
+import io.mlog.groups.memory.GroupMemory;
+import io.mlog.groups.memory.PartitionLedger;
 import io.mlog.model.MlogException;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.Executor;
 import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.ThreadPoolExecutor;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.LockSupport;
+import java.util.function.IntConsumer;
 import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.utils.Time;
 import org.apache.kafka.coordinator.common.runtime.CoordinatorLoader;
@@ -18,7 +22,8 @@ import org.apache.kafka.coordinator.common.runtime.CoordinatorRecord;
 /**
  * Reads a partition from its beginning to its end, uncommitted tail included, into a coordinator's
  * state. Loads run one after the other on a thread that exists only while there are any. The queue
- * is bounded: one load for each partition, and superseded ones, which end at once.
+ * is bounded: one load for each partition, superseded ones, which end at once, and the deletions of
+ * unloaded groups that clients wait for.
  */
 final class LogLoader implements CoordinatorLoader<CoordinatorRecord> {
     private static final int IDLE_SECONDS = 10;
@@ -29,10 +34,25 @@ final class LogLoader implements CoordinatorLoader<CoordinatorRecord> {
     private final CoordinatorLogs logs;
     private final LoadEpochs tenures;
     private final RecordObserver passing;
+    private final GroupMemory memory;
+    private final IntConsumer reload;
     private final Time time;
     private final ThreadPoolExecutor executor;
 
-    LogLoader(CoordinatorLogs logs, LoadEpochs tenures, RecordObserver passing, Time time) {
+    /**
+     * Starts no thread yet.
+     *
+     * @param reload begins another load of a partition, with an empty state
+     */
+    LogLoader(
+            CoordinatorLogs logs,
+            LoadEpochs tenures,
+            RecordObserver passing,
+            GroupMemory memory,
+            IntConsumer reload,
+            Time time) {
+        this.memory = memory;
+        this.reload = reload;
         this.logs = logs;
         this.tenures = tenures;
         this.passing = passing;
@@ -50,6 +70,22 @@ final class LogLoader implements CoordinatorLoader<CoordinatorRecord> {
 
     @Override
     public CompletableFuture<LoadSummary> load(
+            TopicPartition partition, CoordinatorPlayback<CoordinatorRecord> playback) {
+        memory.loading(partition.partition());
+        CompletableFuture<LoadSummary> done = begin(partition, playback);
+        return done.whenComplete((_, failure) -> {
+            if (failure != null) {
+                memory.loadFailed(partition.partition());
+            }
+        });
+    }
+
+    /** Runs tasks between the loads. */
+    Executor betweenLoads() {
+        return executor;
+    }
+
+    private CompletableFuture<LoadSummary> begin(
             TopicPartition partition, CoordinatorPlayback<CoordinatorRecord> playback) {
         CoordinatorLog log = logs.log(partition.partition()).orElse(null);
         if (log == null) {
@@ -84,9 +120,19 @@ final class LogLoader implements CoordinatorLoader<CoordinatorRecord> {
         }
         try {
             long startMs = time.milliseconds();
-            LogReplay replay = new LogReplay(partition, log, tenure, playback, passing);
-            passing.loading(partition.partition());
-            replay.run();
+            int number = partition.partition();
+            PartitionLedger ledger = memory.newLedger();
+            LogReplay replay = new LogReplay(partition, log, tenure, playback, passing, ledger);
+            passing.loading(number);
+            if (memory.isOversized(number)) {
+                replay.count();
+                memory.select(number, ledger);
+                replay.replaySelected();
+            } else if (!replay.replayAll(memory.roomBytes(number))) {
+                memory.oversized(number);
+                reload.accept(number);
+                return;
+            }
             if (log.leaderEpoch() != tenure.epoch()) {
                 throw KafkaErrors.notLeader(
                         "leadership of " + partition + " ended while it was loaded");
@@ -99,7 +145,8 @@ final class LogLoader implements CoordinatorLoader<CoordinatorRecord> {
                             replay.records(),
                             replay.bytes());
             tenure.unlessSuperseded(() -> {
-                passing.loadingEnds(partition.partition(), tenure.epoch());
+                passing.loadingEnds(number, tenure.epoch());
+                memory.loaded(number, ledger);
                 done.complete(summary);
             });
         } catch (MlogException e) {

@@ -2,8 +2,12 @@ package io.mlog.groups.embed;
 
 import io.mlog.groups.CoordinatorLog;
 import io.mlog.groups.embed.LoadEpochs.Tenure;
+import io.mlog.groups.memory.PartitionLedger;
 import java.nio.ByteBuffer;
+import java.util.HashMap;
+import java.util.Map;
 import org.apache.kafka.common.TopicPartition;
+import org.apache.kafka.common.Uuid;
 import org.apache.kafka.common.record.internal.ControlRecordType;
 import org.apache.kafka.common.record.internal.MemoryRecords;
 import org.apache.kafka.common.record.internal.MutableRecordBatch;
@@ -13,6 +17,8 @@ import org.apache.kafka.coordinator.common.runtime.CoordinatorPlayback;
 import org.apache.kafka.coordinator.common.runtime.CoordinatorRecord;
 import org.apache.kafka.coordinator.common.runtime.Deserializer.UnknownRecordTypeException;
 import org.apache.kafka.coordinator.group.GroupCoordinatorRecordSerde;
+import org.apache.kafka.coordinator.group.generated.OffsetCommitKey;
+import org.apache.kafka.coordinator.group.generated.OffsetCommitValue;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -24,14 +30,14 @@ import org.slf4j.LoggerFactory;
  * the high watermark, once everything below it was replayed; every end of a batch after it, since
  * the high watermark may move there; and some offsets below it, so that records replaced during a
  * long load need not be kept. One thread, used once.
+ *
+ * <p>A partition is normally read once, and counted in its ledger meanwhile. One that does not fit
+ * into memory is read twice: first to count, then to replay the groups that were selected.
  */
 final class LogReplay {
     private static final Logger LOG = LoggerFactory.getLogger(LogReplay.class);
 
     private static final int READ_BYTES = 1 << 20;
-
-    /** The value of Kafka's own loader, where it was measured. */
-    private static final long OFFSETS_BETWEEN_COMMITS = 16_384;
 
     private final TopicPartition partition;
     private final CoordinatorLog log;
@@ -40,6 +46,13 @@ final class LogReplay {
     private final RecordObserver passing;
     private final GroupCoordinatorRecordSerde serde = new GroupCoordinatorRecordSerde();
     private final long highWatermark;
+    private final PartitionLedger ledger;
+
+    /** Every offset has a topic name and a topic id: equal ones share an object. */
+    private final Map<String, String> topicNames = new HashMap<>();
+
+    private final Map<Uuid, Uuid> topicIds = new HashMap<>();
+
     private long written;
     private long committed;
     private long records;
@@ -50,7 +63,9 @@ final class LogReplay {
             CoordinatorLog log,
             Tenure tenure,
             CoordinatorPlayback<CoordinatorRecord> playback,
-            RecordObserver passing) {
+            RecordObserver passing,
+            PartitionLedger ledger) {
+        this.ledger = ledger;
         this.partition = partition;
         this.log = log;
         this.tenure = tenure;
@@ -67,8 +82,34 @@ final class LogReplay {
         return bytes;
     }
 
-    /** Throws when the log cannot be read or contains other records than a coordinator's. */
-    void run() {
+    /**
+     * Counts and replays every record. Like the other readings, it throws when the log cannot be
+     * read or contains other records than a coordinator's.
+     *
+     * @return false when it gave up, because the state would take more than {@code roomBytes}
+     */
+    boolean replayAll(long roomBytes) {
+        read(Pass.ALL, roomBytes);
+        return ledger.totalBytes() <= roomBytes;
+    }
+
+    /** Counts every record and replays none. */
+    void count() {
+        read(Pass.COUNT, Long.MAX_VALUE);
+    }
+
+    /** Replays the records of the groups that the ledger has selected. */
+    void replaySelected() {
+        read(Pass.SELECTED, Long.MAX_VALUE);
+    }
+
+    private enum Pass {
+        ALL,
+        COUNT,
+        SELECTED
+    }
+
+    private void read(Pass pass, long roomBytes) {
         long position = log.startOffset();
         while (position < log.endOffset() && !tenure.superseded()) {
             ByteBuffer read = log.read(position, READ_BYTES);
@@ -76,12 +117,20 @@ final class LogReplay {
                 break;
             }
             bytes += read.remaining();
-            position = replay(read, position);
+            position = read(pass, read, position);
+            if (ledger.totalBytes() > roomBytes) {
+                return;
+            }
+            if (pass != Pass.COUNT && position <= highWatermark) {
+                commit(position);
+            }
         }
-        commit(Math.min(highWatermark, log.endOffset()));
+        if (pass != Pass.COUNT) {
+            commit(Math.min(highWatermark, log.endOffset()));
+        }
     }
 
-    private long replay(ByteBuffer read, long from) {
+    private long read(Pass pass, ByteBuffer read, long from) {
         long position = from;
         for (MutableRecordBatch batch : MemoryRecords.readableRecords(read).batches()) {
             if (tenure.superseded()) {
@@ -91,16 +140,18 @@ final class LogReplay {
                 continue;
             }
             batch.ensureValid();
-            if (batch.nextOffset() > highWatermark) {
+            position = batch.nextOffset();
+            if (pass == Pass.COUNT) {
+                read(pass, batch);
+                continue;
+            }
+            if (position > highWatermark) {
                 commit(Math.min(highWatermark, batch.baseOffset()));
             }
-            replay(batch);
+            read(pass, batch);
             passing.batchEnds(partition.partition());
-            position = batch.nextOffset();
             if (position > highWatermark) {
                 wrote(position);
-            } else if (position - committed >= OFFSETS_BETWEEN_COMMITS) {
-                commit(position);
             }
         }
         if (position == from) {
@@ -115,35 +166,34 @@ final class LogReplay {
         return position;
     }
 
-    private void replay(MutableRecordBatch batch) {
+    private void read(Pass pass, MutableRecordBatch batch) {
         for (Record record : batch) {
             records++;
             if (batch.isControlBatch()) {
-                replayMarker(batch, record);
+                readMarker(pass, batch, record);
             } else {
-                replay(batch, record);
+                read(pass, batch, record);
             }
         }
     }
 
-    private void replayMarker(MutableRecordBatch batch, Record record) {
+    private void readMarker(Pass pass, MutableRecordBatch batch, Record record) {
         ControlRecordType type = ControlRecordType.parse(record.key());
-        if (type == ControlRecordType.COMMIT || type == ControlRecordType.ABORT) {
+        if (type != ControlRecordType.COMMIT && type != ControlRecordType.ABORT) {
+            return;
+        }
+        boolean commit = type == ControlRecordType.COMMIT;
+        if (pass != Pass.SELECTED) {
+            ledger.endTransaction(batch.producerId(), commit);
+        }
+        if (pass != Pass.COUNT) {
             playback.replayEndTransactionMarker(
-                    batch.producerId(),
-                    batch.producerEpoch(),
-                    type == ControlRecordType.COMMIT
-                            ? TransactionResult.COMMIT
-                            : TransactionResult.ABORT);
-            passing.ended(
-                    partition.partition(),
-                    batch.producerId(),
-                    record.timestamp(),
-                    type == ControlRecordType.COMMIT);
+                    batch.producerId(), batch.producerEpoch(), TransactionResult.forId(commit));
+            passing.ended(partition.partition(), batch.producerId(), record.timestamp(), commit);
         }
     }
 
-    private void replay(MutableRecordBatch batch, Record record) {
+    private void read(Pass pass, MutableRecordBatch batch, Record record) {
         CoordinatorRecord decoded;
         try {
             decoded = serde.deserialize(record.key(), record.value());
@@ -156,11 +206,37 @@ final class LogReplay {
                     record.offset());
             return;
         }
+        share(decoded);
+        if (pass != Pass.SELECTED) {
+            ledger.apply(
+                    record.offset(),
+                    record.timestamp(),
+                    batch.producerId(),
+                    decoded,
+                    record.valueSize());
+        }
+        if (pass == Pass.COUNT
+                || (pass == Pass.SELECTED && !ledger.isSelected(record.offset(), decoded.key()))) {
+            return;
+        }
         playback.replay(record.offset(), batch.producerId(), batch.producerEpoch(), decoded);
         if (batch.isTransactional()) {
             passing.staged(partition.partition(), batch.producerId(), decoded);
         } else {
             passing.loaded(partition.partition(), record.timestamp(), decoded);
+        }
+    }
+
+    /** The coordinator keeps the decoded objects, a third of an offset's size without this. */
+    private void share(CoordinatorRecord record) {
+        if (record.key() instanceof OffsetCommitKey key
+                && record.value() != null
+                && record.value().message() instanceof OffsetCommitValue value) {
+            key.setTopic(topicNames.computeIfAbsent(key.topic(), name -> name));
+            value.setTopicId(topicIds.computeIfAbsent(value.topicId(), id -> id));
+            if (value.metadata().isEmpty()) {
+                value.setMetadata("");
+            }
         }
     }
 

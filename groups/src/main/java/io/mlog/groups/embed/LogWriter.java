@@ -1,8 +1,11 @@
 package io.mlog.groups.embed;
 
+import io.mlog.broker.net.Listener;
 import io.mlog.groups.CoordinatorLog;
 import io.mlog.groups.CoordinatorLogs;
 import io.mlog.groups.embed.LoadEpochs.Tenure;
+import io.mlog.groups.memory.GroupMemory;
+import io.mlog.groups.memory.PartitionLedger;
 import io.mlog.model.MlogException;
 import io.mlog.services.ProduceCommand;
 import java.util.Map;
@@ -14,10 +17,12 @@ import org.apache.kafka.common.record.internal.ControlRecordType;
 import org.apache.kafka.common.record.internal.MemoryRecords;
 import org.apache.kafka.common.record.internal.MutableRecordBatch;
 import org.apache.kafka.common.record.internal.Record;
+import org.apache.kafka.coordinator.common.runtime.CoordinatorRecord;
 import org.apache.kafka.coordinator.common.runtime.PartitionWriter;
 import org.apache.kafka.coordinator.group.GroupCoordinatorRecordSerde;
 import org.apache.kafka.storage.internals.log.LogConfig;
 import org.apache.kafka.storage.internals.log.VerificationGuard;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Writes a coordinator's records, only under the leader epoch in which its state was loaded ({@link
@@ -36,11 +41,14 @@ final class LogWriter implements PartitionWriter {
     private final CoordinatorLogs logs;
     private final LoadEpochs tenures;
     private final RecordObserver passing;
+    private final GroupMemory memory;
     private final GroupCoordinatorRecordSerde serde = new GroupCoordinatorRecordSerde();
     private final Map<Listener, CoordinatorLog.Registration> listening = new ConcurrentHashMap<>();
     private final Map<Integer, LogConfig> configs = new ConcurrentHashMap<>();
 
-    LogWriter(CoordinatorLogs logs, LoadEpochs tenures, RecordObserver passing) {
+    LogWriter(
+            CoordinatorLogs logs, LoadEpochs tenures, RecordObserver passing, GroupMemory memory) {
+        this.memory = memory;
         this.logs = logs;
         this.tenures = tenures;
         this.passing = passing;
@@ -52,12 +60,15 @@ final class LogWriter implements PartitionWriter {
      */
     @Override
     public void registerListener(TopicPartition partition, Listener listener) {
+        Tenure tenure = tenure(partition);
         listening.put(
                 listener,
                 log(partition)
                         .onHighWatermark(
-                                tenure(partition).epoch(),
-                                offset -> listener.onHighWatermarkUpdated(partition, offset)));
+                                tenure.epoch(),
+                                offset ->
+                                        listener.onHighWatermarkUpdated(
+                                                partition, tenure.log().highWatermark(offset))));
     }
 
     @Override
@@ -84,10 +95,12 @@ final class LogWriter implements PartitionWriter {
             short transactionVersion) {
         long end;
         try {
+            Tenure tenure = tenure(partition);
             end =
-                    log(partition)
+                    tenure.log()
                             .append(
-                                    tenure(partition).epoch(),
+                                    log(partition),
+                                    tenure.epoch(),
                                     records.buffer().duplicate(),
                                     transactionVersion >= FIRST_MARKER_THAT_RAISES);
         } catch (MlogException e) {
@@ -98,28 +111,43 @@ final class LogWriter implements PartitionWriter {
     }
 
     private void show(int partition, MemoryRecords records) {
+        PartitionLedger ledger = memory.find(partition);
         for (MutableRecordBatch batch : records.batches()) {
             for (Record record : batch) {
                 if (batch.isControlBatch()) {
-                    passing.ended(
-                            partition,
-                            batch.producerId(),
-                            record.timestamp(),
-                            ControlRecordType.parse(record.key()) == ControlRecordType.COMMIT);
-                } else if (batch.isTransactional()) {
-                    passing.staged(
-                            partition,
-                            batch.producerId(),
-                            serde.deserialize(record.key(), record.value()));
-                } else if (passing.wants(record.key().getShort(0))) {
-                    passing.written(
-                            partition,
-                            record.timestamp(),
-                            serde.deserialize(record.key(), record.value()));
+                    boolean commit =
+                            ControlRecordType.parse(record.key()) == ControlRecordType.COMMIT;
+                    if (ledger != null) {
+                        ledger.endTransaction(batch.producerId(), commit);
+                    }
+                    passing.ended(partition, batch.producerId(), record.timestamp(), commit);
+                } else {
+                    show(partition, ledger, batch, record);
                 }
             }
         }
         passing.batchEnds(partition);
+    }
+
+    private void show(
+            int partition,
+            @Nullable PartitionLedger ledger,
+            MutableRecordBatch batch,
+            Record record) {
+        CoordinatorRecord decoded = serde.deserialize(record.key(), record.value());
+        if (ledger != null) {
+            ledger.apply(
+                    record.offset(),
+                    record.timestamp(),
+                    batch.producerId(),
+                    decoded,
+                    record.valueSize());
+        }
+        if (batch.isTransactional()) {
+            passing.staged(partition, batch.producerId(), decoded);
+        } else {
+            passing.written(partition, record.timestamp(), decoded);
+        }
     }
 
     private CoordinatorLog log(TopicPartition partition) {

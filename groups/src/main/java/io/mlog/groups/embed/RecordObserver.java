@@ -16,9 +16,6 @@ public interface RecordObserver {
     /** The whole partition was read, in that leadership of this broker. */
     void loadingEnds(int partition, int leaderEpoch);
 
-    /** Whether written records of that kind are passed to {@link #written}. */
-    boolean wants(short recordType);
-
     /** A record was written; it may not be committed yet. */
     void written(int partition, long atMs, CoordinatorRecord record);
 

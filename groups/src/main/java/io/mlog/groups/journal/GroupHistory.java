@@ -10,6 +10,7 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import java.util.concurrent.atomic.AtomicLong;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -26,7 +27,16 @@ final class GroupHistory {
     /** The Java consumer's reason when its application does not poll. */
     private static final String POLL_TIMEOUT = "poll timeout";
 
+    /** Clients choose the ids and reasons in a sentence. */
+    private static final int MAX_SENTENCE_LENGTH = 2_000;
+
+    private static final int BYTES_PER_EVENT = 80;
+
     private final int maxEvents;
+
+    /** The size of the events of all histories. */
+    private AtomicLong journalBytes;
+
     private final Deque<GroupEvent> events = new ArrayDeque<>();
     private final Map<String, Presence> members = new LinkedHashMap<>();
     private int epoch = NO_EPOCH;
@@ -59,7 +69,8 @@ final class GroupHistory {
      *
      * @param loading whether its records are being read, not written
      */
-    GroupHistory(int maxEvents, boolean loading, long nowMs) {
+    GroupHistory(int maxEvents, AtomicLong journalBytes, boolean loading, long nowMs) {
+        this.journalBytes = journalBytes;
         this.maxEvents = maxEvents;
         this.loading = loading;
         this.lastTouchedMs = nowMs;
@@ -280,7 +291,7 @@ final class GroupHistory {
     /** A member asks to join (again) with a reason, which begins a rebalance. */
     synchronized void joins(String who, String reason) {
         if (cause == null) {
-            cause = who + " asked to join: " + reason;
+            cause = shortened(who + " asked to join: " + reason);
         }
     }
 
@@ -288,7 +299,7 @@ final class GroupHistory {
     synchronized void leaves(String memberId, String instanceId, String reason) {
         Presence member = find(memberId, instanceId);
         if (member != null) {
-            member.leaveReason = reason;
+            member.leaveReason = shortened(reason);
         }
     }
 
@@ -360,10 +371,28 @@ final class GroupHistory {
             return;
         }
         if (events.size() == maxEvents) {
-            events.removeFirst();
+            journalBytes.addAndGet(-bytes(events.removeFirst()));
         }
-        events.addLast(new GroupEvent(atMs, kind, epoch, what));
+        events.addLast(new GroupEvent(atMs, kind, epoch, shortened(what)));
+        journalBytes.addAndGet(bytes(events.getLast()));
         lastTouchedMs = atMs;
+    }
+
+    private static String shortened(String sentence) {
+        return sentence.length() > MAX_SENTENCE_LENGTH
+                ? sentence.substring(0, MAX_SENTENCE_LENGTH) + "..."
+                : sentence;
+    }
+
+    private static long bytes(GroupEvent event) {
+        return BYTES_PER_EVENT + event.what().length();
+    }
+
+    /** The journal does not keep this history any more; later events do not count for it. */
+    synchronized void dropped() {
+        journalBytes.addAndGet(-events.stream().mapToLong(GroupHistory::bytes).sum());
+        events.clear();
+        journalBytes = new AtomicLong();
     }
 
     synchronized List<GroupEvent> events() {

@@ -7,20 +7,24 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Consumer;
 import java.util.function.LongSupplier;
 import org.jspecify.annotations.Nullable;
 
 /**
  * The events of groups that this broker has seen: the last {@value #MAX_EVENTS} events of the
- * {@value #MAX_GROUPS} groups with the latest events. Filled by records, in order for each
- * partition of the offsets topic, and by requests, on any thread. Never blocks for long.
+ * {@value #MAX_GROUPS} groups with the latest events, or of fewer groups when their events are
+ * long. Filled by records, in order for each partition of the offsets topic, and by requests, on
+ * any thread. Never blocks for long.
  */
 public final class GroupJournal {
     static final int MAX_EVENTS = 100;
     static final int MAX_GROUPS = 1_000;
 
     private final LongSupplier nowMs;
+    private final long maxBytes;
+    private final AtomicLong bytes = new AtomicLong();
     private final Map<String, GroupHistory> histories = new ConcurrentHashMap<>();
     private final Partition[] partitions = new Partition[OffsetsTopic.PARTITIONS];
 
@@ -30,8 +34,9 @@ public final class GroupJournal {
         private volatile boolean loading;
     }
 
-    /** An empty journal on that clock. */
-    public GroupJournal(LongSupplier nowMs) {
+    /** An empty journal on that clock, whose events take about {@code maxBytes} at most. */
+    public GroupJournal(LongSupplier nowMs, long maxBytes) {
+        this.maxBytes = maxBytes;
         this.nowMs = nowMs;
         for (int partition = 0; partition < partitions.length; partition++) {
             partitions[partition] = new Partition();
@@ -85,6 +90,7 @@ public final class GroupJournal {
 
     /** Another broker coordinates the partition's groups. */
     public void givenUp(int partition) {
+        partitions[partition].offsets.clear();
         long atMs = nowMs.getAsLong();
         String what = "this broker coordinates the group no more: it lost " + name(partition);
         ofPartition(partition, history -> history.givenUp(atMs, what));
@@ -160,6 +166,9 @@ public final class GroupJournal {
     /** All records of one batch about that group were passed. */
     public void batchEnds(String group, long atMs) {
         known(group, history -> history.batchEnds(atMs));
+        while (bytes.get() > maxBytes && histories.size() > 1) {
+            dropOldest();
+        }
     }
 
     // ---- requests
@@ -224,7 +233,7 @@ public final class GroupJournal {
         }
         boolean loading = partitions[OffsetsTopic.partitionFor(group)].loading;
         return histories.computeIfAbsent(
-                group, name -> new GroupHistory(MAX_EVENTS, loading, nowMs.getAsLong()));
+                group, name -> new GroupHistory(MAX_EVENTS, bytes, loading, nowMs.getAsLong()));
     }
 
     private void dropOldest() {
@@ -233,8 +242,9 @@ public final class GroupJournal {
                         .min(Comparator.comparingLong(entry -> entry.getValue().lastTouchedMs()))
                         .map(Map.Entry::getKey)
                         .orElse(null);
-        if (oldest != null) {
-            histories.remove(oldest);
+        GroupHistory dropped = oldest == null ? null : histories.remove(oldest);
+        if (dropped != null) {
+            dropped.dropped();
         }
     }
 }

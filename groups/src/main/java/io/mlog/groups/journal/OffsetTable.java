@@ -1,66 +1,52 @@
 package io.mlog.groups.journal;
 
 import io.mlog.services.CommittedOffset;
-import java.util.Arrays;
 import java.util.HashMap;
 import java.util.Map;
 import java.util.Optional;
+import org.jspecify.annotations.Nullable;
 
 /**
  * The last written offset for each partition of each group, with its time, which Kafka's
- * coordinator does not return; 16 bytes for a partition. It may be newer than the committed one
+ * coordinator does not return; 20 bytes for a partition. It may be newer than the committed one
  * while a commit is being replicated. Any thread; one lock.
  */
 public final class OffsetTable {
     /** No offset was written. */
     public static final long NONE = -1;
 
-    private final Map<String, Map<String, TopicOffsets>> groups = new HashMap<>();
+    private static final int OFFSET = 0;
+    private static final int TIME = 1;
 
-    /** Offsets and times by partition. */
-    private static final class TopicOffsets {
-        private long[] offsets = {};
-        private long[] times = {};
-
-        long put(int partition, long offset, long atMs) {
-            if (partition >= offsets.length) {
-                int from = offsets.length;
-                offsets = Arrays.copyOf(offsets, partition + 1);
-                times = Arrays.copyOf(times, partition + 1);
-                Arrays.fill(offsets, from, partition + 1, NONE);
-            }
-            long before = offsets[partition];
-            offsets[partition] = offset;
-            times[partition] = atMs;
-            return before;
-        }
-
-        long offset(int partition) {
-            return partition < offsets.length ? offsets[partition] : NONE;
-        }
-
-        boolean isEmpty() {
-            return Arrays.stream(offsets).allMatch(offset -> offset == NONE);
-        }
-    }
+    private final Map<String, Map<String, PartitionTable>> groups = new HashMap<>();
 
     /** Stores a commit and returns the offset before it, or {@link #NONE}. */
     public synchronized long put(
             String group, String topic, int partition, long offset, long atMs) {
-        return groups.computeIfAbsent(group, name -> new HashMap<>())
-                .computeIfAbsent(topic, name -> new TopicOffsets())
-                .put(partition, offset, atMs);
+        PartitionTable table =
+                groups.computeIfAbsent(group, name -> HashMap.newHashMap(1))
+                        .computeIfAbsent(topic, name -> new PartitionTable(2));
+        int row = table.find(partition);
+        long before = row < 0 ? NONE : table.value(row, OFFSET);
+        if (row < 0) {
+            row = table.add(partition);
+        }
+        table.set(row, OFFSET, offset);
+        table.set(row, TIME, atMs);
+        return before;
     }
 
     /** Removes an offset and returns it, or {@link #NONE}. */
     public synchronized long remove(String group, String topic, int partition) {
-        Map<String, TopicOffsets> topics = groups.get(group);
-        TopicOffsets offsets = topics == null ? null : topics.get(topic);
-        if (topics == null || offsets == null || offsets.offset(partition) == NONE) {
+        Map<String, PartitionTable> topics = groups.get(group);
+        PartitionTable table = table(group, topic);
+        int row = table == null ? -1 : table.find(partition);
+        if (topics == null || table == null || row < 0) {
             return NONE;
         }
-        long before = offsets.put(partition, NONE, 0);
-        if (offsets.isEmpty()) {
+        long before = table.value(row, OFFSET);
+        table.remove(row);
+        if (table.size() == 0) {
             topics.remove(topic);
             if (topics.isEmpty()) {
                 groups.remove(group);
@@ -76,20 +62,24 @@ public final class OffsetTable {
 
     /** The last written offset, or {@link #NONE}. */
     public synchronized long offset(String group, String topic, int partition) {
-        Map<String, TopicOffsets> topics = groups.get(group);
-        TopicOffsets offsets = topics == null ? null : topics.get(topic);
-        return offsets == null ? NONE : offsets.offset(partition);
+        PartitionTable table = table(group, topic);
+        int row = table == null ? -1 : table.find(partition);
+        return table == null || row < 0 ? NONE : table.value(row, OFFSET);
     }
 
     /** The last written offset with its time. */
     public synchronized Optional<CommittedOffset> committed(
             String group, String topic, int partition) {
-        Map<String, TopicOffsets> topics = groups.get(group);
-        TopicOffsets offsets = topics == null ? null : topics.get(topic);
-        return offsets == null || offsets.offset(partition) == NONE
+        PartitionTable table = table(group, topic);
+        int row = table == null ? -1 : table.find(partition);
+        return table == null || row < 0 || table.value(row, OFFSET) == NONE
                 ? Optional.empty()
                 : Optional.of(
-                        new CommittedOffset(offsets.offset(partition), offsets.times[partition]));
+                        new CommittedOffset(table.value(row, OFFSET), table.value(row, TIME)));
+    }
+
+    private @Nullable PartitionTable table(String group, String topic) {
+        return groups.getOrDefault(group, Map.of()).get(topic);
     }
 
     /** Removes everything. */

@@ -10,6 +10,7 @@ import io.mlog.model.TopicPartition;
 import io.mlog.services.GroupCaller;
 import io.mlog.services.GroupCommit;
 import io.mlog.services.GroupRequest;
+import io.mlog.services.MemoryBudget;
 import java.nio.ByteBuffer;
 import java.time.Duration;
 import java.util.Collections;
@@ -50,8 +51,12 @@ final class GroupsBroker implements AutoCloseable {
 
     /** A broker that leads nothing yet. */
     GroupsBroker(MemoryLogs logs, GroupsConfig config) {
+        this(logs, config, new MemoryBudget(MemoryBudget.forHeap(256 << 20)));
+    }
+
+    GroupsBroker(MemoryLogs logs, GroupsConfig config, MemoryBudget budget) {
         this.logs = logs;
-        groups = KafkaGroups.start(config, logs, creation, time, time, GIVE_UP);
+        groups = new KafkaGroups(config, logs, creation, budget, time, time, GIVE_UP);
     }
 
     /** A broker that leads every partition, and the topic {@code orders} of 4 partitions. */

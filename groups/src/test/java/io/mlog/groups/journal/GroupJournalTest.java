@@ -12,7 +12,7 @@ import org.junit.jupiter.api.Test;
 /** The journal by itself: what it is told, and what it makes of it. */
 final class GroupJournalTest {
     private long nowMs = 1_000;
-    private final GroupJournal journal = new GroupJournal(() -> nowMs);
+    private final GroupJournal journal = new GroupJournal(() -> nowMs, Long.MAX_VALUE);
 
     private static Member member(String id) {
         return new Member(id, "", "app", "10.0.0.7", 10_000, 60_000);
