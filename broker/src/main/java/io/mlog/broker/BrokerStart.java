@@ -184,7 +184,7 @@ final class BrokerStart {
         ExecutorService recovery = closing.begun(BrokerThreads.forRecovery(storage));
         directory.readAhead(recovery);
         Member member = join(directory);
-        ConsumerGroups groups = new ConsumerGroups(config, hosted, fatal);
+        ConsumerGroups groups = new ConsumerGroups(config, hosted, given.memory(), fatal);
         PartitionServices services = partitionServices(member, groups);
         limitPartitions(directory, member, services.timer());
         Reconciler reconciler = recover(directory, member, services, groups, recovery);
