@@ -41,6 +41,7 @@ final class BrokerTransactions implements AutoCloseable {
                 new CoordinatorContext(
                         brokerId,
                         config.transactions(),
+                        given.memory(),
                         timer,
                         InstantSource.system(),
                         producerIds::next,

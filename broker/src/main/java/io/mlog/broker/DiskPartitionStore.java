@@ -3,6 +3,7 @@ package io.mlog.broker;
 import io.mlog.broker.partition.Partition;
 import io.mlog.broker.partition.PartitionContext;
 import io.mlog.broker.partition.PartitionSettings;
+import io.mlog.broker.partition.ProducerBudget;
 import io.mlog.broker.partition.ReplayedProducers;
 import io.mlog.broker.topics.PartitionStore;
 import io.mlog.core.metadata.image.MetadataImage;
@@ -37,9 +38,6 @@ import org.slf4j.LoggerFactory;
 public final class DiskPartitionStore implements PartitionStore {
     private static final Logger LOG = LoggerFactory.getLogger(DiskPartitionStore.class);
 
-    /** Most idempotent producers remembered for each partition. */
-    private static final int MAX_PRODUCERS = 10_000;
-
     private static final int SNAPSHOT_INTERVAL_BYTES = 64 << 20;
 
     private final DataDirectory directory;
@@ -53,9 +51,10 @@ public final class DiskPartitionStore implements PartitionStore {
     /**
      * The broker's configuration of logs.
      *
+     * @param producers creates the producer state of each partition
      * @param topicDefaults values for what topics do not set
      */
-    public record Tuning(long producerExpirationMs, Supplier<Map<String, String>> topicDefaults) {}
+    public record Tuning(ProducerBudget producers, Supplier<Map<String, String>> topicDefaults) {}
 
     private record Recovered(PartitionLog log, ProducerStates producers) {}
 
@@ -92,7 +91,7 @@ public final class DiskPartitionStore implements PartitionStore {
                 setAside(found);
                 continue;
             }
-            ProducerStates producers = newProducers();
+            ProducerStates producers = tuning.producers.open(found.topicPartition());
             states.add(producers);
             wanted.add(
                     new LogToOpen(
@@ -114,10 +113,12 @@ public final class DiskPartitionStore implements PartitionStore {
         switch (opened) {
             case OpenedLog.Ready ready ->
                     recovered.put(name, new Recovered(ready.log(), producers));
-            case OpenedLog.Failed not ->
-                    failed.put(
-                            name,
-                            new FailedLog(not.partition(), not.reason(), context.timer().nowMs()));
+            case OpenedLog.Failed not -> {
+                producers.account().close();
+                failed.put(
+                        name,
+                        new FailedLog(not.partition(), not.reason(), context.timer().nowMs()));
+            }
         }
     }
 
@@ -150,6 +151,7 @@ public final class DiskPartitionStore implements PartitionStore {
                             .filter(known -> known.replicas().contains(context.self().brokerId()))
                             .isPresent();
             if (!mine) {
+                found.producers.account().close();
                 moved.put(name, found.log);
             }
         });
@@ -209,7 +211,7 @@ public final class DiskPartitionStore implements PartitionStore {
         if (found != null) {
             return partition(name, topic.id(), settings, found.log, found.producers);
         }
-        ProducerStates producers = newProducers();
+        ProducerStates producers = tuning.producers.open(name);
         PartitionLog created =
                 directory.createLog(
                         name,
@@ -229,7 +231,7 @@ public final class DiskPartitionStore implements PartitionStore {
         if (!late.partition().topicId().equals(topic.id())) {
             directory.setAside(late.partition());
         } else if (late.isDue(context.timer().nowMs())) {
-            ProducerStates producers = newProducers();
+            ProducerStates producers = tuning.producers.open(name);
             OpenedLog opened =
                     directory.openAgain(
                             new LogToOpen(
@@ -237,6 +239,7 @@ public final class DiskPartitionStore implements PartitionStore {
                                     logConfig(settings),
                                     new ReplayedProducers(producers, context.clock())));
             if (opened instanceof OpenedLog.Failed still) {
+                producers.account().close();
                 late.failedAgain(still.reason(), context.timer().nowMs());
                 throw new IOException(late.reason());
             }
@@ -270,15 +273,12 @@ public final class DiskPartitionStore implements PartitionStore {
 
     @Override
     public void delete(Partition partition) throws IOException {
+        partition.maintenance().releaseProducers();
         try {
             directory.deleteLog(partition.log());
         } catch (MlogException failure) {
             throw new IOException(failure.reason(), failure);
         }
-    }
-
-    private ProducerStates newProducers() {
-        return new ProducerStates(MAX_PRODUCERS, tuning.producerExpirationMs);
     }
 
     @Override

@@ -4,6 +4,7 @@ import io.mlog.broker.partition.HostedPartitions;
 import io.mlog.broker.partition.ManualTimer;
 import io.mlog.broker.partition.Partition;
 import io.mlog.broker.partition.PartitionContext;
+import io.mlog.broker.partition.ProducerBudget;
 import io.mlog.broker.topics.InMemoryMetadataLog;
 import io.mlog.broker.topics.LogReports;
 import io.mlog.broker.topics.Reconciler;
@@ -20,6 +21,7 @@ import io.mlog.model.TopicIdPartition;
 import io.mlog.model.TopicPartition;
 import io.mlog.records.Codec;
 import io.mlog.records.RecordBatchBuilder;
+import io.mlog.services.MemoryBudget;
 import io.mlog.storage.DataDirectory;
 import io.mlog.storage.memory.MemoryFileStore;
 import io.mlog.storage.memory.MemoryFileStore.Crash;
@@ -99,7 +101,12 @@ abstract class OneOfThreeBrokers {
                         hosted,
                         new DiskPartitionStore(
                                 directory,
-                                new DiskPartitionStore.Tuning(86_400_000, () -> topicDefaults),
+                                new DiskPartitionStore.Tuning(
+                                        new ProducerBudget(
+                                                new MemoryBudget(1 << 30),
+                                                metadata::image,
+                                                86_400_000),
+                                        () -> topicDefaults),
                                 context,
                                 Runnable::run,
                                 (done, total, log) -> {}),

@@ -17,7 +17,7 @@ final class History {
      * Times so short that histories often meet them to the millisecond. Kafka has no bound of
      * memory.
      */
-    static final TransactionLimits LIMITS = new TransactionLimits(30, 60, Long.MAX_VALUE);
+    static final TransactionLimits LIMITS = new TransactionLimits(30, 60);
 
     static final int EVENTS = 50;
 

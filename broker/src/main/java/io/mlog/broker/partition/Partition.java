@@ -147,6 +147,7 @@ public final class Partition implements FetchTarget {
     private void take(Role before, PartitionView view) {
         replica.allInSync(view.isr().size() == view.replicas().size());
         replica.countedOn(view.countsOn(replica.context().self().brokerId()));
+        replica.producers().inSync(view.isr().contains(replica.context().self().brokerId()));
         boolean sameEpoch = view.leaderEpoch() == before.leaderEpoch();
         LeaderReplica leader = before instanceof LeaderReplica former ? former : null;
         if (leads(view)) {

@@ -3,6 +3,7 @@ package io.mlog.broker.partition;
 import io.mlog.broker.flush.FlushShare;
 import io.mlog.broker.flush.FlushTarget;
 import io.mlog.broker.flush.FlushTicket;
+import io.mlog.core.producer.ProducerStates;
 import io.mlog.model.MlogException;
 import io.mlog.storage.compaction.CompactionBacklog;
 import io.mlog.storage.compaction.CompactionConfig;
@@ -12,6 +13,7 @@ import io.mlog.storage.log.RetentionLimits;
 import io.mlog.storage.log.SharedFlush;
 import java.util.List;
 import java.util.Optional;
+import java.util.function.Consumer;
 import java.util.function.LongSupplier;
 import org.jspecify.annotations.Nullable;
 
@@ -141,6 +143,25 @@ public final class PartitionMaintenance implements FlushTarget {
         replica.log().reapDeleted();
         replica.log().unloadIdleSegments();
         return dropped[0];
+    }
+
+    /** Lets the {@link ProducerBudget} evict producers, and limits the guards and late starts. */
+    void evictProducers(Consumer<ProducerStates> eviction) {
+        replica.locked(() -> {
+            if (mayChangeLog()) {
+                eviction.accept(replica.producers());
+            }
+            if (replica.role() instanceof LeaderReplica leader) {
+                leader.admission().limitStarts();
+            } else {
+                replica.producers().account().holdsStarts(0);
+            }
+        });
+    }
+
+    /** Returns the memory of a deleted partition's producers to the budget. */
+    public void releaseProducers() {
+        replica.producers().account().close();
     }
 
     /** Only closed segments are compacted. */

@@ -1,5 +1,6 @@
 package io.mlog.broker.partition;
 
+import io.mlog.core.producer.Arrival;
 import io.mlog.core.producer.LateStarts;
 import io.mlog.core.producer.Marker;
 import io.mlog.core.producer.ProducerStates;
@@ -25,6 +26,7 @@ final class ProducerAdmission {
     ProducerAdmission(ReplicaState replica) {
         this.replica = replica;
         this.producers = replica.producers();
+        producers.account().holdsStarts(0);
     }
 
     /** The outcome for a batch that is not to be appended; null when it is. */
@@ -51,7 +53,7 @@ final class ProducerAdmission {
         }
         return BatchHeader.transactional(batch, at)
                 ? checkInTransaction(producerId, epoch, sequence, origin, nowMs)
-                : checkOutsideTransaction(producerId, sequence, nowMs);
+                : checkOutsideTransaction(producerId, epoch, sequence, nowMs);
     }
 
     /** The same for offsets that the group coordinator is about to write in a transaction. */
@@ -67,8 +69,17 @@ final class ProducerAdmission {
         if (producers.openEpoch(producerId) == epoch) {
             return null;
         }
+        // Even a rejected batch gets its guard, so that no later batch overtakes it.
         TransactionGuards.Guard guard =
                 guards.of(producerId, epoch, sequence, producers.coordinatorEpoch(producerId));
+        limitStarts();
+        AppendOutcome full =
+                producers.knows(producerId, nowMs)
+                        ? null
+                        : checkRoom(producerId, epoch, sequence, nowMs);
+        if (full != null) {
+            return full;
+        }
         if (!guard.isConfirmed()) {
             return new AppendOutcome.Unconfirmed(guard);
         }
@@ -77,9 +88,9 @@ final class ProducerAdmission {
     }
 
     private @Nullable AppendOutcome checkOutsideTransaction(
-            long producerId, int sequence, long nowMs) {
+            long producerId, short epoch, int sequence, long nowMs) {
         if (!producers.knows(producerId, nowMs)) {
-            return outcome(lateStarts.check(producerId, sequence));
+            return checkUnknown(producerId, epoch, sequence, nowMs);
         }
         return producers.openEpoch(producerId) < 0
                 ? null
@@ -89,13 +100,52 @@ final class ProducerAdmission {
                                 .formatted(replica.name(), producerId));
     }
 
+    private @Nullable AppendOutcome checkUnknown(
+            long producerId, short epoch, int sequence, long nowMs) {
+        AppendOutcome objection = checkRoom(producerId, epoch, sequence, nowMs);
+        if (objection == null) {
+            objection = outcome(lateStarts.check(producerId, sequence));
+        } else {
+            lateStarts.forget(producerId);
+        }
+        limitStarts();
+        return objection;
+    }
+
+    /**
+     * Rejects an unknown producer when there is no memory for it. After NOT_ENOUGH_REPLICAS the
+     * Java client and librdkafka know that nothing was written, keep their sequence numbers, and
+     * retry until their delivery timeout.
+     */
+    private @Nullable AppendOutcome checkRoom(
+            long producerId, short epoch, int sequence, long nowMs) {
+        producers.expire(nowMs);
+        return producers
+                .account()
+                .rejection(producerId, sequence > 0 || epoch > 0, producers.size())
+                .map(why ->
+                        new AppendOutcome.Refused(
+                                ErrorCode.NOT_ENOUGH_REPLICAS, replica.name() + ": " + why))
+                .orElse(null);
+    }
+
+    /** Keeps the guards and late starts within the broker's memory for them. */
+    void limitStarts() {
+        int most = producers.account().mostStarts();
+        guards.keep(most);
+        lateStarts.keep(most);
+        producers.account().holdsStarts(guards.size() + lateStarts.size());
+    }
+
     /** The batch has passed and is in the log. */
     void appended(ByteBuffer batch, int at, Origin origin, long nowMs) {
-        ReplayedProducers.add(producers, batch, at, nowMs);
+        ReplayedProducers.add(producers, batch, at, nowMs, Arrival.LIVE);
         if (BatchHeader.control(batch, at)) {
             guards.marked(marker(batch, at, origin));
+            limitStarts();
         } else if (BatchHeader.transactional(batch, at)) {
             guards.opened(BatchHeader.producerId(batch, at));
+            limitStarts();
         }
     }
 

@@ -1,5 +1,6 @@
 package io.mlog.broker.partition;
 
+import io.mlog.core.producer.Arrival;
 import io.mlog.core.producer.ProducerStates;
 import io.mlog.records.BatchHeader;
 import io.mlog.records.MarkerBatch;
@@ -8,6 +9,7 @@ import java.nio.ByteBuffer;
 import java.time.InstantSource;
 import java.util.Map;
 import java.util.Set;
+import java.util.function.Supplier;
 
 /**
  * Saves and rebuilds the sequences of idempotent producers for a log. Called with the partition's
@@ -21,7 +23,7 @@ public final class ReplayedProducers implements ProducerState {
      * Fills {@code states}, which the partition then owns.
      *
      * @param clock gives the append time of every replayed batch, since the log does not store that
-     *     time: a producer may be remembered too long, but is never forgotten too early
+     *     time: a producer may be remembered too long, but does not expire too early
      */
     public ReplayedProducers(ProducerStates states, InstantSource clock) {
         this.states = states;
@@ -39,6 +41,11 @@ public final class ReplayedProducers implements ProducerState {
     }
 
     @Override
+    public Supplier<byte[]> deferredSnapshot() {
+        return states.deferredSnapshot();
+    }
+
+    @Override
     public void reset() {
         states.clear();
     }
@@ -46,6 +53,7 @@ public final class ReplayedProducers implements ProducerState {
     @Override
     public void restore(long offset, ByteBuffer snapshot) {
         states.restore(snapshot);
+        states.shed(states.account().pressure(), clock.millis());
     }
 
     @Override
@@ -66,7 +74,19 @@ public final class ReplayedProducers implements ProducerState {
     @Override
     public void replay(ByteBuffer header, int at) {
         if (BatchHeader.producerId(header, at) != BatchHeader.NO_PRODUCER_ID) {
-            add(states, header, at, clock.millis());
+            long nowMs = clock.millis();
+            boolean old =
+                    BatchHeader.maxTimestamp(header, at) < nowMs - ProducerStates.RETRY_WINDOW_MS;
+            add(states, header, at, nowMs, old ? Arrival.REPLAYED_OLD : Arrival.REPLAYED);
+        }
+    }
+
+    @Override
+    public void copied(ByteBuffer batches, int at) {
+        if (!states.isInSync()) {
+            replay(batches, at);
+        } else if (BatchHeader.producerId(batches, at) != BatchHeader.NO_PRODUCER_ID) {
+            add(states, batches, at, clock.millis(), Arrival.LIVE);
         }
     }
 
@@ -74,7 +94,7 @@ public final class ReplayedProducers implements ProducerState {
      * Adds a producer's batch that has its offsets: the one way for leaders, followers and
      * recovery.
      */
-    static void add(ProducerStates states, ByteBuffer batch, int at, long nowMs) {
+    static void add(ProducerStates states, ByteBuffer batch, int at, long nowMs, Arrival arrival) {
         long producerId = BatchHeader.producerId(batch, at);
         short epoch = BatchHeader.producerEpoch(batch, at);
         long offset = BatchHeader.baseOffset(batch, at);
@@ -82,7 +102,12 @@ public final class ReplayedProducers implements ProducerState {
             MarkerBatch.read(batch, at)
                     .ifPresent(marker ->
                             states.marked(
-                                    producerId, epoch, marker.coordinatorEpoch(), offset, nowMs));
+                                    producerId,
+                                    epoch,
+                                    marker.coordinatorEpoch(),
+                                    offset,
+                                    nowMs,
+                                    arrival));
             return;
         }
         states.appended(
@@ -91,7 +116,8 @@ public final class ReplayedProducers implements ProducerState {
                 BatchHeader.baseSequence(batch, at),
                 BatchHeader.lastOffsetDelta(batch, at) + 1,
                 offset,
-                nowMs);
+                nowMs,
+                arrival);
         if (BatchHeader.transactional(batch, at)) {
             states.joined(producerId, offset);
         }

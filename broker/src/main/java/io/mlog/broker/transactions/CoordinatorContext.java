@@ -2,6 +2,7 @@ package io.mlog.broker.transactions;
 
 import io.mlog.broker.partition.Timer;
 import io.mlog.core.transaction.TransactionLimits;
+import io.mlog.services.MemoryBudget;
 import io.mlog.services.ProducerIdentity;
 import java.time.InstantSource;
 import java.util.concurrent.CompletableFuture;
@@ -16,6 +17,7 @@ import java.util.function.Supplier;
 public record CoordinatorContext(
         int brokerId,
         TransactionLimits limits,
+        MemoryBudget memory,
         Timer timer,
         InstantSource clock,
         Supplier<CompletableFuture<ProducerIdentity>> producerIds,

@@ -16,7 +16,7 @@ import java.util.Optional;
  */
 public final class StateTopic {
     /** Kafka has 50; 8 spread the work over as many brokers as a cluster of ours has. */
-    private static final int PARTITIONS = 8;
+    static final int PARTITIONS = 8;
 
     /** Small, since a new coordinator reads the active segment, which is never compacted. */
     private static final int SEGMENT_BYTES = 16 << 20;

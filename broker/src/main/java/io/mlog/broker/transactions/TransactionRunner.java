@@ -12,6 +12,7 @@ import io.mlog.core.transaction.TransactionalProducer;
 import io.mlog.model.ErrorCode;
 import io.mlog.model.MlogException;
 import io.mlog.model.TopicPartition;
+import io.mlog.services.MemoryKind;
 import io.mlog.services.ProducerIdentity;
 import java.util.Collection;
 import java.util.HashMap;
@@ -40,6 +41,7 @@ import org.slf4j.LoggerFactory;
 final class TransactionRunner {
     private static final Logger LOG = LoggerFactory.getLogger(TransactionRunner.class);
     private static final long READ_AGAIN_MS = 10_000;
+    private static final long WARN_EVERY_MS = 60_000;
     private static final int MOST_EXPIRED_AT_ONCE = 1_000;
 
     /** Longer than markers take; a partition without a leader must not delay the answer further. */
@@ -72,6 +74,8 @@ final class TransactionRunner {
 
     private Phase phase = Phase.LOADING;
     private long lastSerial;
+    private long reportedBytes;
+    private long warnAtMs = Long.MIN_VALUE;
 
     TransactionRunner(
             TopicPartition name,
@@ -106,6 +110,7 @@ final class TransactionRunner {
             context.timer().after(READ_AGAIN_MS, this::load);
             return;
         }
+        reportMemory();
         if (more) {
             context.execute(this::load);
         } else {
@@ -115,6 +120,7 @@ final class TransactionRunner {
 
     private void serve() {
         phase = Phase.SERVING;
+        limitMemory();
         machine.open().forEach(this::pursue);
         requests.ids().forEach(this::release);
     }
@@ -127,6 +133,7 @@ final class TransactionRunner {
     void close() {
         phase = Phase.CLOSED;
         log.close();
+        reportMemory();
         deliveries.values().forEach(delivery -> delivery.done().cancel(false));
         requests.refuseAll(
                 ErrorCode.NOT_COORDINATOR, "this broker does not lead " + name + " any more");
@@ -137,6 +144,7 @@ final class TransactionRunner {
         if (phase != Phase.SERVING) {
             return;
         }
+        limitMemory();
         deadlinesMs.forEach((id, deadlineMs) -> {
             if (deadlineMs <= context.timer().nowMs()) {
                 timeOut(id);
@@ -145,6 +153,29 @@ final class TransactionRunner {
         List.copyOf(deliveries.keySet()).forEach(this::complete);
         machine.expire(nowMs(), MOST_EXPIRED_AT_ONCE)
                 .forEach(tombstone -> append(tombstone, () -> {}));
+    }
+
+    /**
+     * Each partition gets an equal part of the smallest broker's share, so that any one broker can
+     * coordinate all of them after a failover.
+     */
+    private void limitMemory() {
+        machine.limitMemory(
+                context.memory().admissionBytes(MemoryKind.TRANSACTIONS) / StateTopic.PARTITIONS);
+    }
+
+    private void reportMemory() {
+        long bytes = phase == Phase.CLOSED ? 0 : machine.usedBytes();
+        context.memory().add(MemoryKind.TRANSACTIONS, bytes - reportedBytes);
+        reportedBytes = bytes;
+    }
+
+    /** Kafka's responses about transactions have no error message, so the log has it. */
+    private void warnOfMemory(String message) {
+        if (context.timer().nowMs() >= warnAtMs) {
+            warnAtMs = context.timer().nowMs() + WARN_EVERY_MS;
+            LOG.warn("{}: {}", name, message);
+        }
     }
 
     /** In a producer's last epoch the abort takes a fresh id, and is left to the next tick. */
@@ -301,7 +332,12 @@ final class TransactionRunner {
                     request.answer.complete(new ProducerIdentity(producerId, epoch));
             case Step.Refused refused when refused.error() == ErrorCode.CONCURRENT_TRANSACTIONS ->
                     request.hold(refused);
-            case Step.Refused(ErrorCode error, String message) -> request.refuse(error, message);
+            case Step.Refused(ErrorCode error, String message) -> {
+                if (error == ErrorCode.COORDINATOR_NOT_AVAILABLE) {
+                    warnOfMemory(message);
+                }
+                request.refuse(error, message);
+            }
             case Step.NeedsProducerId() ->
                     context.producerIds()
                             .get()
@@ -348,6 +384,7 @@ final class TransactionRunner {
 
     private void committed(Step.Write write) {
         machine.committed(write.id());
+        reportMemory();
         Transaction next = write.next();
         if (next != null) {
             metrics.reached(next.state());

@@ -24,6 +24,7 @@ import io.mlog.model.TopicId;
 import io.mlog.model.TopicPartition;
 import io.mlog.services.Enlistment;
 import io.mlog.services.MarkerCommand;
+import io.mlog.services.MemoryBudget;
 import io.mlog.services.ProducerIdentity;
 import io.mlog.storage.DataDirectory;
 import io.mlog.storage.memory.MemoryFileStore;
@@ -54,6 +55,7 @@ final class CoordinatingBroker implements TransactionPeers, AutoCloseable {
     final List<Sent> sent = new ArrayList<>();
     final CoordinatorContext context;
     final TransactionCoordinator coordinator;
+    final MemoryBudget memory = new MemoryBudget(1 << 30);
     long clockAheadMs;
     boolean flushes = true;
 
@@ -82,6 +84,7 @@ final class CoordinatingBroker implements TransactionPeers, AutoCloseable {
                 new CoordinatorContext(
                         1,
                         TransactionLimits.DEFAULTS,
+                        memory,
                         time,
                         () -> time.instant().plusMillis(clockAheadMs),
                         () ->

@@ -17,6 +17,22 @@ public final class LateStarts {
 
     private final LinkedHashMap<Long, Integer> lastSentBack = new LinkedHashMap<>();
 
+    public int size() {
+        return lastSentBack.size();
+    }
+
+    /** Forgets all but the latest {@code most} producers. */
+    public void keep(int most) {
+        while (lastSentBack.size() > most) {
+            lastSentBack.pollFirstEntry();
+        }
+    }
+
+    /** A batch was rejected for another reason, so the next batch may not be the oldest. */
+    public void forget(long producerId) {
+        lastSentBack.remove(producerId);
+    }
+
     /** Judges the batch of an unknown producer. */
     public SequenceOutcome check(long producerId, int sequence) {
         Integer before = lastSentBack.remove(producerId);
@@ -24,9 +40,7 @@ public final class LateStarts {
             return SequenceOutcome.Accept.INSTANCE;
         }
         lastSentBack.put(producerId, sequence);
-        if (lastSentBack.size() > MOST) {
-            lastSentBack.pollFirstEntry();
-        }
+        keep(MOST);
         // The error after which every client repeats, knowing that nothing was written.
         return new SequenceOutcome.Refuse(
                 ErrorCode.NOT_ENOUGH_REPLICAS,

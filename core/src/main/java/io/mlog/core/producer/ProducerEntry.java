@@ -2,8 +2,8 @@ package io.mlog.core.producer;
 
 /**
  * What one producer has written to a partition: its epoch, its last five batches, and what its
- * transactions left. Kafka's clients may have five batches in flight. Owned by {@link
- * ProducerStates}.
+ * transactions left. Kafka's clients may have five batches in flight. This is the unpacked form of
+ * an entry of the {@link ProducerTable}.
  */
 final class ProducerEntry {
     /** Batches remembered. */
@@ -15,6 +15,7 @@ final class ProducerEntry {
     /** In place of an offset or a coordinator epoch. */
     static final int NONE = -1;
 
+    long producerId;
     short epoch;
     int firstSequence;
     final int[] baseSequences = new int[REMEMBERED];
@@ -22,6 +23,7 @@ final class ProducerEntry {
     final long[] baseOffsets = new long[REMEMBERED];
     int batches;
     long lastAppendMs;
+    Arrival arrival = Arrival.LIVE;
 
     /** First offset of the open transaction, and when that was appended. */
     long openOffset = NONE;
@@ -34,7 +36,8 @@ final class ProducerEntry {
     int coordinatorEpoch = NONE;
 
     /** A producer whose first batch of this epoch starts at {@code firstSequence}. */
-    ProducerEntry(short epoch, int firstSequence) {
+    ProducerEntry(long producerId, short epoch, int firstSequence) {
+        this.producerId = producerId;
         this.epoch = epoch;
         this.firstSequence = firstSequence;
     }

@@ -1,9 +1,6 @@
 package io.mlog.core.producer;
 
 import java.nio.ByteBuffer;
-import java.util.Collection;
-import java.util.LinkedHashMap;
-import java.util.Map;
 import java.util.zip.CRC32C;
 import org.jspecify.annotations.Nullable;
 
@@ -37,7 +34,7 @@ import org.jspecify.annotations.Nullable;
  *   last    4 CRC-32C                   of all before
  * </pre>
  */
-record ProducerSnapshot(Map<Long, ProducerEntry> producers, @Nullable UnstableOffsets unstable) {
+record ProducerSnapshot(ProducerTable producers, @Nullable UnstableOffsets unstable) {
     private static final byte PLAIN = 1;
     private static final byte TRANSACTIONAL = 2;
     private static final int HEADER_BYTES = 5;
@@ -56,13 +53,12 @@ record ProducerSnapshot(Map<Long, ProducerEntry> producers, @Nullable UnstableOf
                             + UNSTABLE_BYTES
                             + unstable.ended().size() * ENDED_BYTES;
         }
-        for (ProducerEntry entry : producers.values()) {
-            size += ENTRY_BYTES + entry.batches * BATCH_BYTES;
-        }
-        byte[] bytes = new byte[size];
+        int[] batches = {0};
+        producers.forEach(entry -> batches[0] += entry.batches);
+        byte[] bytes = new byte[size + producers.size() * ENTRY_BYTES + batches[0] * BATCH_BYTES];
         ByteBuffer out = ByteBuffer.wrap(bytes);
         out.put(unstable == null ? PLAIN : TRANSACTIONAL).putInt(producers.size());
-        producers.forEach((producerId, entry) -> write(out, producerId, entry));
+        producers.forEach(entry -> write(out, entry));
         if (unstable != null) {
             out.putLong(unstable.begin()).putInt(unstable.ended().size());
             unstable.ended()
@@ -72,8 +68,8 @@ record ProducerSnapshot(Map<Long, ProducerEntry> producers, @Nullable UnstableOf
         return bytes;
     }
 
-    private void write(ByteBuffer out, long producerId, ProducerEntry entry) {
-        out.putLong(producerId)
+    private void write(ByteBuffer out, ProducerEntry entry) {
+        out.putLong(entry.producerId)
                 .putShort(entry.epoch)
                 .putInt(entry.firstSequence)
                 .putLong(entry.lastAppendMs)
@@ -116,13 +112,13 @@ record ProducerSnapshot(Map<Long, ProducerEntry> producers, @Nullable UnstableOf
 
     private static ProducerSnapshot body(ByteBuffer in, boolean transactional) {
         int count = in.getInt();
-        Map<Long, ProducerEntry> producers = new LinkedHashMap<>();
+        ProducerTable producers = new ProducerTable();
         for (int i = 0; i < count; i++) {
             needs(in, ENTRY_BYTES);
             long producerId = in.getLong();
-            producers.put(producerId, entry(in, producerId, transactional));
+            producers.put(entry(in, producerId, transactional));
         }
-        UnstableOffsets unstable = transactional ? unstable(in, producers.values()) : null;
+        UnstableOffsets unstable = transactional ? unstable(in, producers) : null;
         if (producers.size() != count || in.hasRemaining()) {
             throw new IllegalArgumentException(
                     "the producer snapshot says it has %d producers, has %d and %d bytes after them"
@@ -131,21 +127,24 @@ record ProducerSnapshot(Map<Long, ProducerEntry> producers, @Nullable UnstableOf
         return new ProducerSnapshot(producers, unstable);
     }
 
-    private static UnstableOffsets unstable(ByteBuffer in, Collection<ProducerEntry> producers) {
+    private static UnstableOffsets unstable(ByteBuffer in, ProducerTable producers) {
         needs(in, UNSTABLE_BYTES);
         UnstableOffsets unstable = new UnstableOffsets(in.getLong());
         for (int left = in.getInt(); left > 0; left--) {
             needs(in, ENDED_BYTES);
             unstable.ended(in.getLong(), in.getLong());
         }
-        producers.stream()
-                .filter(ProducerEntry::isInTransaction)
-                .forEach(entry -> unstable.opened(entry.openOffset));
+        producers.forEach(entry -> {
+            if (entry.isInTransaction()) {
+                unstable.opened(entry.openOffset);
+            }
+        });
         return unstable;
     }
 
     private static ProducerEntry entry(ByteBuffer in, long producerId, boolean transactional) {
-        ProducerEntry entry = new ProducerEntry(in.getShort(), in.getInt());
+        ProducerEntry entry = new ProducerEntry(producerId, in.getShort(), in.getInt());
+        entry.arrival = Arrival.REPLAYED;
         entry.lastAppendMs = in.getLong();
         int batches = in.get();
         if (batches < (transactional ? 0 : 1) || batches > ProducerEntry.REMEMBERED) {

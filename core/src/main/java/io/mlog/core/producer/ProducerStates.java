@@ -2,14 +2,14 @@ package io.mlog.core.producer;
 
 import io.mlog.model.ErrorCode;
 import java.nio.ByteBuffer;
-import java.util.Comparator;
+import java.util.ArrayList;
 import java.util.HashMap;
-import java.util.Iterator;
-import java.util.LinkedHashMap;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
-import java.util.stream.Collectors;
+import java.util.TreeMap;
+import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -22,27 +22,44 @@ import org.jspecify.annotations.Nullable;
  * is refused as a duplicate, a higher epoch starts at 0, and an unknown producer may start anywhere
  * (but see {@link LateStarts}).
  *
- * <p>Bounds: the least recently active producers are forgotten beyond the limit, and those that
- * have been silent for the expiration time; never one whose transaction is open, which its
- * coordinator ends in time.
+ * <p>Bounds: a producer is forgotten when it has been idle for the expiration time. A producer that
+ * has been idle for the {@link #RETRY_WINDOW_MS retry window} is evicted earlier when the partition
+ * or the broker has too many. A producer with an open transaction is never evicted. The leader
+ * rejects new producers before active ones would have to go: see {@link ProducerAccount}.
  */
 public final class ProducerStates {
-    /** In the order of their last append; reads do not change it. */
-    private final LinkedHashMap<Long, ProducerEntry> producers = new LinkedHashMap<>();
+    /**
+     * How long after its last batch a producer may still retry that batch. This is the default
+     * delivery timeout of librdkafka; that of the Java client is two minutes.
+     */
+    public static final long RETRY_WINDOW_MS = 5 * 60_000;
+
+    /** Beyond this number, a partition keeps only producers that are within the retry window. */
+    public static final int MOST_IDLE = 10_000;
 
     private final int limit;
     private final long expirationMs;
+    private final ProducerAccount account;
+    private ProducerTable producers = new ProducerTable();
+    private long reportedBytes;
+    private boolean inSync;
 
     /** Null while the partition has not seen a transaction. */
     private @Nullable UnstableOffsets unstable;
 
+    /** No producers yet, and no memory budget. */
+    public ProducerStates(int limit, long expirationMs) {
+        this(limit, expirationMs, ProducerAccount.UNLIMITED);
+    }
+
     /**
      * No producers yet.
      *
-     * @param limit most producers remembered, at least 1
+     * @param limit most producers remembered, at least 1; more than a leader admits, so only a
+     *     replay reaches it
      * @param expirationMs how long a silent producer is remembered
      */
-    public ProducerStates(int limit, long expirationMs) {
+    public ProducerStates(int limit, long expirationMs, ProducerAccount account) {
         if (limit < 1 || expirationMs < 1) {
             throw new IllegalArgumentException(
                     "limit "
@@ -53,6 +70,20 @@ public final class ProducerStates {
         }
         this.limit = limit;
         this.expirationMs = expirationMs;
+        this.account = account;
+    }
+
+    public ProducerAccount account() {
+        return account;
+    }
+
+    /** Whether the replica is in the ISR, so that copied batches arrive {@link Arrival#LIVE}. */
+    public boolean isInSync() {
+        return inSync;
+    }
+
+    public void inSync(boolean now) {
+        inSync = now;
     }
 
     /** How many producers are remembered. */
@@ -67,7 +98,7 @@ public final class ProducerStates {
      */
     public SequenceOutcome check(
             long producerId, short epoch, int baseSequence, int count, long nowMs) {
-        ProducerEntry entry = producers.get(producerId);
+        ProducerEntry entry = producers.find(producerId);
         if (entry == null || isExpired(entry, nowMs)) {
             return SequenceOutcome.Accept.INSTANCE;
         }
@@ -97,7 +128,7 @@ public final class ProducerStates {
 
     /** Whether the producer's next sequence is known. */
     public boolean knows(long producerId, long nowMs) {
-        ProducerEntry entry = producers.get(producerId);
+        ProducerEntry entry = producers.find(producerId);
         return entry != null && !isExpired(entry, nowMs);
     }
 
@@ -107,7 +138,7 @@ public final class ProducerStates {
 
     /** Judges a batch without sequences of its own, as the group coordinator writes them. */
     public SequenceOutcome checkEpoch(long producerId, short epoch) {
-        ProducerEntry entry = producers.get(producerId);
+        ProducerEntry entry = producers.find(producerId);
         return entry != null && epoch < entry.epoch
                 ? fenced(producerId, epoch, entry)
                 : SequenceOutcome.Accept.INSTANCE;
@@ -126,7 +157,7 @@ public final class ProducerStates {
 
     /** Judges a marker. A repeated one passes, unless the transaction after it has begun. */
     public SequenceOutcome checkMarker(Marker marker) {
-        ProducerEntry entry = producers.get(marker.producerId());
+        ProducerEntry entry = producers.find(marker.producerId());
         if (entry == null) {
             return SequenceOutcome.Accept.INSTANCE;
         }
@@ -181,18 +212,40 @@ public final class ProducerStates {
             int count,
             long baseOffset,
             long nowMs) {
+        appended(producerId, epoch, baseSequence, count, baseOffset, nowMs, Arrival.LIVE);
+    }
+
+    /** The same for a batch that may be older than {@code nowMs}. */
+    public void appended(
+            long producerId,
+            short epoch,
+            int baseSequence,
+            int count,
+            long baseOffset,
+            long nowMs,
+            Arrival arrival) {
         if (producerId < 0) {
             return;
         }
-        ProducerEntry entry = producers.get(producerId);
+        ProducerEntry entry = producers.find(producerId);
         if (entry == null || isExpired(entry, nowMs)) {
-            entry = new ProducerEntry(epoch, baseSequence);
+            entry = new ProducerEntry(producerId, epoch, baseSequence);
         } else if (entry.epoch != epoch || entry.nextSequence() != baseSequence) {
             entry.restart(epoch, baseSequence);
         }
         entry.add(baseSequence, count, baseOffset, nowMs);
-        producers.putLast(producerId, entry);
+        entry.arrival = arrival;
+        store(entry, nowMs);
+    }
+
+    /** A table grows in steps, so the work of {@link #shed} is constant per batch on average. */
+    private void store(ProducerEntry entry, long nowMs) {
+        long before = producers.heapBytes();
+        producers.put(entry);
         expire(nowMs);
+        if (producers.heapBytes() > before) {
+            shed(account.pressure(), nowMs);
+        }
     }
 
     /**
@@ -200,20 +253,41 @@ public final class ProducerStates {
      * transaction.
      */
     public void joined(long producerId, long baseOffset) {
-        ProducerEntry entry = producers.get(producerId);
+        ProducerEntry entry = producers.find(producerId);
         if (entry != null && !entry.isInTransaction()) {
             entry.openOffset = baseOffset;
             entry.openedMs = entry.lastAppendMs;
             unstableFrom(baseOffset).opened(baseOffset);
+            producers.put(entry);
+            report();
         }
     }
 
-    /** Records a marker that was appended or found in the log. */
+    /** Records a marker that was appended. */
     public void marked(
             long producerId, short epoch, int coordinatorEpoch, long offset, long nowMs) {
-        ProducerEntry entry =
-                producers.computeIfAbsent(producerId, id -> new ProducerEntry(epoch, 0));
+        marked(producerId, epoch, coordinatorEpoch, offset, nowMs, Arrival.LIVE);
+    }
+
+    /**
+     * Records a marker that was appended or found in the log. A marker cannot be rejected, so one
+     * of an unknown producer, which ends nothing here, is remembered only while there is room.
+     */
+    public void marked(
+            long producerId,
+            short epoch,
+            int coordinatorEpoch,
+            long offset,
+            long nowMs,
+            Arrival arrival) {
         UnstableOffsets offsets = unstableFrom(offset);
+        ProducerEntry entry = producers.find(producerId);
+        if (entry == null) {
+            if (!account.hasRoomForMarker(size())) {
+                return;
+            }
+            entry = new ProducerEntry(producerId, epoch, 0);
+        }
         if (entry.isInTransaction()) {
             offsets.ended(entry.openOffset, offset);
             entry.openOffset = ProducerEntry.NONE;
@@ -224,8 +298,8 @@ public final class ProducerStates {
         entry.markerOffset = offset;
         entry.coordinatorEpoch = coordinatorEpoch;
         entry.lastAppendMs = nowMs;
-        producers.putLast(producerId, entry);
-        expire(nowMs);
+        entry.arrival = arrival;
+        store(entry, nowMs);
     }
 
     private UnstableOffsets unstableFrom(long offset) {
@@ -237,13 +311,13 @@ public final class ProducerStates {
 
     /** The epoch of the producer's open transaction; -1 when it has none. */
     public int openEpoch(long producerId) {
-        ProducerEntry entry = unstable == null ? null : producers.get(producerId);
+        ProducerEntry entry = unstable == null ? null : producers.find(producerId);
         return entry != null && entry.isInTransaction() ? entry.epoch : ProducerEntry.NONE;
     }
 
     /** The coordinator epoch of the producer's last marker; -1 without one. */
     public int coordinatorEpoch(long producerId) {
-        ProducerEntry entry = producers.get(producerId);
+        ProducerEntry entry = producers.find(producerId);
         return entry == null ? ProducerEntry.NONE : entry.coordinatorEpoch;
     }
 
@@ -252,7 +326,12 @@ public final class ProducerStates {
      * below it has a committed marker.
      */
     public long advance(long highWatermark) {
-        return unstable == null ? highWatermark : unstable.advance(highWatermark);
+        if (unstable == null) {
+            return highWatermark;
+        }
+        long stable = unstable.advance(highWatermark);
+        report();
+        return stable;
     }
 
     /** No batch below this offset is transactional; {@link Long#MAX_VALUE} when none is. */
@@ -263,36 +342,87 @@ public final class ProducerStates {
     /** Forgets the open transactions: their batches have left the log, and maybe their markers. */
     public void forgetOpenTransactions() {
         if (unstable != null) {
-            producers.values().forEach(entry -> entry.openOffset = ProducerEntry.NONE);
+            ProducerTable closed = new ProducerTable();
+            producers.forEach(entry -> {
+                entry.openOffset = ProducerEntry.NONE;
+                closed.put(entry);
+            });
+            producers = closed;
             unstable = new UnstableOffsets(unstable.begin());
+            report();
         }
     }
 
     /**
      * Forgets the producers that have been silent for longer than the expiration time, and the
-     * least recently active ones beyond the limit. Each append does this too; a partition without
+     * least recently active ones beyond the limits. Each append does this too; a partition without
      * appends needs this call.
      */
     public void expire(long nowMs) {
-        Iterator<ProducerEntry> leastActiveFirst = producers.values().iterator();
-        while (leastActiveFirst.hasNext()) {
-            ProducerEntry next = leastActiveFirst.next();
-            boolean tooMany = producers.size() > limit && leastActiveFirst.hasNext();
-            if (!tooMany && nowMs - next.lastAppendMs <= expirationMs) {
-                return;
-            }
-            if (!next.isInTransaction()) {
-                leastActiveFirst.remove();
-            }
+        producers.evictIdle(nowMs - expirationMs, 0);
+        if (size() > MOST_IDLE) {
+            producers.evictIdle(nowMs - RETRY_WINDOW_MS, MOST_IDLE);
+        }
+        if (size() > limit) {
+            producers.evict(any -> true, limit);
+        }
+        report();
+    }
+
+    /**
+     * Evicts the producers that have been idle for longer than {@code idleMs} and than the retry
+     * window.
+     */
+    public void evictIdle(long idleMs, long nowMs) {
+        producers.evictIdle(nowMs - Math.max(idleMs, RETRY_WINDOW_MS), 0);
+        report();
+    }
+
+    /**
+     * Evicts down to the partition's fair part when the broker holds more than leaders admit. That
+     * happens when a replay brings back producers that were evicted long ago. Idle producers and
+     * those with old timestamps go; under critical pressure any replayed producer does. A producer
+     * that this broker saw writing within the retry window stays.
+     */
+    public void shed(ProducerAccount.Pressure pressure, long nowMs) {
+        if (pressure == ProducerAccount.Pressure.NONE) {
+            return;
+        }
+        long bytes = producers.heapBytes();
+        long fairBytes = account.fairBytes();
+        if (bytes <= fairBytes) {
+            return;
+        }
+        int keep = (int) (size() * fairBytes / bytes);
+        producers.evict(
+                entry ->
+                        entry.arrival == Arrival.REPLAYED_OLD
+                                || nowMs - entry.lastAppendMs > RETRY_WINDOW_MS,
+                keep);
+        report();
+        if (account.pressure() == ProducerAccount.Pressure.CRITICAL) {
+            producers.evict(entry -> entry.arrival != Arrival.LIVE, keep);
+            report();
+        }
+    }
+
+    private void report() {
+        long bytes = producers.heapBytes() + (unstable == null ? 0 : unstable.heapBytes());
+        if (bytes != reportedBytes) {
+            reportedBytes = bytes;
+            account.holds(bytes);
         }
     }
 
     /** The offset of each producer's last marker, which holds its epoch. */
     public Set<Long> lastMarkers() {
-        return producers.values().stream()
-                .map(entry -> entry.markerOffset)
-                .filter(offset -> offset != ProducerEntry.NONE)
-                .collect(Collectors.toSet());
+        Set<Long> offsets = new HashSet<>();
+        producers.forEach(entry -> {
+            if (entry.markerOffset != ProducerEntry.NONE) {
+                offsets.add(entry.markerOffset);
+            }
+        });
+        return offsets;
     }
 
     /**
@@ -301,10 +431,10 @@ public final class ProducerStates {
      */
     public Map<Long, Long> lastBatchesBelow(long offset) {
         Map<Long, Long> last = new HashMap<>();
-        producers.forEach((id, entry) -> {
+        producers.forEach(entry -> {
             long youngest = entry.lastBelow(offset);
             if (youngest >= 0) {
-                last.put(id, youngest);
+                last.put(entry.producerId, youngest);
             }
         });
         return last;
@@ -313,34 +443,55 @@ public final class ProducerStates {
     /** Forgets every producer. */
     public void clear() {
         unstable = null;
-        producers.clear();
+        producers = new ProducerTable();
+        report();
     }
 
     /**
-     * The producers that are not expired among the last {@code most} to write, the least recently
-     * active first.
+     * At most {@code most} producers that are not expired, the least recently active first. If
+     * there are more, the list has the open transactions and the last producers to write.
      */
     public List<SavedProducer> list(int most, long nowMs) {
-        return producers.entrySet().stream()
-                .skip(Math.max(0, producers.size() - most))
-                .filter(each -> !isExpired(each.getValue(), nowMs))
-                .map(each -> SavedProducer.of(each.getKey(), each.getValue()))
-                .toList();
+        List<SavedProducer> listed = new ArrayList<>();
+        int[] surplus = {size() - most};
+        producers.forEach(entry -> {
+            if (isExpired(entry, nowMs) || (surplus[0] > 0 && !entry.isInTransaction())) {
+                surplus[0]--;
+            } else if (listed.size() < most) {
+                listed.add(SavedProducer.of(entry));
+            }
+        });
+        return listed;
     }
 
     /** The producers of the {@code most} oldest open transactions, the oldest first. */
     public List<SavedProducer> inTransaction(int most) {
-        return producers.entrySet().stream()
-                .filter(each -> each.getValue().isInTransaction())
-                .sorted(Comparator.comparingLong(each -> each.getValue().openOffset))
-                .limit(most)
-                .map(each -> SavedProducer.of(each.getKey(), each.getValue()))
-                .toList();
+        TreeMap<Long, SavedProducer> oldest = new TreeMap<>();
+        producers.forEach(entry -> {
+            if (entry.isInTransaction()) {
+                oldest.put(entry.openOffset, SavedProducer.of(entry));
+                if (oldest.size() > most) {
+                    oldest.pollLastEntry();
+                }
+            }
+        });
+        return List.copyOf(oldest.values());
     }
 
     /** The state as bytes; {@link ProducerSnapshot} has the format. */
     public byte[] snapshot() {
         return new ProducerSnapshot(producers, unstable).write();
+    }
+
+    /**
+     * Gives the bytes of the current state later, on any one thread. Until then the copy takes
+     * about a third of their size.
+     */
+    public Supplier<byte[]> deferredSnapshot() {
+        return new ProducerSnapshot(
+                        producers.copyForReading(),
+                        unstable == null ? null : unstable.copyOfEnded())
+                ::write;
     }
 
     /**
@@ -352,8 +503,9 @@ public final class ProducerStates {
     public void restore(ByteBuffer snapshot) {
         clear();
         ProducerSnapshot saved = ProducerSnapshot.read(snapshot.slice());
-        producers.putAll(saved.producers());
+        producers = saved.producers();
         unstable = saved.unstable();
-        producers.values().removeIf(entry -> producers.size() > limit && !entry.isInTransaction());
+        producers.evict(any -> true, limit);
+        report();
     }
 }

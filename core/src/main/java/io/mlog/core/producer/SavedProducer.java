@@ -51,19 +51,17 @@ public record SavedProducer(
      */
     public static List<SavedProducer> read(ByteBuffer snapshot) {
         List<SavedProducer> all = new ArrayList<>();
-        ProducerSnapshot.read(snapshot.slice())
-                .producers()
-                .forEach((id, entry) -> all.add(of(id, entry)));
+        ProducerSnapshot.read(snapshot.slice()).producers().forEach(entry -> all.add(of(entry)));
         return all;
     }
 
-    static SavedProducer of(long producerId, ProducerEntry entry) {
+    static SavedProducer of(ProducerEntry entry) {
         List<Batch> batches = new ArrayList<>();
         for (int i = 0; i < entry.batches; i++) {
             batches.add(new Batch(entry.baseSequences[i], entry.counts[i], entry.baseOffsets[i]));
         }
         return new SavedProducer(
-                producerId,
+                entry.producerId,
                 entry.epoch,
                 entry.firstSequence,
                 entry.lastAppendMs,

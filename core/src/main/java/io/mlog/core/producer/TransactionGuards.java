@@ -57,12 +57,21 @@ public final class TransactionGuards {
         if (guard == null || guard.epoch != epoch) {
             guard = new Guard(epoch, coordinatorEpoch);
             guards.putLast(producerId, guard);
-            if (guards.size() > LIMIT) {
-                guards.pollFirstEntry();
-            }
+            keep(LIMIT);
         }
         guard.lowestSequence = Math.min(guard.lowestSequence, baseSequence);
         return guard;
+    }
+
+    public int size() {
+        return guards.size();
+    }
+
+    /** Breaks all but the latest {@code most} guards. */
+    public void keep(int most) {
+        while (guards.size() > most) {
+            guards.pollFirstEntry();
+        }
     }
 
     /** The producer's transaction is open in the log, and needs no guard any more. */

@@ -32,6 +32,18 @@ final class UnstableOffsets {
         return begin;
     }
 
+    /** The heap of the boxed offsets and the nodes that hold them. */
+    long heapBytes() {
+        return 64L * open.size() + 40L * ended.size();
+    }
+
+    /** A copy without the open transactions, which a snapshot stores with their producers. */
+    UnstableOffsets copyOfEnded() {
+        UnstableOffsets copy = new UnstableOffsets(begin);
+        copy.ended.addAll(ended);
+        return copy;
+    }
+
     void opened(long firstOffset) {
         open.add(firstOffset);
     }

@@ -33,15 +33,21 @@ final class Refusals {
                         + maxTimeoutMs);
     }
 
-    static Step full(String id, long usedBytes, long memoryBytes) {
-        return about(
-                id,
+    static Step full(String id, long limitBytes) {
+        return noMemory(
+                "the new transactional id '" + id + "'", limitBytes, "reuse transactional ids");
+    }
+
+    static Step tooManyOpen(String what, String id, long limitBytes) {
+        return noMemory(what + " of '" + id + "'", limitBytes, "keep fewer transactions open");
+    }
+
+    /** After this code the Java client and librdkafka look for the coordinator and retry. */
+    private static Step noMemory(String what, long limitBytes, String remedy) {
+        return new Step.Refused(
                 ErrorCode.COORDINATOR_NOT_AVAILABLE,
-                "is new, and its coordinator's ids take "
-                        + usedBytes
-                        + " bytes where "
-                        + memoryBytes
-                        + " are allowed; try again when idle ones have expired, and reuse ids");
+                "%s is rejected because the memory limit of %d bytes for the transactional ids in one partition of __transaction_state is reached: %s, or raise MLOG_HEAP on every broker"
+                        .formatted(what, limitBytes, remedy));
     }
 
     static Step notFound(String id) {

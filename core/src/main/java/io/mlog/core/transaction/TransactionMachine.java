@@ -2,6 +2,7 @@ package io.mlog.core.transaction;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
+import io.mlog.core.producer.ProducerStates;
 import io.mlog.model.TopicPartition;
 import java.util.ArrayList;
 import java.util.Collection;
@@ -23,6 +24,7 @@ public final class TransactionMachine {
     private final TransactionLimits limits;
     private final TransactionTable table = new TransactionTable();
     private final SpareProducerId spare = new SpareProducerId();
+    private TransactionMemory memory = TransactionMemory.UNLIMITED;
 
     public TransactionMachine(TransactionLimits limits) {
         this.limits = limits;
@@ -38,6 +40,16 @@ public final class TransactionMachine {
     /** Takes a producer id that nobody has had. Only the latest is kept, and it is used once. */
     public void supply(long freshProducerId) {
         spare.supply(freshProducerId);
+    }
+
+    /** Sets the heap that ids and transactions may take; until then there is no limit. */
+    public void limitMemory(long bytes) {
+        memory = new TransactionMemory(bytes);
+    }
+
+    /** The estimated heap of all ids and transactions. */
+    public long usedBytes() {
+        return table.usedBytes();
     }
 
     /** InitProducerId; {@code producerId} and {@code epoch} are -1 for a producer that has none. */
@@ -83,6 +95,14 @@ public final class TransactionMachine {
         if (current.state() == TransactionState.ONGOING
                 && partitions.stream().allMatch(current::includes)) {
             return current.done();
+        }
+        if (current.state() == TransactionState.ONGOING) {
+            if (!memory.admitsPartitions(table)) {
+                return Refusals.tooManyOpen(
+                        "another partition in the transaction", id, memory.limitBytes());
+            }
+        } else if (!memory.admitsTransaction(table)) {
+            return Refusals.tooManyOpen("the new transaction", id, memory.limitBytes());
         }
         return propose(Step.Write.of(current.extended(partitions, version, nowMs)));
     }
@@ -165,19 +185,28 @@ public final class TransactionMachine {
                 : Refusals.wrongState(current, "abort");
     }
 
-    /** Tombstones for at most so many ids, the longest idle first, that are too old or too many. */
+    /**
+     * Tombstones for at most so many ids, the longest idle first: those that have expired and,
+     * while memory is short, those that have been idle for the producers' retry window.
+     */
     public List<Step.Write> expire(long nowMs, int most) {
         List<Step.Write> tombstones = new ArrayList<>();
-        while (tombstones.size() < most) {
-            Transaction idle = table.longestIdle();
-            if (idle == null || !mustGo(idle, nowMs)) {
-                break;
-            }
-            var tombstone = new Step.Write(idle.id(), null, idle.done());
-            table.propose(tombstone);
-            tombstones.add(tombstone);
-        }
+        table.visitIdle(
+                nowMs - limits.idExpirationMs(),
+                idle -> tombstones.size() < most && tombstones.add(bury(idle)));
+        table.visitIdle(
+                nowMs - ProducerStates.RETRY_WINDOW_MS,
+                idle ->
+                        tombstones.size() < most
+                                && memory.isCrowded(table)
+                                && tombstones.add(bury(idle)));
         return tombstones;
+    }
+
+    private Step.Write bury(Transaction idle) {
+        var tombstone = new Step.Write(idle.id(), null, idle.done());
+        table.propose(tombstone);
+        return tombstone;
     }
 
     /** The high watermark has passed the id's pending record. */
@@ -200,7 +229,7 @@ public final class TransactionMachine {
 
     /** A copy of all that is committed, sorted by id. */
     public Collection<Transaction> all() {
-        return List.copyOf(table.all());
+        return table.all();
     }
 
     /** A copy of the ongoing and the prepared transactions, sorted by id. */
@@ -209,15 +238,10 @@ public final class TransactionMachine {
     }
 
     private Step admit(String id, int timeoutMs, long nowMs) {
-        if (!limits.admitsNewIds(table.usedBytes())) {
-            return Refusals.full(id, table.usedBytes(), limits.memoryBytes());
+        if (!memory.admitsId(table)) {
+            return Refusals.full(id, memory.limitBytes());
         }
         return spare.spend(fresh -> Step.Write.of(Transaction.first(id, fresh, timeoutMs, nowMs)));
-    }
-
-    private boolean mustGo(Transaction idle, long nowMs) {
-        return nowMs - idle.updatedMs() >= limits.idExpirationMs()
-                || table.settledBytes() > limits.memoryBytes();
     }
 
     private boolean isBusy(String id) {

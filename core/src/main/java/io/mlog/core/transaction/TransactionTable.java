@@ -3,76 +3,85 @@ package io.mlog.core.transaction;
 import io.mlog.model.TopicPartition;
 import java.util.Collection;
 import java.util.Comparator;
+import java.util.List;
 import java.util.Map;
-import java.util.NavigableSet;
 import java.util.TreeMap;
-import java.util.TreeSet;
+import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The committed and the pending record of each id, with what makes the checks of every second
- * cheap: the open transactions, the idle ids by age, and an estimate of the heap that all take.
+ * The committed and the pending record of each id, with an estimate of the heap that they take.
+ * Open transactions are objects; all other ids are packed.
  */
 final class TransactionTable {
-    /** A transaction, its id without the characters, its list, and its entries in two trees. */
-    private static final int ID_BYTES = 224;
+    /** A transaction, its id without the characters, its list, its map entry and its deadline. */
+    private static final int ID_BYTES = 256;
 
     /** A partition and its topic's name without the characters. */
     private static final int PARTITION_BYTES = 72;
 
-    private final Map<String, Transaction> committed = new TreeMap<>();
     private final Map<String, Step.Write> pending = new TreeMap<>();
     private final Map<String, Transaction> open = new TreeMap<>();
+    private final IdleIds idle = new IdleIds();
 
-    /** Neither open nor pending. */
-    private final NavigableSet<Transaction> idle =
-            new TreeSet<>(
-                    Comparator.comparingLong(Transaction::updatedMs)
-                            .thenComparing(Transaction::id));
+    private long openBytes;
 
-    private long usedBytes;
-    private long supersededBytes;
+    /** What the pending records add to {@link #openBytes}, or a new id to the idle ones. */
+    private long pendingBytes;
+
+    /** What the pending tombstones will release. */
+    private long expiringBytes;
 
     @Nullable Transaction find(String id) {
-        return committed.get(id);
+        Transaction found = open.get(id);
+        return found != null ? found : idle.find(id);
     }
 
     boolean isPending(String id) {
         return pending.containsKey(id);
     }
 
-    Collection<Transaction> all() {
-        return committed.values();
+    /** A copy, sorted by id. */
+    List<Transaction> all() {
+        List<Transaction> all = idle.all();
+        all.addAll(open.values());
+        all.sort(Comparator.comparing(Transaction::id));
+        return all;
     }
 
     Collection<Transaction> open() {
         return open.values();
     }
 
-    @Nullable Transaction longestIdle() {
-        return idle.isEmpty() ? null : idle.first();
+    /**
+     * Visits the ids that are neither open nor pending and were last updated at or before that
+     * time, the longest idle first, until the visitor returns false. The visitor may {@link
+     * #propose}.
+     */
+    void visitIdle(long updatedMs, Predicate<Transaction> visitor) {
+        idle.trim();
+        idle.visitUpTo(updatedMs, each -> isPending(each.id()) || visitor.test(each));
     }
 
     /** The heap of committed and pending records. */
     long usedBytes() {
-        return usedBytes;
+        return idle.bytes() + openBytes + pendingBytes;
     }
 
-    /** The heap once every pending record is committed. */
+    long idleBytes() {
+        return idle.bytes();
+    }
+
+    /** The heap once the pending tombstones are committed. */
     long settledBytes() {
-        return usedBytes - supersededBytes;
+        return usedBytes() - expiringBytes;
     }
 
     void propose(Step.Write write) {
         if (pending.putIfAbsent(write.id(), write) != null) {
             throw new IllegalStateException("'" + write.id() + "' has a pending record already");
         }
-        Transaction current = committed.get(write.id());
-        if (current != null) {
-            idle.remove(current);
-        }
-        usedBytes += bytes(write.next());
-        supersededBytes += bytes(current);
+        count(write, 1);
     }
 
     void commit(String id) {
@@ -81,7 +90,6 @@ final class TransactionTable {
 
     void withdraw(String id) {
         takePending(id);
-        replace(id, committed.get(id));
     }
 
     void load(String id, @Nullable Transaction transaction) {
@@ -96,26 +104,29 @@ final class TransactionTable {
         if (write == null) {
             throw new IllegalStateException("'" + id + "' has no pending record");
         }
-        usedBytes -= bytes(write.next());
-        supersededBytes -= bytes(committed.get(id));
+        count(write, -1);
         return write;
     }
 
-    private void replace(String id, @Nullable Transaction next) {
-        Transaction old = committed.remove(id);
-        if (old != null) {
-            open.remove(id);
-            idle.remove(old);
+    /** A pending record shares its partitions with the committed one, so they count once. */
+    private void count(Step.Write write, int sign) {
+        if (write.next() == null) {
+            expiringBytes += sign * idle.bytes(write.id());
+        } else {
+            pendingBytes += sign * Math.max(0, bytes(write.next()) - bytes(open.get(write.id())));
         }
-        usedBytes += bytes(next) - bytes(old);
-        if (next == null) {
+    }
+
+    private void replace(String id, @Nullable Transaction next) {
+        openBytes -= bytes(open.remove(id));
+        if (next != null && !next.state().isOpen()) {
+            idle.put(next);
             return;
         }
-        committed.put(next.id(), next);
-        if (next.state().isOpen()) {
-            open.put(next.id(), next);
-        } else {
-            idle.add(next);
+        idle.remove(id);
+        if (next != null) {
+            open.put(id, next);
+            openBytes += bytes(next);
         }
     }
 

@@ -6,8 +6,10 @@ import static io.mlog.core.transaction.TransactionVersion.V2;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatIllegalArgumentException;
 
+import io.mlog.core.producer.ProducerStates;
 import io.mlog.model.ErrorCode;
 import io.mlog.model.TopicPartition;
+import java.util.List;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -17,8 +19,13 @@ import org.junit.jupiter.params.provider.CsvSource;
 final class TransactionExpiryTest {
     private static final long WEEK_MS = TransactionLimits.DEFAULTS.idExpirationMs();
 
-    /** Has room for ten idle ids of five letters. */
-    private final Coordinator small = new Coordinator(new TransactionLimits(1_000, WEEK_MS, 2_340));
+    private static final long WINDOW_MS = ProducerStates.RETRY_WINDOW_MS;
+
+    private final Coordinator small = new Coordinator(new TransactionLimits(1_000, WEEK_MS));
+
+    TransactionExpiryTest() {
+        small.machine.limitMemory(4_000);
+    }
 
     @ParameterizedTest
     @CsvSource({
@@ -60,23 +67,31 @@ final class TransactionExpiryTest {
     }
 
     @Test
-    void beyondTheBoundTheLongestIdleGoAndNoMoreThanMust() {
-        admit(13);
+    void beyondTheBoundTheLongestIdleGoAfterTheRetryWindowAndNoMoreThanMust() {
+        admitUntilFull();
         small.commit(small.init("id-10"));
-        assertThat(small.expire(2)).containsExactly("id-11", "id-12");
-        assertThat(small.expire(100)).containsExactly("id-13");
         assertThat(small.expire(100)).isEmpty();
+
+        small.nowMs += WINDOW_MS;
+        List<String> first = small.expire(2);
+        assertThat(first).containsExactly("id-11", "id-12");
+        first.forEach(small.machine::committed);
+        small.expire(100).forEach(small.machine::committed);
+        assertThat(small.expire(100)).isEmpty();
+        assertThat(small.machine.usedBytes()).isBetween(2_900L, 3_000L);
     }
 
     @Test
-    void atOneAndAHalfTimesTheBoundOnlyNewIdsAreRefusedUntilOthersHaveGone() {
-        admit(15);
+    void onlyNewIdsAreRejectedUntilOthersHaveGone() {
+        admitUntilFull();
+
         var refused = (Step.Refused) small.init(ID);
         assertThat(refused.error()).isEqualTo(ErrorCode.COORDINATOR_NOT_AVAILABLE);
-        assertThat(refused.message()).contains("'copy'", "3510 bytes", "2340");
+        assertThat(refused.message()).contains("'copy'", "4000 bytes", "MLOG_HEAP");
         assertThat(small.commit(small.init("id-10"))).isEqualTo("EMPTY 100/1 > 100/1");
+
+        small.nowMs += WINDOW_MS;
         small.expire(100).forEach(small.machine::committed);
-        assertThat(small.machine.all()).hasSize(10);
         assertThat(small.init(ID)).isInstanceOf(Step.Write.class);
     }
 
@@ -102,12 +117,12 @@ final class TransactionExpiryTest {
     @Test
     void aLimitOfZeroIsRefused() {
         assertThatIllegalArgumentException()
-                .isThrownBy(() -> new TransactionLimits(1, 1, 0))
-                .withMessage("memoryBytes is 0; it must be at least 1");
+                .isThrownBy(() -> new TransactionLimits(1, 0))
+                .withMessage("idExpirationMs is 0; it must be at least 1");
     }
 
-    private void admit(int ids) {
-        for (int i = 10; i < 10 + ids; i++, small.nowMs++) {
+    private void admitUntilFull() {
+        for (int i = 10; small.machine.usedBytes() < 3_400; i++, small.nowMs++) {
             assertThat(small.commit(small.init("id-" + i))).startsWith("EMPTY");
         }
     }

@@ -25,13 +25,13 @@ import org.apache.kafka.common.protocol.Readable;
 /**
  * DescribeProducers: the idempotent producers that have written to partitions of which this broker
  * has a replica. An answer has at most {@value #MAX_PRODUCERS} of them; the client must ask again
- * for the remaining partitions.
+ * for the remaining partitions. A partition that alone has more lists its open transactions and its
+ * most recently active producers.
  */
 public final class DescribeProducersHandler implements ApiHandler<DescribeProducersRequest> {
     private static final ApiVersionRange VERSIONS =
             ApiVersionRange.of(ApiKeys.DESCRIBE_PRODUCERS, 0, 0);
 
-    /** Enough for every producer that one partition remembers. */
     private static final int MAX_PRODUCERS = 20_000;
 
     private static final long NO_TRANSACTION = -1;
@@ -73,7 +73,8 @@ public final class DescribeProducersHandler implements ApiHandler<DescribeProduc
         try {
             caller.require(Operation.READ, ResourceType.TOPIC, topic);
             TopicPartition name = NamedPartitions.partition(topic, index);
-            List<SavedProducer> producers = records.producers(name, most + 1);
+            List<SavedProducer> producers =
+                    records.producers(name, Math.min(most + 1, MAX_PRODUCERS));
             if (producers.size() > most) {
                 throw new MlogException(
                         ErrorCode.POLICY_VIOLATION,

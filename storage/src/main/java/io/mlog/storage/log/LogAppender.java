@@ -85,7 +85,7 @@ final class LogAppender {
             takeSnapshotWhenDue(to - first, log.endOffset());
             write(active, batches, nowMs, before);
             for (int at = first; at < to; at += BatchHeader.sizeBytes(batches, at)) {
-                producers.replay(batches, at);
+                producers.copied(batches, at);
             }
             batches.limit(limit);
         }
@@ -189,7 +189,7 @@ final class LogAppender {
     }
 
     private void takeSnapshot(long offset) {
-        snapshots.take(offset, producers.snapshot());
+        snapshots.take(offset, producers.deferredSnapshot());
         bytesSinceSnapshot = 0;
     }
 }

@@ -533,7 +533,7 @@ public final class PartitionLog {
 
     /** Makes everything durable and closes the files; the log cannot be used afterwards. */
     public void closeCleanly() {
-        snapshots.take(logEndOffset(), producers.snapshot());
+        snapshots.take(logEndOffset(), producers.deferredSnapshot());
         flush.flush();
         persistIndexes();
         close();

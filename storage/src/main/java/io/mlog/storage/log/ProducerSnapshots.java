@@ -14,6 +14,7 @@ import java.util.NavigableSet;
 import java.util.OptionalLong;
 import java.util.concurrent.ConcurrentSkipListSet;
 import java.util.concurrent.atomic.AtomicReference;
+import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -35,7 +36,7 @@ public final class ProducerSnapshots {
 
     private static final int KEPT = 2;
 
-    private record Taken(long offset, ByteBuffer bytes) {}
+    private record Taken(long offset, Supplier<byte[]> bytes) {}
 
     private final FileStore store;
     private final Path directory;
@@ -55,8 +56,8 @@ public final class ProducerSnapshots {
         }
     }
 
-    void take(long offset, byte[] bytes) {
-        taken.set(new Taken(offset, ByteBuffer.wrap(bytes)));
+    void take(long offset, Supplier<byte[]> bytes) {
+        taken.set(new Taken(offset, bytes));
     }
 
     /** Writes the latest snapshot taken, and deletes the ones that it replaces. */
@@ -65,8 +66,9 @@ public final class ProducerSnapshots {
         if (next == null) {
             return;
         }
-        ByteBuffer body = ByteBuffer.allocate(Long.BYTES + next.bytes().remaining());
-        body.putLong(next.offset()).put(next.bytes()).flip();
+        byte[] state = next.bytes().get();
+        ByteBuffer body = ByteBuffer.allocate(Long.BYTES + state.length);
+        body.putLong(next.offset()).put(state).flip();
         CheckedFile.replaceLazily(store, path(next.offset()), FileKind.PRODUCERS, body);
         saved.add(next.offset());
         while (saved.size() > KEPT) {

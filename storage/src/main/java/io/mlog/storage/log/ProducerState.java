@@ -3,6 +3,7 @@ package io.mlog.storage.log;
 import java.nio.ByteBuffer;
 import java.util.Map;
 import java.util.Set;
+import java.util.function.Supplier;
 
 /**
  * The idempotent producers' state of one partition, which the broker keeps and the log saves,
@@ -18,6 +19,12 @@ public interface ProducerState {
 
     /** The state after all batches below the log end offset; the bytes are opaque to the log. */
     byte[] snapshot();
+
+    /** The same bytes, produced later by the flusher, so that waiting snapshots take less heap. */
+    default Supplier<byte[]> deferredSnapshot() {
+        byte[] bytes = snapshot();
+        return () -> bytes;
+    }
 
     /** Forgets everything. */
     void reset();
@@ -54,4 +61,9 @@ public interface ProducerState {
      * @param at where the header starts
      */
     void replay(ByteBuffer header, int at);
+
+    /** Adds a batch that a follower has just copied from its leader. */
+    default void copied(ByteBuffer batches, int at) {
+        replay(batches, at);
+    }
 }
