@@ -25,6 +25,7 @@ import io.mlog.broker.partition.HostedPartitions;
 import io.mlog.broker.partition.LocalRecords;
 import io.mlog.broker.partition.Partition;
 import io.mlog.broker.partition.PartitionContext;
+import io.mlog.broker.partition.ProducerBudget;
 import io.mlog.broker.partition.ReplicaMetrics;
 import io.mlog.broker.security.Security;
 import io.mlog.broker.security.StoredAccess;
@@ -319,12 +320,16 @@ final class BrokerStart {
         Replication replication = services.replication();
         MetadataMetrics metadata = new MetadataMetrics(registration.quorum()::quorumLeadership);
         metrics.add(metadata);
+        ProducerBudget producers =
+                new ProducerBudget(
+                        given.memory(), member.log()::image, storage.producerIdExpirationMs());
+        services.timer()
+                .every(ProducerBudget.SWEEP_MS, () -> producers.sweep(hosted, clock.millis()));
         try (recovery) {
             DiskPartitionStore store =
                     new DiskPartitionStore(
                             directory,
-                            new DiskPartitionStore.Tuning(
-                                    storage.producerIdExpirationMs(), topicDefaults),
+                            new DiskPartitionStore.Tuning(producers, topicDefaults),
                             services.context(),
                             recovery,
                             new RecoveryProgress(given.readiness()));

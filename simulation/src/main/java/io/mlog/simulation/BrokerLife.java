@@ -8,6 +8,7 @@ import io.mlog.broker.partition.HostedPartitions;
 import io.mlog.broker.partition.LocalRecords;
 import io.mlog.broker.partition.Partition;
 import io.mlog.broker.partition.PartitionContext;
+import io.mlog.broker.partition.ProducerBudget;
 import io.mlog.broker.partition.ReplicaSessions;
 import io.mlog.broker.replica.FetcherLimits;
 import io.mlog.broker.replica.FollowerContext;
@@ -33,6 +34,7 @@ import io.mlog.model.ErrorCode;
 import io.mlog.model.HostPort;
 import io.mlog.model.MlogException;
 import io.mlog.model.TopicPartition;
+import io.mlog.services.MemoryBudget;
 import io.mlog.services.RecordService;
 import io.mlog.services.ReplicaIdentity;
 import io.mlog.storage.DataDirectory;
@@ -121,10 +123,12 @@ final class BrokerLife {
                         marker -> {
                             throw new Violation("there are no groups for " + marker);
                         });
+        MemoryBudget memory = new MemoryBudget(MemoryBudget.forHeap(256L << 20));
         CoordinatorContext coordination =
                 new CoordinatorContext(
                         machine.id(),
                         TransactionLimits.DEFAULTS,
+                        memory,
                         new OrderedTimer(lifetime),
                         machine.clock(),
                         new ProducerIds(seat)::next,
@@ -155,7 +159,9 @@ final class BrokerLife {
                         hosted,
                         new DiskPartitionStore(
                                 directory,
-                                new DiskPartitionStore.Tuning(86_400_000, () -> TOPIC_DEFAULTS),
+                                new DiskPartitionStore.Tuning(
+                                        new ProducerBudget(memory, seat::image, 86_400_000),
+                                        () -> TOPIC_DEFAULTS),
                                 context,
                                 Runnable::run,
                                 (done, total, log) -> {}),

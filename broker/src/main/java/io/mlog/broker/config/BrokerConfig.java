@@ -80,8 +80,7 @@ public record BrokerConfig(
                 GroupConfig.from(values),
                 new TransactionLimits(
                         values.intOf(Settings.TRANSACTION_MAX_TIMEOUT_MS),
-                        values.of(Settings.TRANSACTIONAL_ID_EXPIRATION_MS),
-                        TransactionLimits.DEFAULTS.memoryBytes()),
+                        values.of(Settings.TRANSACTIONAL_ID_EXPIRATION_MS)),
                 SecurityConfig.from(values),
                 values.of(Settings.LOG_LEVEL),
                 values.of(Settings.LOG_FORMAT),
