@@ -1,6 +1,9 @@
 package io.mlog.services;
 
-import java.util.concurrent.atomic.AtomicLongArray;
+import java.util.EnumMap;
+import java.util.Map;
+import java.util.Objects;
+import java.util.concurrent.atomic.AtomicLong;
 
 /**
  * The memory that clients can make one broker hold, and how much of it each {@link MemoryKind}
@@ -15,7 +18,7 @@ public final class MemoryBudget {
     private static final int PERCENT_OF_HEAP = 60;
 
     private final long totalBytes;
-    private final AtomicLongArray usedBytes = new AtomicLongArray(MemoryKind.values().length);
+    private final Map<MemoryKind, AtomicLong> usedBytes = new EnumMap<>(MemoryKind.class);
     private volatile long smallestInClusterBytes;
 
     public MemoryBudget(long totalBytes) {
@@ -25,6 +28,9 @@ public final class MemoryBudget {
         }
         this.totalBytes = totalBytes;
         this.smallestInClusterBytes = totalBytes;
+        for (MemoryKind kind : MemoryKind.values()) {
+            usedBytes.put(kind, new AtomicLong());
+        }
     }
 
     /** The size of the budget of a broker with that heap. */
@@ -56,11 +62,11 @@ public final class MemoryBudget {
 
     /** Counts memory that was taken or, if {@code bytes} is negative, released. */
     public void add(MemoryKind kind, long bytes) {
-        usedBytes.addAndGet(kind.ordinal(), bytes);
+        Objects.requireNonNull(usedBytes.get(kind)).addAndGet(bytes);
     }
 
     public long usedBytes(MemoryKind kind) {
-        return usedBytes.get(kind.ordinal());
+        return Objects.requireNonNull(usedBytes.get(kind)).get();
     }
 
     /**

@@ -1,6 +1,5 @@
 package io.mlog.broker.rpc;
 
-import io.mlog.broker.life.RegisteredBudgets;
 import io.mlog.broker.topics.FromImage;
 import io.mlog.core.metadata.image.BrokerImage;
 import io.mlog.core.metadata.image.MetadataImage;
@@ -19,6 +18,7 @@ import io.mlog.protocol.FindTopicLeader;
 import io.mlog.protocol.InitProducer;
 import io.mlog.services.BrokerService;
 import io.mlog.services.Caller;
+import io.mlog.services.RegisteredBudgets;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Map;

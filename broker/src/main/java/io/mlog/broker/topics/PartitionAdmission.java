@@ -1,6 +1,5 @@
 package io.mlog.broker.topics;
 
-import io.mlog.broker.life.RegisteredBudgets;
 import io.mlog.core.metadata.command.CommandAdmission;
 import io.mlog.core.metadata.command.CommandResult;
 import io.mlog.core.metadata.command.MetadataCommand;
@@ -10,6 +9,7 @@ import io.mlog.model.ErrorCode;
 import io.mlog.model.InternalTopics;
 import io.mlog.services.MemoryBudget;
 import io.mlog.services.MemoryKind;
+import io.mlog.services.RegisteredBudgets;
 import java.util.Optional;
 import java.util.function.LongSupplier;
 

@@ -1,8 +1,7 @@
-package io.mlog.broker.life;
+package io.mlog.services;
 
 import io.mlog.core.metadata.image.BrokerImage;
 import io.mlog.core.metadata.image.MetadataImage;
-import io.mlog.services.MemoryBudget;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
