@@ -9,20 +9,20 @@ import java.util.Locale;
  */
 public enum MemoryKind {
     /** Topics and partitions in the metadata, and this broker's replicas with their segments. */
-    PARTITIONS(30, "partitions", "delete topics"),
+    PARTITIONS(35, "partitions", "delete topics"),
     /** Consumer groups, their members and their committed offsets. */
     GROUPS(
-            25,
+            20,
             "consumer groups and their offsets",
             "delete unused groups with 'mlog group delete', set offsets-retention-minutes"),
     /** Sequence numbers of idempotent producers, in every partition that they wrote to. */
     PRODUCERS(15, "producer state", "reuse producers instead of creating one for each task"),
     /** Transactional ids and their open transactions. */
-    TRANSACTIONS(5, "transactional ids", "reuse transactional ids"),
+    TRANSACTIONS(10, "transactional ids", "reuse transactional ids"),
     /** Fetch sessions of consumers. */
-    FETCH_SESSIONS(5, "fetch sessions", "run fewer consumers"),
+    FETCH_SESSIONS(3, "fetch sessions", "run fewer consumers"),
     /** Short-lived work: decompression, responses that are being built, and compaction. */
-    WORK(20, "decompression, responses and compaction", "send smaller records");
+    WORK(17, "decompression, responses and compaction", "send smaller records");
 
     private final int percent;
     private final String description;
