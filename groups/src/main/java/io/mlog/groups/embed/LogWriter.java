@@ -1,6 +1,5 @@
 package io.mlog.groups.embed;
 
-import io.mlog.broker.net.Listener;
 import io.mlog.groups.CoordinatorLog;
 import io.mlog.groups.CoordinatorLogs;
 import io.mlog.groups.embed.LoadEpochs.Tenure;
