@@ -15,7 +15,35 @@ import java.util.function.Supplier;
  */
 public interface ProducerState {
     /** No producers: snapshots are empty and replay does nothing. */
-    ProducerState NONE = new NoProducerState();
+    ProducerState NONE =
+            new ProducerState() {
+                @Override
+                public byte[] snapshot() {
+                    return new byte[0];
+                }
+
+                @Override
+                public Set<Long> lastMarkers() {
+                    return Set.of();
+                }
+
+                @Override
+                public void forgetOpenTransactions() {}
+
+                @Override
+                public void reset() {}
+
+                @Override
+                public void restore(long offset, ByteBuffer snapshot) {}
+
+                @Override
+                public Map<Long, Long> lastBatchesBelow(long offset) {
+                    return Map.of();
+                }
+
+                @Override
+                public void replay(ByteBuffer header, int at) {}
+            };
 
     /** The state after all batches below the log end offset; the bytes are opaque to the log. */
     byte[] snapshot();
