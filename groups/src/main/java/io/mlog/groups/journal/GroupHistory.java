@@ -385,7 +385,7 @@ final class GroupHistory {
     }
 
     private static long bytes(GroupEvent event) {
-        return BYTES_PER_EVENT + event.what().length();
+        return (long) BYTES_PER_EVENT + event.what().length();
     }
 
     /** The journal does not keep this history any more; later events do not count for it. */

@@ -68,7 +68,7 @@ final class MemberAccount {
         return records.keySet().stream()
                 .flatMap(RecordKeys::withPrerequisites)
                 .distinct()
-                .sorted(Comparator.comparing(ApiMessage::apiKey).reversed());
+                .sorted(Comparator.comparingInt(ApiMessage::apiKey).reversed());
     }
 
     void apply(String group, ApiMessage key, @Nullable ApiMessage value, int valueBytes) {
