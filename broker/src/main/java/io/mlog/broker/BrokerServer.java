@@ -117,7 +117,8 @@ public final class BrokerServer implements AutoCloseable {
                                         metrics,
                                         requests,
                                         security,
-                                        certificates)));
+                                        certificates,
+                                        memory)));
         metrics.add(requests);
         metrics.add(security);
     }

@@ -189,7 +189,7 @@ final class BrokerStart {
         PartitionServices services = partitionServices(member, groups);
         limitPartitions(directory, member, services.timer());
         Reconciler reconciler = recover(directory, member, services, groups, recovery);
-        SelfCheck selfCheck = maintain(directory, member, services, reconciler);
+        SelfCheck selfCheck = maintain(directory, member, services, groups, reconciler);
         closing.begun(groups);
         metrics.add(groups);
         metrics.add(new LogMetrics(hosted, flushes));
@@ -283,7 +283,8 @@ final class BrokerStart {
                 BrokerThreads.onDemand("mlog-scan-", SCAN_THREADS, MAX_WAITING_SCANS);
         closing.onEnd(scans::shutdownNow);
         FencingRecordService records =
-                new FencingRecordService(new LocalRecords(hosted, timer, scans, clock));
+                new FencingRecordService(
+                        new LocalRecords(hosted, timer, scans, clock, given.memory()));
         return new PartitionServices(
                 flusher,
                 timer,
@@ -372,6 +373,7 @@ final class BrokerStart {
             DataDirectory directory,
             Member member,
             PartitionServices services,
+            ConsumerGroups groups,
             Reconciler reconciler) {
         MetadataLog log = member.log();
         IsrMember identity = member.identity();
@@ -394,6 +396,7 @@ final class BrokerStart {
                                 new CompactionLimits(
                                         storage.compaction().memoryBytes(),
                                         storage.compaction().bytesPerSecond()),
+                                given.memory(),
                                 fatal));
         live.listen(now -> compactor.limit(now.storage().compaction().bytesPerSecond()));
         closing.begun(
@@ -418,7 +421,8 @@ final class BrokerStart {
                         hosted,
                         services.records(),
                         log::image,
-                        member.registration().clusterMembers()::otherCluster);
+                        member.registration().clusterMembers()::otherCluster,
+                        new MemoryReport(given.memory(), () -> groups.usage().fullness()));
         metrics.add(selfCheck);
         timer.every(
                 storage.flushIntervalMs(),
@@ -502,6 +506,7 @@ final class BrokerStart {
                         groups::configTable),
                 access,
                 services.scans(),
+                given.memory(),
                 registration.founded());
     }
 

@@ -6,9 +6,6 @@ import io.mlog.broker.net.FileDescriptors;
 
 /** Computes the listener's bounds from the configuration. */
 final class NetworkLimits {
-    /** Memory that unfinished frames of all connections may hold, unless one frame needs more. */
-    private static final long PARTIAL_FRAME_BYTES = 256L << 20;
-
     private static final long FIRST_FRAME_MS = 30_000;
 
     private NetworkLimits() {}
@@ -21,8 +18,7 @@ final class NetworkLimits {
                 network.stallMs(),
                 FileDescriptors.ofProcess().forConnections(network.maxConnections()),
                 network.maxRequests(),
-                network.maxResponseBytes(),
-                Math.max(PARTIAL_FRAME_BYTES, network.maxFrameBytes()));
+                network.maxResponseBytes());
     }
 
     static int eventLoops(NetworkConfig network) {

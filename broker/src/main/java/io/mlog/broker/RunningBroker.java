@@ -16,6 +16,7 @@ import io.mlog.kafka.api.KafkaLimits;
 import io.mlog.kafka.api.KafkaReply;
 import io.mlog.services.ConfigService;
 import io.mlog.services.GroupService;
+import io.mlog.services.MemoryBudget;
 import io.mlog.services.RecordService;
 import io.mlog.services.ReplicaService;
 import io.mlog.services.SecurityService;
@@ -46,6 +47,7 @@ final class RunningBroker implements AutoCloseable {
     private final ConfigService configs;
     private final SecurityService security;
     private final Executor workers;
+    private final MemoryBudget memory;
     private final boolean founded;
 
     RunningBroker(
@@ -63,7 +65,9 @@ final class RunningBroker implements AutoCloseable {
             ConfigService configs,
             SecurityService security,
             Executor workers,
+            MemoryBudget memory,
             boolean founded) {
+        this.memory = memory;
         this.closing = closing;
         this.config = config;
         this.clock = clock;
@@ -100,7 +104,8 @@ final class RunningBroker implements AutoCloseable {
                         defaults.maxBatchBytes()),
                 clock,
                 requests,
-                workers);
+                workers,
+                memory);
     }
 
     KafkaService kafka(Metrics metrics) {
@@ -115,7 +120,8 @@ final class RunningBroker implements AutoCloseable {
                         self,
                         configs,
                         security,
-                        kafkaLimits());
+                        kafkaLimits(),
+                        memory);
         metrics.add(new KafkaMetrics(api));
         return new KafkaService() {
             @Override

@@ -46,6 +46,7 @@ final class SelfCheck implements MetricSource {
     private final FencingRecordService records;
     private final Supplier<MetadataImage> metadata;
     private final Supplier<Optional<OtherCluster>> otherCluster;
+    private final MemoryReport memory;
     private final FromImage<List<Problem>> ofPartitions = new FromImage<>(this::partitions);
 
     /**
@@ -60,7 +61,9 @@ final class SelfCheck implements MetricSource {
             HostedPartitions hosted,
             FencingRecordService records,
             Supplier<MetadataImage> metadata,
-            Supplier<Optional<OtherCluster>> otherCluster) {
+            Supplier<Optional<OtherCluster>> otherCluster,
+            MemoryReport memory) {
+        this.memory = memory;
         this.self = self;
         this.directory = directory;
         this.disk = disk;
@@ -83,6 +86,7 @@ final class SelfCheck implements MetricSource {
         boolean serves = descriptors(problems);
         serves &= replicas(problems);
         problems.addAll(ofPartitions.of(metadata.get()));
+        problems.addAll(memory.problems());
         return new Health(serves && !split, problems);
     }
 
@@ -211,6 +215,7 @@ final class SelfCheck implements MetricSource {
 
     @Override
     public void collect(Samples samples) {
+        memory.collect(samples);
         DiskSpace.Capacity capacity = directory.diskSpace().capacity();
         samples.gauge(
                 "mlog_disk_size_bytes",

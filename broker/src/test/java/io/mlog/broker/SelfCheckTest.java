@@ -3,6 +3,7 @@ package io.mlog.broker;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.mlog.services.MemoryBudget;
 import java.util.Optional;
 import io.mlog.broker.life.FencingRecordService;
 import io.mlog.broker.life.FencingRecordService.From;
@@ -42,7 +43,9 @@ class SelfCheckTest {
     private final ManualTimer time = new ManualTimer();
     private final HostedPartitions hosted = new HostedPartitions();
     private final FencingRecordService records =
-            new FencingRecordService(new LocalRecords(hosted, time, Runnable::run, time));
+            new FencingRecordService(
+                    new LocalRecords(
+                            hosted, time, Runnable::run, time, MemoryBudget.ofWholeHeap()));
     private Verdict disk = Verdict.SOUND;
     private MetadataImage image = MetadataImage.EMPTY;
     private DataDirectory directory;
@@ -55,7 +58,14 @@ class SelfCheckTest {
                         store, Path.of("/srv/mlog"), 0, Clock.systemUTC(), new Random(1));
         check =
                 new SelfCheck(
-                        1, directory, () -> disk, hosted, records, () -> image, Optional::empty);
+                        1,
+                        directory,
+                        () -> disk,
+                        hosted,
+                        records,
+                        () -> image,
+                        Optional::empty,
+                        new MemoryReport(MemoryBudget.ofWholeHeap(), () -> 0));
     }
 
     @AfterEach

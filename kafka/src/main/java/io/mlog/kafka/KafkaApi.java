@@ -53,6 +53,8 @@ import io.mlog.services.BrokerService;
 import io.mlog.services.ConfigService;
 import io.mlog.services.GroupApi;
 import io.mlog.services.GroupService;
+import io.mlog.services.MemoryBudget;
+import io.mlog.services.MemoryKind;
 import io.mlog.services.PlacementService;
 import io.mlog.services.RecordService;
 import io.mlog.services.ReplicaService;
@@ -86,10 +88,7 @@ public final class KafkaApi {
     private final KafkaLimits limits;
     private final ApiVersionsHandler apiVersions;
     private final FetchHandler fetches;
-    private final FetchSessions sessions =
-            new FetchSessions(
-                    FetchSessions.Limits.DEFAULTS,
-                    () -> TimeUnit.NANOSECONDS.toMillis(System.nanoTime()));
+    private final FetchSessions sessions;
 
     /** By API key; null for an API that is not supported. */
     private final @Nullable ApiHandler<?>[] handlers;
@@ -104,8 +103,14 @@ public final class KafkaApi {
             BrokerService broker,
             ConfigService configs,
             SecurityService security,
-            KafkaLimits limits) {
+            KafkaLimits limits,
+            MemoryBudget memory) {
         this.limits = limits;
+        sessions =
+                new FetchSessions(
+                        FetchSessions.Limits.within(memory.shareBytes(MemoryKind.FETCH_SESSIONS)),
+                        () -> TimeUnit.NANOSECONDS.toMillis(System.nanoTime()));
+        memory.measure(MemoryKind.FETCH_SESSIONS, sessions::heapBytes);
         BrokerAddresses addresses = new BrokerAddresses(broker);
         fetches = new FetchHandler(records, replicas, topics, broker, addresses, sessions, limits);
         List<ApiHandler<?>> others = handlers(records, topics, placement, broker, configs, limits);

@@ -7,6 +7,7 @@ import io.mlog.kafka.api.ApiVersionRange;
 import io.mlog.kafka.api.KafkaLimits;
 import io.mlog.kafka.api.KafkaReply;
 import io.mlog.kafka.api.RequestBeginning;
+import io.mlog.services.MemoryBudget;
 import java.lang.management.ManagementFactory;
 import java.nio.ByteBuffer;
 import java.util.Random;
@@ -188,7 +189,8 @@ final class HostileRequestTest {
                         },
                         kafka.configs,
                         new FakeSecurity(),
-                        KafkaLimits.DEFAULTS);
+                        KafkaLimits.DEFAULTS,
+                        MemoryBudget.ofWholeHeap());
 
         broken.handle(Requests.sample(ApiKeys.METADATA, 9), kafka.connection, kafka.replies::add);
 

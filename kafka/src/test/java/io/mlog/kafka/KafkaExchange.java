@@ -6,6 +6,7 @@ import io.mlog.kafka.api.KafkaLimits;
 import io.mlog.kafka.api.KafkaReply;
 import io.mlog.kafka.api.ReplyPart;
 import io.mlog.records.RecordsSlice;
+import io.mlog.services.MemoryBudget;
 import io.mlog.services.WaitingFetch;
 import java.io.IOException;
 import java.io.UncheckedIOException;
@@ -55,7 +56,8 @@ final class KafkaExchange {
                         broker,
                         configs,
                         new FakeSecurity(),
-                        limits);
+                        limits,
+                        MemoryBudget.ofWholeHeap());
     }
 
     /** One request as a client frames it, without its length bytes. */

@@ -1,6 +1,7 @@
 package io.mlog.records;
 
 import com.github.luben.zstd.Zstd;
+import com.github.luben.zstd.ZstdOutputStreamNoFinalizer;
 import io.mlog.model.MlogException;
 import java.io.IOException;
 import java.io.OutputStream;
@@ -36,12 +37,17 @@ final class Compressor {
                 NativeCodec.call(codec, () -> zstd(from, offset, length, to));
                 return;
             }
-            try (OutputStream out = NativeCodec.call(codec, () -> stream(codec, to))) {
+            try (OutputStream out = open(codec, to)) {
                 out.write(from, offset, length);
             }
         } catch (IOException e) {
             throw new UncheckedIOException("compressing in memory cannot fail", e);
         }
+    }
+
+    /** A stream that appends the compressed form of what is written to it; close it. */
+    static OutputStream open(Codec codec, GrowingBytes to) throws IOException {
+        return NativeCodec.call(codec, () -> stream(codec, to));
     }
 
     private static OutputStream stream(Codec codec, OutputStream to) throws IOException {
@@ -56,7 +62,8 @@ final class Compressor {
                             LZ4Factory.fastestInstance().fastCompressor(),
                             XXHashFactory.fastestInstance().hash32(),
                             FLG.Bits.BLOCK_INDEPENDENCE);
-            case NONE, ZSTD -> throw new IllegalStateException(codec + " is not a stream here");
+            case ZSTD -> new ZstdOutputStreamNoFinalizer(to, ZSTD_LEVEL);
+            case NONE -> throw new IllegalStateException("nothing to compress");
         };
     }
 

@@ -4,21 +4,32 @@ import com.github.luben.zstd.RecyclingBufferPool;
 import com.github.luben.zstd.ZstdInputStreamNoFinalizer;
 import io.mlog.model.ErrorCode;
 import io.mlog.model.MlogException;
-import java.io.ByteArrayInputStream;
 import java.io.IOException;
 import java.io.InputStream;
 import java.nio.ByteBuffer;
+import java.nio.ByteOrder;
 import java.util.zip.GZIPInputStream;
 import net.jpountz.lz4.LZ4FrameInputStream;
 import org.xerial.snappy.Snappy;
 
 /**
  * Opens the compressed records of a batch as a stream. It does not limit the size of the output;
- * {@link StreamedRecords} does.
+ * {@link RecordBytes} does.
  */
 final class Decompressor {
-    private static final long MOST_HELD_BYTES = Runtime.getRuntime().maxMemory() / 3;
     private static final int GZIP_BUFFER_BYTES = 8 * 1024;
+
+    /** Both frame formats begin with a magic number, a descriptor and a byte with a size. */
+    private static final int DESCRIPTOR_AT = 4;
+
+    private static final int SIZE_AT = 5;
+    private static final int ZSTD_SINGLE_SEGMENT = 0x20;
+
+    /** Windows up to the size that the format recommends are not counted; they are off the heap. */
+    private static final long ZSTD_USUAL_WINDOW_BYTES = 8 << 20;
+
+    /** The library rejects a frame with a larger window. */
+    private static final long ZSTD_LARGEST_WINDOW_BYTES = 128 << 20;
 
     private Decompressor() {}
 
@@ -26,6 +37,34 @@ final class Decompressor {
     static ByteBuffer compressed(ByteBuffer buffer, int at) {
         int length = BatchHeader.sizeBytes(buffer, at) - BatchHeader.SIZE;
         return buffer.slice(at + BatchHeader.SIZE, length);
+    }
+
+    /** The memory that the codec's library allocates for the batch's first frame. */
+    static long libraryBytes(ByteBuffer buffer, int at) {
+        Codec codec = Codec.of(BatchHeader.codecId(buffer, at));
+        ByteBuffer frame = compressed(buffer, at).order(ByteOrder.LITTLE_ENDIAN);
+        if (frame.remaining() < SIZE_AT + Integer.BYTES) {
+            return 0;
+        }
+        return switch (codec) {
+            // One compressed and one decompressed block of 64 KiB to 4 MiB.
+            case LZ4 -> 2L << (8 + 2 * ((frame.get(SIZE_AT) >> 4) & 7));
+            case ZSTD -> {
+                long window = Math.min(ZSTD_LARGEST_WINDOW_BYTES, zstdWindowBytes(frame));
+                yield window > ZSTD_USUAL_WINDOW_BYTES ? window : 0;
+            }
+            case NONE, GZIP, SNAPPY -> 0;
+        };
+    }
+
+    /** See RFC 8878, section 3.1.1.1. The window of a single segment is its content. */
+    private static long zstdWindowBytes(ByteBuffer frame) {
+        int descriptor = frame.get(DESCRIPTOR_AT) & 0xFF;
+        if ((descriptor & ZSTD_SINGLE_SEGMENT) == 0) {
+            return 1L << (10 + ((frame.get(SIZE_AT) & 0xFF) >> 3));
+        }
+        boolean sizeHasFourBytesOrMore = descriptor >> 6 >= 2;
+        return sizeHasFourBytesOrMore ? Integer.toUnsignedLong(frame.getInt(SIZE_AT)) : 0;
     }
 
     /**
@@ -37,22 +76,11 @@ final class Decompressor {
      * @throws MlogException CORRUPT_MESSAGE when the start of the stream is already invalid,
      *     UNSUPPORTED_COMPRESSION_TYPE when the codec's library cannot be loaded
      */
-    static InputStream open(ByteBuffer buffer, int at, int maxBytes) {
+    static InputStream open(ByteBuffer buffer, int at, int maxBytes, Room room) {
         Codec codec = Codec.of(BatchHeader.codecId(buffer, at));
         ByteBuffer records = compressed(buffer, at);
-        int length = records.remaining();
-        byte[] bytes;
-        int offset;
-        if (records.hasArray()) {
-            bytes = records.array();
-            offset = records.arrayOffset();
-        } else {
-            bytes = new byte[length];
-            offset = 0;
-            records.get(bytes);
-        }
         try {
-            return NativeCodec.call(codec, () -> stream(codec, bytes, offset, length, maxBytes));
+            return NativeCodec.call(codec, () -> stream(codec, records, maxBytes, room));
         } catch (IOException e) {
             throw new MlogException(
                     ErrorCode.CORRUPT_MESSAGE,
@@ -65,38 +93,48 @@ final class Decompressor {
         }
     }
 
-    private static InputStream stream(
-            Codec codec, byte[] bytes, int offset, int length, int maxBytes) throws IOException {
+    private static InputStream stream(Codec codec, ByteBuffer records, int maxBytes, Room room)
+            throws IOException {
         return switch (codec) {
-            case GZIP -> new GZIPInputStream(input(bytes, offset, length), GZIP_BUFFER_BYTES);
+            case GZIP -> new GZIPInputStream(new Input(records), GZIP_BUFFER_BYTES);
             case SNAPPY -> {
                 Snappy.maxCompressedLength(0); // loads the library here, where failures are caught
-                yield new SnappyBlocks(bytes, offset, length, maxBytes);
+                yield new SnappyBlocks(records, maxBytes, room);
             }
-            case LZ4 -> new LZ4FrameInputStream(input(bytes, offset, length));
+            case LZ4 -> new LZ4FrameInputStream(new Input(records));
             case ZSTD ->
                     new ZstdInputStreamNoFinalizer(
-                            input(bytes, offset, length), RecyclingBufferPool.INSTANCE);
+                            new Input(records), RecyclingBufferPool.INSTANCE);
             case NONE -> throw new IllegalStateException("nothing to decompress");
         };
     }
 
-    private static InputStream input(byte[] bytes, int offset, int length) {
-        return new ByteArrayInputStream(bytes, offset, length);
-    }
+    /** Reads a buffer in place, so that a batch outside the heap is not copied onto it. */
+    private static final class Input extends InputStream {
+        private final ByteBuffer bytes;
 
-    /**
-     * Refuses to hold so many decompressed bytes at once when the heap could run out, which ends a
-     * broker: while an array grows its predecessor is there too.
-     *
-     * @throws MlogException MESSAGE_TOO_LARGE
-     */
-    static void requireRoom(int bytes) {
-        if (bytes > MOST_HELD_BYTES) {
-            throw new MlogException(
-                    ErrorCode.MESSAGE_TOO_LARGE,
-                    "a record or block decompresses to %d bytes, and this process holds %d at once: raise its MLOG_HEAP, or read the record with a client that decompresses itself"
-                            .formatted(bytes, MOST_HELD_BYTES));
+        Input(ByteBuffer bytes) {
+            this.bytes = bytes;
+        }
+
+        @Override
+        public int read() {
+            return bytes.hasRemaining() ? bytes.get() & 0xFF : -1;
+        }
+
+        @Override
+        public int read(byte[] to, int offset, int length) {
+            if (length > 0 && !bytes.hasRemaining()) {
+                return -1;
+            }
+            int count = Math.min(length, bytes.remaining());
+            bytes.get(to, offset, count);
+            return count;
+        }
+
+        @Override
+        public int available() {
+            return bytes.remaining();
         }
     }
 }

@@ -1,6 +1,7 @@
 package io.mlog.records;
 
 import java.io.OutputStream;
+import java.nio.ByteBuffer;
 import java.util.Arrays;
 
 /**
@@ -9,10 +10,17 @@ import java.util.Arrays;
  */
 final class GrowingBytes extends OutputStream {
     private final int initialBytes;
+    private final Room room;
     private byte[] array;
     private int size;
 
     GrowingBytes(int initialBytes) {
+        this(initialBytes, Room.UNSHARED);
+    }
+
+    /** Memory beyond {@code initialBytes} is taken from {@code room}, whose owner releases it. */
+    GrowingBytes(int initialBytes, Room room) {
+        this.room = room;
         this.initialBytes = initialBytes;
         this.array = new byte[initialBytes];
     }
@@ -37,9 +45,11 @@ final class GrowingBytes extends OutputStream {
     void reserve(int more) {
         long needed = (long) size + more;
         if (needed > array.length) {
-            array =
-                    Arrays.copyOf(
-                            array, (int) Math.max(needed, Math.min(2L * array.length, 1 << 30)));
+            int length = (int) Math.max(needed, Math.min(2L * array.length, 1 << 30));
+            int before = array.length > initialBytes ? array.length : 0;
+            room.take(length);
+            array = Arrays.copyOf(array, length);
+            room.giveBack(before);
         }
     }
 
@@ -49,6 +59,14 @@ final class GrowingBytes extends OutputStream {
         if (array.length > Math.max(keepBytes, initialBytes)) {
             array = new byte[initialBytes];
         }
+    }
+
+    /** Appends the bytes between position and limit. */
+    void write(ByteBuffer from) {
+        int length = from.remaining();
+        reserve(length);
+        from.get(array, size, length);
+        size += length;
     }
 
     @Override

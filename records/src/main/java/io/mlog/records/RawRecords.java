@@ -3,32 +3,46 @@ package io.mlog.records;
 import io.mlog.model.ErrorCode;
 import io.mlog.model.MlogException;
 import java.nio.ByteBuffer;
-import org.jspecify.annotations.Nullable;
+import java.util.function.Consumer;
 
 /**
- * Walks the records of one batch without creating record objects: for callers that need only their
- * keys or their raw bytes. The batch's checksum is checked first; the format of the records is
- * checked as far as they are read. Not thread-safe; close it unless it was walked to its end.
+ * Walks the records of one batch without holding any of them in memory, however large they are. The
+ * batch's checksum is checked first; the format of the records is checked as far as they are read.
+ * The parts of a record can be read once, in their order. Not thread-safe; close it.
  */
 public final class RawRecords implements AutoCloseable {
-    private static final ByteBuffer NONE = ByteBuffer.allocate(0);
+    private static final Consumer<ByteBuffer> IGNORE = _ -> {};
 
-    private final RecordBodies bodies;
+    private final RecordBytes bytes;
     private final long baseOffset;
     private final int lastOffsetDelta;
     private final int count;
-    private int walked;
-    private ByteBuffer body = NONE;
+    private final long baseTimestampMs;
+    private final boolean logAppendTime;
+    private final long maxTimestampMs;
+
+    private int index = -1;
+
+    /** The position after the present record. */
+    private long end;
+
+    private byte attributes;
     private long timestampDelta;
     private int offsetDelta = -1;
-    private @Nullable ByteBuffer key;
+
+    /** How many of the present record's key and value were read. */
+    private int fieldsRead;
+
     private boolean hasValue;
 
-    private RawRecords(ByteBuffer buffer, int at, RecordBodies bodies) {
-        this.bodies = bodies;
+    private RawRecords(ByteBuffer buffer, int at, RecordBytes bytes) {
+        this.bytes = bytes;
         this.baseOffset = BatchHeader.baseOffset(buffer, at);
         this.lastOffsetDelta = BatchHeader.lastOffsetDelta(buffer, at);
         this.count = BatchHeader.recordCount(buffer, at);
+        this.baseTimestampMs = BatchHeader.baseTimestamp(buffer, at);
+        this.logAppendTime = BatchHeader.logAppendTime(buffer, at);
+        this.maxTimestampMs = BatchHeader.maxTimestamp(buffer, at);
     }
 
     /**
@@ -36,89 +50,67 @@ public final class RawRecords implements AutoCloseable {
      *
      * @param buffer must not change while this is in use
      * @param maxDecompressedBytes most bytes a compressed batch may decompress to
-     * @throws MlogException as {@link RecordReader#open}
+     * @throws MlogException CORRUPT_MESSAGE when there is no whole batch with a good checksum,
+     *     UNSUPPORTED_COMPRESSION_TYPE when its codec cannot be loaded, and as {@link Room#take}
      */
-    public static RawRecords open(ByteBuffer buffer, int at, int maxDecompressedBytes) {
+    public static RawRecords open(ByteBuffer buffer, int at, int maxDecompressedBytes, Room room) {
         BatchState state = BatchCheck.whole(buffer, at);
         if (!state.isWhole()) {
-            throw corrupt("the record batch at byte " + at + " is not one: " + state.describe());
+            throw new MlogException(
+                    ErrorCode.CORRUPT_MESSAGE,
+                    "the record batch at byte " + at + " is not one: " + state.describe());
         }
-        return new RawRecords(buffer, at, RecordBodies.of(buffer, at, maxDecompressedBytes));
+        return new RawRecords(buffer, at, RecordBytes.of(buffer, at, maxDecompressedBytes, room));
     }
 
     /**
      * Goes to the next record; false when there is none.
      *
-     * @throws MlogException as {@link RecordReader#next}
+     * @throws MlogException CORRUPT_MESSAGE when the bytes are not what the header says,
+     *     MESSAGE_TOO_LARGE when they decompress to more than the bound; so do the other methods
+     *     that read
      */
     public boolean next() {
         try {
-            if (walked >= count) {
-                return false;
+            if (index >= 0) {
+                bytes.skip(restBytes());
             }
-            parse(bodies.next());
-            walked++;
-            if (walked == count) {
-                if (!bodies.atEnd()) {
+            if (!hasNext()) {
+                if (count > 0 && !bytes.atEnd()) {
                     throw new RecordFormatException("bytes follow it, and it should be the last");
                 }
-                bodies.close();
+                return false;
             }
+            index++;
+            readHead();
             return true;
         } catch (RecordFormatException e) {
-            throw corrupt(
-                    "record "
-                            + walked
-                            + " of "
-                            + count
-                            + " in the batch with base offset "
-                            + baseOffset
-                            + " is not one: "
-                            + e.getMessage());
+            throw corrupt(e);
         }
     }
 
-    private void parse(ByteBuffer next) {
-        ByteBuffer at = next.duplicate();
-        if (!at.hasRemaining()) {
-            throw new RecordFormatException("its length is 0");
+    boolean hasNext() {
+        return index + 1 < count;
+    }
+
+    /** Offset deltas rise, with gaps where compaction removed records, and end within the batch. */
+    private void readHead() {
+        int length = bytes.nextInt();
+        if (length <= 0) {
+            throw new RecordFormatException("its length is " + length);
         }
-        at.get();
-        timestampDelta = Varint.readLong(at);
-        int delta = Varint.readInt(at);
+        bytes.require(length);
+        end = bytes.position() + length;
+        attributes = bytes.next();
+        timestampDelta = bytes.nextVarint();
+        int delta = bytes.nextInt();
         if (delta <= offsetDelta || delta > lastOffsetDelta) {
             throw new RecordFormatException(
-                    "its offset delta is "
-                            + delta
-                            + " after "
-                            + offsetDelta
-                            + ", the last of the batch is "
-                            + lastOffsetDelta);
+                    "its offset delta is %d after %d, the last of the batch is %d"
+                            .formatted(delta, offsetDelta, lastOffsetDelta));
         }
         offsetDelta = delta;
-        key = bytes(at, "key");
-        hasValue = bytes(at, "value") != null;
-        body = next;
-    }
-
-    private static @Nullable ByteBuffer bytes(ByteBuffer at, String field) {
-        int length = Varint.readInt(at);
-        if (length < 0) {
-            return null;
-        }
-        if (length > at.remaining()) {
-            throw new RecordFormatException(
-                    "its "
-                            + field
-                            + " has length "
-                            + length
-                            + " where "
-                            + at.remaining()
-                            + " bytes are left");
-        }
-        ByteBuffer view = at.slice(at.position(), length);
-        at.position(at.position() + length);
-        return view;
+        fieldsRead = 0;
     }
 
     /** Number of records in the batch. */
@@ -131,14 +123,56 @@ public final class RawRecords implements AutoCloseable {
         return baseOffset + offsetDelta;
     }
 
-    /** Key of the present record, null when it has none; valid until the next step. */
-    public @Nullable ByteBuffer key() {
-        return key;
+    /** Timestamp of the present record; the broker's when the batch uses log append time. */
+    public long timestampMs() {
+        return logAppendTime ? maxTimestampMs : baseTimestampMs + timestampDelta;
     }
 
-    /** Whether the present record has a value; one without is a tombstone. */
+    /**
+     * Passes the present record's key to {@code pieces}, and returns whether it has a key. A piece
+     * is valid only during the call.
+     */
+    public boolean readKey(Consumer<ByteBuffer> pieces) {
+        if (fieldsRead > 0) {
+            throw new IllegalStateException("the key was read already");
+        }
+        return readField("key", pieces);
+    }
+
+    /** Whether the present record has a value; one without is a tombstone. Skips the key. */
     public boolean hasValue() {
+        if (fieldsRead == 0) {
+            readKey(IGNORE);
+        }
+        if (fieldsRead == 1) {
+            hasValue = readField("value", IGNORE);
+        }
         return hasValue;
+    }
+
+    private boolean readField(String field, Consumer<ByteBuffer> pieces) {
+        try {
+            fieldsRead++;
+            int length = bytes.nextInt();
+            if (length > restBytes()) {
+                throw new RecordFormatException(
+                        "its %s has length %d where %d bytes are left"
+                                .formatted(field, length, restBytes()));
+            }
+            bytes.pass(Math.max(0, length), pieces);
+            return length >= 0;
+        } catch (RecordFormatException e) {
+            throw corrupt(e);
+        }
+    }
+
+    /** The present record's number in the batch, from 0. */
+    int index() {
+        return index;
+    }
+
+    byte attributes() {
+        return attributes;
     }
 
     /** The present record's time, in ms after the batch's base timestamp. */
@@ -146,18 +180,48 @@ public final class RawRecords implements AutoCloseable {
         return timestampDelta;
     }
 
-    /** The present record from its attributes on, without its length; valid until the next step. */
-    ByteBuffer body() {
-        return body;
+    int offsetDelta() {
+        return offsetDelta;
+    }
+
+    /** The number of the present record's bytes that were not read yet. */
+    int restBytes() {
+        long rest = end - bytes.position();
+        if (rest < 0) {
+            throw corrupt(new RecordFormatException("its fields go beyond its length"));
+        }
+        return (int) rest;
+    }
+
+    /** Passes the unread bytes of the present record to {@code pieces}. */
+    void passRest(Consumer<ByteBuffer> pieces) {
+        try {
+            bytes.pass(restBytes(), pieces);
+        } catch (RecordFormatException e) {
+            throw corrupt(e);
+        }
+    }
+
+    /** The unread bytes of the present record in one buffer; see {@link RecordBytes#take}. */
+    ByteBuffer takeRest() {
+        try {
+            return bytes.take(restBytes());
+        } catch (RecordFormatException e) {
+            throw corrupt(e);
+        }
     }
 
     /** Releases the decompressor's memory; idempotent. */
     @Override
     public void close() {
-        bodies.close();
+        bytes.close();
     }
 
-    private static MlogException corrupt(String message) {
-        return new MlogException(ErrorCode.CORRUPT_MESSAGE, message);
+    /** The error for a present record that is malformed. */
+    MlogException corrupt(RecordFormatException e) {
+        return new MlogException(
+                ErrorCode.CORRUPT_MESSAGE,
+                "record %d of %d in the batch with base offset %d is not one: %s"
+                        .formatted(index, count, baseOffset, e.getMessage()));
     }
 }

@@ -1,6 +1,5 @@
 package io.mlog.records;
 
-import java.io.ByteArrayOutputStream;
 import java.nio.ByteBuffer;
 
 /** Compresses batches anew, for topics that set {@code compression.type}. No state: any thread. */
@@ -12,29 +11,26 @@ public final class Recompression {
      * makes larger is left without compression.
      *
      * @param batches checked ones between position and limit
-     * @throws io.mlog.model.MlogException MESSAGE_TOO_LARGE when a batch decompresses to more than
-     *     {@link RewrittenBatch#MAX_DECOMPRESSED_BYTES}, UNSUPPORTED_COMPRESSION_TYPE
+     * @throws io.mlog.model.MlogException UNSUPPORTED_COMPRESSION_TYPE, and as {@link Room#take}
      */
-    public static ByteBuffer to(Codec codec, ByteBuffer batches) {
+    public static ByteBuffer to(Codec codec, ByteBuffer batches, Room room) {
         if (haveAll(codec, batches)) {
             return batches;
         }
-        RewrittenBatch rewritten = new RewrittenBatch();
-        ByteArrayOutputStream all = new ByteArrayOutputStream(batches.remaining());
+        RewrittenBatch rewritten = new RewrittenBatch(room);
+        GrowingBytes all = new GrowingBytes(0, room);
         for (int at = batches.position();
                 at < batches.limit();
                 at += BatchHeader.sizeBytes(batches, at)) {
-            try (RawRecords records =
-                    RawRecords.open(batches, at, RewrittenBatch.MAX_DECOMPRESSED_BYTES)) {
-                rewritten.begin(batches, at);
-                while (records.next()) {
-                    rewritten.keep(records);
-                }
-            }
+            rewritten.begin(batches, at);
+            rewritten.keepAll();
             ByteBuffer built = rewritten.build(codec);
-            all.write(built.array(), built.arrayOffset() + built.position(), built.remaining());
+            if (BatchHeader.sizeBytes(batches, at) == batches.remaining()) {
+                return built;
+            }
+            all.write(built);
         }
-        return ByteBuffer.wrap(all.toByteArray());
+        return ByteBuffer.wrap(all.array(), 0, all.size());
     }
 
     private static boolean haveAll(Codec codec, ByteBuffer batches) {

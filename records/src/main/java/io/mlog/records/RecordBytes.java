@@ -1,34 +1,41 @@
 package io.mlog.records;
 
+import io.mlog.model.ErrorCode;
 import io.mlog.model.MlogException;
 import java.io.IOException;
 import java.io.InputStream;
 import java.nio.ByteBuffer;
+import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
  * The bytes of a batch's records, read once from the first to the last: straight from the batch, or
- * decompressed piece by piece into one small window. For checks that keep none of them. Not
- * thread-safe.
+ * decompressed piece by piece into one small window. Not thread-safe.
  */
 final class RecordBytes implements AutoCloseable {
     private static final int WINDOW_BYTES = 16 * 1024;
+    private static final byte[] NO_BYTES = new byte[0];
 
     private final @Nullable InputStream more;
     private final int maxBytes;
+    private final Room room;
     private final byte[] decompressed;
     private final ByteBuffer window;
     private long before;
+    private long libraryBytes;
 
-    private RecordBytes(ByteBuffer plain) {
+    private RecordBytes(ByteBuffer plain, Room room) {
         this.more = null;
-        this.decompressed = new byte[0];
+        this.room = room;
+        this.decompressed = NO_BYTES;
         this.window = plain;
         this.maxBytes = Integer.MAX_VALUE;
     }
 
-    private RecordBytes(InputStream more, int maxBytes) {
+    private RecordBytes(InputStream more, int maxBytes, Room room, long libraryBytes) {
         this.more = more;
+        this.room = room;
+        this.libraryBytes = libraryBytes;
         this.decompressed = new byte[WINDOW_BYTES];
         this.window = ByteBuffer.wrap(decompressed).limit(0);
         this.maxBytes = maxBytes;
@@ -38,12 +45,17 @@ final class RecordBytes implements AutoCloseable {
      * The records of the batch at index {@code at}, whose checksum was checked.
      *
      * @param maxBytes most bytes that compressed records may decompress to
-     * @throws MlogException as {@link RecordBodies#of}
+     * @throws MlogException as {@link Decompressor#open} and {@link Room#take}
      */
-    static RecordBytes of(ByteBuffer buffer, int at, int maxBytes) {
-        return BatchHeader.codecId(buffer, at) == Codec.NONE.id()
-                ? new RecordBytes(Decompressor.compressed(buffer, at))
-                : new RecordBytes(Decompressor.open(buffer, at, maxBytes), maxBytes);
+    static RecordBytes of(ByteBuffer buffer, int at, int maxBytes, Room room) {
+        if (BatchHeader.codecId(buffer, at) == Codec.NONE.id()) {
+            return new RecordBytes(Decompressor.compressed(buffer, at), room);
+        }
+        // A window is filled only as far as there is content.
+        long libraryBytes = Math.min(maxBytes, Decompressor.libraryBytes(buffer, at));
+        room.take(libraryBytes);
+        InputStream stream = Decompressor.open(buffer, at, maxBytes, room);
+        return new RecordBytes(stream, maxBytes, room, libraryBytes);
     }
 
     /** Number of bytes read and skipped so far. */
@@ -72,6 +84,57 @@ final class RecordBytes implements AutoCloseable {
             }
         }
         window.position(window.position() + left);
+    }
+
+    /** Passes the next bytes to {@code pieces}; a piece is valid only during the call. */
+    void pass(int count, Consumer<ByteBuffer> pieces) {
+        for (int left = count; left > 0; ) {
+            if (atEnd()) {
+                throw new RecordFormatException("the bytes end inside it");
+            }
+            int limit = window.limit();
+            int piece = Math.min(left, window.remaining());
+            int next = window.position() + piece;
+            pieces.accept(window.limit(next));
+            window.limit(limit).position(next);
+            left -= piece;
+        }
+    }
+
+    /**
+     * The next bytes in one buffer: a view of a batch that is not compressed, otherwise a copy
+     * whose memory stays taken from the room.
+     */
+    ByteBuffer take(int count) {
+        if (more == null) {
+            ByteBuffer view = window.slice(window.position(), count);
+            window.position(window.position() + count);
+            return view;
+        }
+        room.take(count);
+        ByteBuffer copy = ByteBuffer.allocate(count);
+        pass(count, copy::put);
+        return copy.flip();
+    }
+
+    /** Fails at once when a record of that length cannot follow. */
+    void require(int length) {
+        if (more == null ? length > window.remaining() : atEnd()) {
+            throw new RecordFormatException(
+                    "its length is %d where %d bytes are left"
+                            .formatted(length, window.remaining()));
+        }
+        if (position() + length > maxBytes) {
+            throw tooLarge();
+        }
+    }
+
+    int nextInt() {
+        long value = nextVarint();
+        if (value != (int) value) {
+            throw new RecordFormatException("a varint of more than 32 bits");
+        }
+        return (int) value;
     }
 
     /** The next zigzag varint; one with more than 64 bits is none. */
@@ -105,13 +168,24 @@ final class RecordBytes implements AutoCloseable {
             throw new RecordFormatException("the bytes cannot be decompressed: " + e);
         }
         if (before + window.limit() > maxBytes) {
-            throw StreamedRecords.tooLarge(maxBytes);
+            throw tooLarge();
         }
         return true;
     }
 
+    private MlogException tooLarge() {
+        return new MlogException(
+                ErrorCode.MESSAGE_TOO_LARGE,
+                "the record batch decompresses to more than the "
+                        + maxBytes
+                        + " bytes that are read; read it with a client that decompresses itself");
+    }
+
+    /** Idempotent. */
     @Override
     public void close() {
+        room.giveBack(libraryBytes);
+        libraryBytes = 0;
         try {
             if (more != null) {
                 more.close();

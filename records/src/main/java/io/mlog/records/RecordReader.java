@@ -1,6 +1,5 @@
 package io.mlog.records;
 
-import io.mlog.model.ErrorCode;
 import io.mlog.model.MlogException;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
@@ -20,25 +19,23 @@ import org.jspecify.annotations.Nullable;
  * close it unless it was read to its end.
  */
 public final class RecordReader implements Iterator<LogRecord>, AutoCloseable {
-    private final RecordBodies bodies;
-    private final long baseOffset;
-    private final int count;
-    private final long baseTimestampMs;
-    private final int lastOffsetDelta;
-    private final boolean logAppendTime;
-    private final long maxTimestampMs;
-    private int read;
-    private int previousDelta = -1;
-    private @Nullable ByteBuffer peeked;
+    /** The heap of one header beyond its bytes, here and in the response that it becomes. */
+    private static final int HEADER_OVERHEAD_BYTES = 200;
 
-    private RecordReader(ByteBuffer buffer, int at, RecordBodies bodies) {
-        this.bodies = bodies;
-        this.baseOffset = BatchHeader.baseOffset(buffer, at);
-        this.count = BatchHeader.recordCount(buffer, at);
-        this.baseTimestampMs = BatchHeader.baseTimestamp(buffer, at);
-        this.lastOffsetDelta = BatchHeader.lastOffsetDelta(buffer, at);
-        this.logAppendTime = BatchHeader.logAppendTime(buffer, at);
-        this.maxTimestampMs = BatchHeader.maxTimestamp(buffer, at);
+    private final RawRecords records;
+    private final Room room;
+
+    /** Whether {@link #records} stands on a record that was not returned yet. */
+    private boolean peeked;
+
+    private RecordReader(RawRecords records, Room room) {
+        this.records = records;
+        this.room = room;
+    }
+
+    /** As the other {@code open}, for a caller that shares memory with no other work. */
+    public static RecordReader open(ByteBuffer buffer, int at, int maxDecompressedBytes) {
+        return open(buffer, at, maxDecompressedBytes, Room.UNSHARED);
     }
 
     /**
@@ -48,106 +45,73 @@ public final class RecordReader implements Iterator<LogRecord>, AutoCloseable {
      *     are in use
      * @param maxDecompressedBytes most bytes a compressed batch may decompress to; nothing beyond
      *     is read
-     * @throws MlogException CORRUPT_MESSAGE when there is no whole batch with a good checksum,
-     *     UNSUPPORTED_COMPRESSION_TYPE when its codec cannot be loaded
+     * @param room the memory of returned records stays taken from it
+     * @throws MlogException as {@link RawRecords#open}
      */
-    public static RecordReader open(ByteBuffer buffer, int at, int maxDecompressedBytes) {
-        BatchState state = BatchCheck.whole(buffer, at);
-        if (!state.isWhole()) {
-            throw corrupt("the record batch at byte " + at + " is not one: " + state.describe());
-        }
-        return new RecordReader(buffer, at, RecordBodies.of(buffer, at, maxDecompressedBytes));
+    public static RecordReader open(
+            ByteBuffer buffer, int at, int maxDecompressedBytes, Room room) {
+        return new RecordReader(RawRecords.open(buffer, at, maxDecompressedBytes, room), room);
     }
 
     @Override
     public boolean hasNext() {
-        return read < count;
+        return peeked || records.hasNext();
     }
 
     /**
      * The next record.
      *
-     * @throws MlogException CORRUPT_MESSAGE when the bytes are not what the header says,
-     *     MESSAGE_TOO_LARGE when they decompress to more than the bound
+     * @throws MlogException as {@link RawRecords#next} and {@link Room#take}
      */
     @Override
     public LogRecord next() {
         if (!hasNext()) {
-            throw new NoSuchElementException("all " + count + " records have been read");
+            throw new NoSuchElementException("all " + records.count() + " records have been read");
         }
+        if (!peeked) {
+            records.next();
+        }
+        peeked = false;
         try {
-            ByteBuffer body = peeked == null ? bodies.next() : peeked;
-            peeked = null;
-            LogRecord parsed = parse(body);
-            passed((int) (parsed.offset() - baseOffset));
+            LogRecord parsed = parse(records.takeRest());
+            endAfterLast();
             return parsed;
         } catch (RecordFormatException e) {
-            throw corruptRecord(e);
+            throw records.corrupt(e);
         }
     }
 
     /**
-     * Skips the records below {@code offset} without creating objects.
+     * Skips the records below {@code offset} without holding them in memory.
      *
      * @throws MlogException as {@link #next}
      */
     public void skipTo(long offset) {
-        try {
-            while (hasNext()) {
-                int delta = peekedDelta();
-                if (baseOffset + delta >= offset) {
-                    return;
-                }
-                peeked = null;
-                passed(delta);
+        while (hasNext()) {
+            peeked = peeked || records.next();
+            if (records.offset() >= offset) {
+                return;
             }
-        } catch (RecordFormatException e) {
-            throw corruptRecord(e);
+            peeked = false;
+            endAfterLast();
         }
     }
 
     /** Releases the decompressor's memory; idempotent. */
     @Override
     public void close() {
-        bodies.close();
+        records.close();
     }
 
-    private int peekedDelta() {
-        if (peeked == null) {
-            peeked = bodies.next();
-        }
-        ByteBuffer body = peeked.duplicate();
-        attributes(body);
-        Varint.readLong(body);
-        return Varint.readInt(body);
-    }
-
-    /** Offset deltas rise, with gaps where compaction removed records, and end within the batch. */
-    private void passed(int delta) {
-        if (delta <= previousDelta || delta > lastOffsetDelta) {
-            throw new RecordFormatException(
-                    "its offset delta is "
-                            + delta
-                            + " after "
-                            + previousDelta
-                            + ", the last of the batch is "
-                            + lastOffsetDelta);
-        }
-        boolean last = read + 1 == count;
-        if (last && !bodies.atEnd()) {
-            throw new RecordFormatException("bytes follow it, and it should be the last");
-        }
-        previousDelta = delta;
-        read++;
-        if (last) {
-            bodies.close();
+    /** After the last record, checks that no bytes follow. */
+    private void endAfterLast() {
+        if (!records.hasNext()) {
+            records.next();
+            records.close();
         }
     }
 
     private LogRecord parse(ByteBuffer body) {
-        attributes(body);
-        long timestampDelta = Varint.readLong(body);
-        int offsetDelta = Varint.readInt(body);
         ByteBuffer key = bytes(body, "key");
         ByteBuffer value = bytes(body, "value");
         List<RecordHeader> headers = headers(body);
@@ -155,20 +119,7 @@ public final class RecordReader implements Iterator<LogRecord>, AutoCloseable {
             throw new RecordFormatException(
                     body.remaining() + " bytes follow its headers inside its length");
         }
-        return new LogRecord(
-                baseOffset + offsetDelta,
-                logAppendTime ? maxTimestampMs : baseTimestampMs + timestampDelta,
-                key,
-                value,
-                headers);
-    }
-
-    /** The attributes of a record have no meaning at present. */
-    private static void attributes(ByteBuffer body) {
-        if (!body.hasRemaining()) {
-            throw new RecordFormatException("its length is 0");
-        }
-        body.get();
+        return new LogRecord(records.offset(), records.timestampMs(), key, value, headers);
     }
 
     private static @Nullable ByteBuffer bytes(ByteBuffer body, String field) {
@@ -191,7 +142,7 @@ public final class RecordReader implements Iterator<LogRecord>, AutoCloseable {
         return view;
     }
 
-    private static List<RecordHeader> headers(ByteBuffer body) {
+    private List<RecordHeader> headers(ByteBuffer body) {
         int headerCount = Varint.readInt(body);
         if (headerCount == 0) {
             return List.of();
@@ -200,33 +151,19 @@ public final class RecordReader implements Iterator<LogRecord>, AutoCloseable {
             throw new RecordFormatException(
                     "it says it has " + headerCount + " headers in " + body.remaining() + " bytes");
         }
+        room.take((long) headerCount * HEADER_OVERHEAD_BYTES);
         List<RecordHeader> headers = new ArrayList<>(headerCount);
         for (int i = 0; i < headerCount; i++) {
             ByteBuffer key = bytes(body, "header key");
             if (key == null) {
                 throw new RecordFormatException("header " + i + " has no key");
             }
+            room.take(3L * key.remaining()); // the decoder's characters, and the string
             headers.add(
                     new RecordHeader(
                             StandardCharsets.UTF_8.decode(key).toString(),
                             bytes(body, "header value")));
         }
         return headers;
-    }
-
-    private MlogException corruptRecord(RecordFormatException e) {
-        return corrupt(
-                "record "
-                        + read
-                        + " of "
-                        + count
-                        + " in the batch with base offset "
-                        + baseOffset
-                        + " is not one: "
-                        + e.getMessage());
-    }
-
-    private static MlogException corrupt(String message) {
-        return new MlogException(ErrorCode.CORRUPT_MESSAGE, message);
     }
 }

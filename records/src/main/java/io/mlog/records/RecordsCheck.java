@@ -17,14 +17,15 @@ import java.util.Optional;
 public final class RecordsCheck {
     private static final int MOST_NAMED = 1000;
 
-    /** Most bytes to which a batch may decompress; compaction takes less. */
-    private static final int MAX_DECOMPRESSED_BYTES = 256 << 20;
+    /** Most bytes to which a batch may decompress. */
+    public static final int MAX_DECOMPRESSED_BYTES = 256 << 20;
 
     private static final long NO_TIMESTAMP = -1;
 
     private final BatchLimits limits;
     private final boolean keyed;
     private final long nowMs;
+    private final Room room;
     private final List<BadRecord> bad = new ArrayList<>(0);
     private ErrorCode code = ErrorCode.NONE;
     private int count;
@@ -32,7 +33,8 @@ public final class RecordsCheck {
     private long largestMs;
     private int maxRecordBytes;
 
-    private RecordsCheck(BatchLimits limits, boolean keyed, long nowMs) {
+    private RecordsCheck(BatchLimits limits, boolean keyed, long nowMs, Room room) {
+        this.room = room;
         this.limits = limits;
         this.keyed = keyed;
         this.nowMs = nowMs;
@@ -47,11 +49,12 @@ public final class RecordsCheck {
      * @param nowMs the broker's clock, ms since the epoch
      * @return the records that may not be written; empty when all may
      * @throws MlogException INVALID_RECORD when the bytes are not the records that the header says,
-     *     MESSAGE_TOO_LARGE when they decompress to too much, UNSUPPORTED_COMPRESSION_TYPE
+     *     MESSAGE_TOO_LARGE when they decompress to too much, UNSUPPORTED_COMPRESSION_TYPE, and as
+     *     {@link Room#take}
      */
     public static Optional<BadRecords> produced(
-            ByteBuffer batches, BatchLimits limits, boolean keyed, long nowMs) {
-        RecordsCheck check = new RecordsCheck(limits, keyed, nowMs);
+            ByteBuffer batches, BatchLimits limits, boolean keyed, long nowMs, Room room) {
+        RecordsCheck check = new RecordsCheck(limits, keyed, nowMs, room);
         for (int at = batches.position();
                 at < batches.limit();
                 at += BatchHeader.sizeBytes(batches, at)) {
@@ -70,7 +73,7 @@ public final class RecordsCheck {
                         : limits.maxRecordBytes();
         int i = 0;
         int most = keyed ? RewrittenBatch.MAX_DECOMPRESSED_BYTES : MAX_DECOMPRESSED_BYTES;
-        try (RecordBytes bytes = RecordBytes.of(batches, at, most)) {
+        try (RecordBytes bytes = RecordBytes.of(batches, at, most, room)) {
             for (; i < records; i++) {
                 record(bytes, i, baseMs);
             }

@@ -1,59 +1,57 @@
 package io.mlog.records;
 
-import io.mlog.model.ErrorCode;
-import io.mlog.model.MlogException;
 import java.nio.ByteBuffer;
+import java.util.BitSet;
 
 /**
- * Builds the batches that compaction keeps, one at a time, in memory that it reuses for the next
- * one. The offsets of the records stay, and so do base offset, last offset, leader epoch, producer
- * and sequence, codec and timestamp type; the records' bytes are copied as they are. Not
- * thread-safe.
+ * Builds the batches that compaction keeps, one at a time. The kept records are decompressed and
+ * compressed again as a stream, so only the finished batch is held in memory. The offsets of the
+ * records stay, and so do base offset, last offset, leader epoch, producer and sequence, codec and
+ * timestamp type; the records' bytes are copied as they are. Not thread-safe.
  *
  * <p>A batch with tombstones can be given a delete horizon, the time from which they may be
  * removed, in Kafka's format: attribute bit 6 says that the base timestamp is the horizon, and the
  * records' timestamp deltas are adjusted to it.
  */
 public final class RewrittenBatch {
-    /**
-     * Most bytes to which a batch may decompress; more would not fit into memory during the
-     * rewrite.
-     */
+    /** Most bytes to which a producer's batch for a compacted topic may decompress. */
     public static final int MAX_DECOMPRESSED_BYTES = 64 << 20;
 
-    private static final int KEEP_BYTES = 1 << 20;
-    private static final int LOG_APPEND_TIME = 0x08;
     private static final int DELETE_HORIZON = 0x40;
     private static final int CODEC = 0x07;
     private static final long NO_TIMESTAMP = -1;
 
-    private final GrowingBytes records = new GrowingBytes(64 << 10);
-    private final GrowingBytes shifted = new GrowingBytes(BatchHeader.SIZE);
-    private final GrowingBytes compressed = new GrowingBytes(BatchHeader.SIZE);
+    private final Room room;
+    private final BitSet keptRecords = new BitSet();
     private ByteBuffer original = ByteBuffer.allocate(0);
     private int at;
     private int kept;
-    private long largestDelta;
+
+    /**
+     * @param room the memory of built batches stays taken from it
+     */
+    public RewrittenBatch(Room room) {
+        this.room = room;
+    }
 
     /** Begins with the batch at index {@code newAt}, which must not change until {@link #build}. */
     public void begin(ByteBuffer newOriginal, int newAt) {
         original = newOriginal;
         at = newAt;
         kept = 0;
-        largestDelta = Long.MIN_VALUE;
-        for (GrowingBytes bytes : new GrowingBytes[] {records, shifted, compressed}) {
-            bytes.clear(KEEP_BYTES);
-            bytes.reserve(BatchHeader.SIZE);
-            bytes.size(BatchHeader.SIZE);
-        }
+        keptRecords.clear();
     }
 
     /** Keeps the present record of the batch begun. */
     public void keep(RawRecords present) {
-        ByteBuffer body = present.body();
-        put(records, body.remaining(), body);
-        largestDelta = Math.max(largestDelta, present.timestampDelta());
+        keptRecords.set(present.index());
         kept++;
+    }
+
+    /** Keeps every record of the batch begun. */
+    public void keepAll() {
+        kept = BatchHeader.recordCount(original, at);
+        keptRecords.set(0, kept);
     }
 
     /** Records kept so far. */
@@ -71,8 +69,7 @@ public final class RewrittenBatch {
     /**
      * The batch of the kept records, at least one.
      *
-     * @return a whole batch between position and limit of a heap buffer; valid until the next
-     *     {@link #begin}
+     * @return a whole batch between position and limit of a heap buffer
      */
     public ByteBuffer build() {
         return build(Codec.of(attributes() & CODEC));
@@ -80,11 +77,7 @@ public final class RewrittenBatch {
 
     /** As {@link #build()}, with another codec; without any where that makes the batch larger. */
     ByteBuffer build(Codec codec) {
-        return build(
-                records,
-                codec,
-                BatchHeader.baseTimestamp(original, at),
-                attributes() & DELETE_HORIZON);
+        return build(codec, BatchHeader.baseTimestamp(original, at), attributes() & DELETE_HORIZON);
     }
 
     /**
@@ -93,71 +86,38 @@ public final class RewrittenBatch {
      * @param deleteHorizonMs ms since the epoch
      */
     public ByteBuffer buildWithHorizon(long deleteHorizonMs) {
-        long shift = BatchHeader.baseTimestamp(original, at) - deleteHorizonMs;
-        ByteBuffer all = ByteBuffer.wrap(records.array(), 0, records.size());
-        all.position(BatchHeader.SIZE);
-        while (all.hasRemaining()) {
-            int length = Varint.readInt(all);
-            ByteBuffer body = all.slice(all.position(), length);
-            all.position(all.position() + length);
-            putShifted(body, shift);
-        }
-        return build(shifted, Codec.of(attributes() & CODEC), deleteHorizonMs, DELETE_HORIZON);
+        return build(Codec.of(attributes() & CODEC), deleteHorizonMs, DELETE_HORIZON);
     }
 
-    private void putShifted(ByteBuffer body, long shift) {
-        byte attributes = body.get();
-        long delta = Varint.readLong(body) + shift;
-        int size = 1 + Varint.sizeBytes(delta) + body.remaining();
-        shifted.reserve(Varint.sizeBytes(size) + size);
-        int next = Varint.put(shifted.array(), shifted.size(), size);
-        shifted.array()[next++] = attributes;
-        next = Varint.put(shifted.array(), next, delta);
-        int rest = body.remaining();
-        body.get(shifted.array(), next, rest);
-        shifted.size(next + rest);
-    }
-
-    private static void put(GrowingBytes to, int size, ByteBuffer body) {
-        if ((long) to.size() + size > 2L * MAX_DECOMPRESSED_BYTES) {
-            throw new MlogException(
-                    ErrorCode.MESSAGE_TOO_LARGE,
-                    "a record batch has more than " + MAX_DECOMPRESSED_BYTES + " bytes of records");
-        }
-        to.reserve(Varint.sizeBytes(size) + size);
-        int next = Varint.put(to.array(), to.size(), size);
-        body.get(body.position(), to.array(), next, size);
-        to.size(next + size);
-    }
-
-    private ByteBuffer build(GrowingBytes plain, Codec wanted, long baseTimestamp, int horizon) {
+    private ByteBuffer build(Codec codec, long baseTimestamp, int horizon) {
         if (kept == 0) {
             throw new IllegalStateException("a batch without a record");
         }
-        Codec codec = wanted;
-        GrowingBytes from = plain;
-        if (codec != Codec.NONE) {
-            Compressor.compress(
-                    codec,
-                    plain.array(),
-                    BatchHeader.SIZE,
-                    plain.size() - BatchHeader.SIZE,
-                    compressed);
-            if (compressed.size() < plain.size()) {
-                from = compressed;
-            } else {
-                codec = Codec.NONE;
+        long shift = BatchHeader.baseTimestamp(original, at) - baseTimestamp;
+        long largest = Long.MIN_VALUE;
+        try (RawRecords records =
+                        RawRecords.open(original, at, RecordsCheck.MAX_DECOMPRESSED_BYTES, room);
+                RecordsOutput out = new RecordsOutput(codec, room)) {
+            if (codec == Codec.NONE) {
+                // A timestamp delta can grow by nine bytes, and the record's length by one.
+                out.expect(BatchHeader.sizeBytes(original, at) + (shift == 0 ? 0 : 10L * kept));
             }
+            while (records.next()) {
+                if (keptRecords.get(records.index())) {
+                    largest = Math.max(largest, records.timestampMs());
+                    out.copy(records, shift);
+                }
+            }
+            ByteBuffer batch = out.finish();
+            int rest = attributes() & ~(CODEC | DELETE_HORIZON);
+            header(
+                    batch,
+                    (short) (rest | out.codec().id() | horizon),
+                    kept,
+                    baseTimestamp,
+                    largest);
+            return batch;
         }
-        boolean stamped = (attributes() & LOG_APPEND_TIME) != 0;
-        long largest =
-                stamped
-                        ? BatchHeader.maxTimestamp(original, at)
-                        : BatchHeader.baseTimestamp(original, at) + largestDelta;
-        ByteBuffer batch = ByteBuffer.wrap(from.array(), 0, from.size());
-        int rest = attributes() & ~(CODEC | DELETE_HORIZON);
-        header(batch, (short) (rest | codec.id() | horizon), kept, baseTimestamp, largest);
-        return batch;
     }
 
     private int attributes() {
@@ -170,7 +130,7 @@ public final class RewrittenBatch {
      * @return as {@link #build}
      */
     public ByteBuffer buildEmpty() {
-        ByteBuffer batch = ByteBuffer.wrap(records.array(), 0, BatchHeader.SIZE);
+        ByteBuffer batch = ByteBuffer.allocate(BatchHeader.SIZE);
         header(batch, (short) 0, 0, NO_TIMESTAMP, NO_TIMESTAMP);
         return batch;
     }

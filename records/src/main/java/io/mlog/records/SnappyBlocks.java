@@ -31,21 +31,35 @@ final class SnappyBlocks extends InputStream {
     /** Snappy's densest element copies 64 bytes by 3. */
     private static final int MOST_GROWTH = 22;
 
-    private final byte[] compressed;
+    private static final byte[] NO_BLOCK = new byte[0];
+
+    /** A block begins with its decompressed length, a varint. */
+    private static final int MOST_LENGTH_BYTES = 5;
+
     private final ByteBuffer rest;
     private final boolean framed;
     private final int maxBytes;
-    private byte[] block = new byte[0];
+    private final Room room;
+    private byte[] block = NO_BLOCK;
     private int at;
 
     /**
+     * @param compressed the bytes from 0 to the limit; its position moves
      * @param maxBytes most bytes a block may decompress to
      */
-    SnappyBlocks(byte[] compressed, int offset, int length, int maxBytes) {
-        this.compressed = compressed;
-        this.rest = ByteBuffer.wrap(compressed, offset, length);
-        this.framed = length >= HEADER_BYTES && rest.getLong(offset) == MAGIC;
+    SnappyBlocks(ByteBuffer compressed, int maxBytes, Room room) {
+        this.rest = compressed;
+        this.framed = rest.remaining() >= HEADER_BYTES && rest.getLong(0) == MAGIC;
         this.maxBytes = maxBytes;
+        this.room = room;
+    }
+
+    /** Releases the present block. */
+    @Override
+    public void close() {
+        room.giveBack(block.length);
+        block = NO_BLOCK;
+        at = 0;
     }
 
     @Override
@@ -95,7 +109,9 @@ final class SnappyBlocks extends InputStream {
     }
 
     private void decompress(int size) throws IOException {
-        int length = Snappy.uncompressedLength(compressed, rest.position(), size);
+        byte[] head = new byte[Math.min(size, MOST_LENGTH_BYTES)];
+        rest.get(rest.position(), head);
+        int length = Snappy.uncompressedLength(head, 0, head.length);
         if (length < 0 || length > maxBytes) {
             throw new MlogException(
                     ErrorCode.MESSAGE_TOO_LARGE,
@@ -110,15 +126,27 @@ final class SnappyBlocks extends InputStream {
         if (length > (long) size * MOST_GROWTH) {
             throw new IOException("a snappy block of " + size + " bytes cannot hold " + length);
         }
-        Decompressor.requireRoom(length);
-        byte[] next = new byte[length];
-        int written = Snappy.uncompress(compressed, rest.position(), size, next, 0);
+        close();
+        room.take(length);
+        block = new byte[length];
+        int written = uncompress(size);
         if (written != length) {
             throw new IOException(
                     "a snappy block decompressed to " + written + " bytes instead of " + length);
         }
         rest.position(rest.position() + size);
-        block = next;
-        at = 0;
+    }
+
+    private int uncompress(int size) throws IOException {
+        if (rest.hasArray()) {
+            int from = rest.arrayOffset() + rest.position();
+            return Snappy.uncompress(rest.array(), from, size, block, 0);
+        }
+        room.take(size);
+        byte[] copy = new byte[size];
+        rest.get(rest.position(), copy);
+        int written = Snappy.uncompress(copy, 0, size, block, 0);
+        room.giveBack(size);
+        return written;
     }
 }

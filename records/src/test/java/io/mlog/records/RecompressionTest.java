@@ -39,7 +39,7 @@ class RecompressionTest {
         ByteBuffer both = ByteBuffer.allocateDirect(2 * one.remaining());
         both.put(one.duplicate()).put(one.duplicate()).flip();
 
-        ByteBuffer result = Recompression.to(to, both);
+        ByteBuffer result = Recompression.to(to, both, Room.UNSHARED);
 
         int second = BatchHeader.sizeBytes(result, 0);
         assertThat(second + BatchHeader.sizeBytes(result, second)).isEqualTo(result.limit());
@@ -57,6 +57,6 @@ class RecompressionTest {
     @Test
     void whatHasTheCodecIsNotTouched() {
         ByteBuffer batch = batch(Codec.ZSTD, -1);
-        assertThat(Recompression.to(Codec.ZSTD, batch)).isSameAs(batch);
+        assertThat(Recompression.to(Codec.ZSTD, batch, Room.UNSHARED)).isSameAs(batch);
     }
 }

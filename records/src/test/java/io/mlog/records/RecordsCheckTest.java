@@ -23,7 +23,7 @@ class RecordsCheckTest {
             new BatchLimits(1 << 24, 9, Integer.MAX_VALUE, 86_400_000, 3_600_000);
 
     private static Optional<BadRecords> check(ByteBuffer batches) {
-        return RecordsCheck.produced(batches, LIMITS, false, NOW_MS);
+        return RecordsCheck.produced(batches, LIMITS, false, NOW_MS, Room.UNSHARED);
     }
 
     private static ByteBuffer keyed(Codec codec, @Nullable String... keys) {
@@ -129,7 +129,8 @@ class RecordsCheckTest {
 
     private static boolean isAccepted(ByteBuffer batch) {
         try {
-            RecordsCheck.produced(batch, BatchLimits.anyTimestamp(1 << 20, 1), false, NOW_MS);
+            RecordsCheck.produced(
+                    batch, BatchLimits.anyTimestamp(1 << 20, 1), false, NOW_MS, Room.UNSHARED);
             return true;
         } catch (MlogException e) {
             return false;
@@ -181,7 +182,8 @@ class RecordsCheckTest {
     void recordsWithoutAKeyAreNamedWhereKeysAreNeeded(Codec codec) {
         ByteBuffer batch = keyed(codec, "a", null, "", null);
         assertThat(check(batch)).isEmpty();
-        BadRecords bad = RecordsCheck.produced(batch, LIMITS, true, NOW_MS).orElseThrow();
+        BadRecords bad =
+                RecordsCheck.produced(batch, LIMITS, true, NOW_MS, Room.UNSHARED).orElseThrow();
         assertThat(bad.code()).isEqualTo(ErrorCode.INVALID_RECORD);
         assertThat(bad.records()).extracting(BadRecord::index).containsExactly(1, 3);
         assertThat(bad.message()).contains("record 1: it has no key");
@@ -190,7 +192,8 @@ class RecordsCheckTest {
     @Test
     void noMoreThanAThousandAreNamed() {
         ByteBuffer batch = keyed(Codec.LZ4, new @Nullable String[2500]);
-        BadRecords bad = RecordsCheck.produced(batch, LIMITS, true, NOW_MS).orElseThrow();
+        BadRecords bad =
+                RecordsCheck.produced(batch, LIMITS, true, NOW_MS, Room.UNSHARED).orElseThrow();
         assertThat(bad.records()).hasSize(1000);
         assertThat(bad.message()).startsWith("2500 of 2500 records");
     }
@@ -200,7 +203,7 @@ class RecordsCheckTest {
         ByteBuffer batch = keyed(Codec.ZSTD, "a".repeat(65 << 20));
         assertThat(batch.remaining()).isLessThan(1 << 20);
         assertThat(check(batch)).isEmpty();
-        assertThatThrownBy(() -> RecordsCheck.produced(batch, LIMITS, true, NOW_MS))
+        assertThatThrownBy(() -> RecordsCheck.produced(batch, LIMITS, true, NOW_MS, Room.UNSHARED))
                 .asInstanceOf(type(MlogException.class))
                 .extracting(MlogException::code)
                 .isEqualTo(ErrorCode.MESSAGE_TOO_LARGE);

@@ -36,9 +36,9 @@ class RewrittenBatchTest {
     }
 
     private static RewrittenBatch keeping(ByteBuffer batch, Predicate<RawRecords> wanted) {
-        RewrittenBatch rewritten = new RewrittenBatch();
+        RewrittenBatch rewritten = new RewrittenBatch(Room.UNSHARED);
         rewritten.begin(batch, 0);
-        try (RawRecords records = RawRecords.open(batch, 0, 1 << 20)) {
+        try (RawRecords records = RawRecords.open(batch, 0, 1 << 20, Room.UNSHARED)) {
             while (records.next()) {
                 if (wanted.test(records)) {
                     rewritten.keep(records);

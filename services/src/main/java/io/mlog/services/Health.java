@@ -44,7 +44,10 @@ public record Health(boolean serves, List<Problem> problems) {
         /**
          * Partitions that this broker leads refuse acks=all because too few replicas are in sync.
          */
-        TOO_FEW_IN_SYNC
+        TOO_FEW_IN_SYNC,
+
+        /** A kind of state is near its share of the memory budget, or beyond it. */
+        MEMORY_LIMIT
     }
 
     /** Only the sentences. */

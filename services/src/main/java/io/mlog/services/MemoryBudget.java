@@ -3,7 +3,10 @@ package io.mlog.services;
 import java.util.EnumMap;
 import java.util.Map;
 import java.util.Objects;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.Semaphore;
 import java.util.concurrent.atomic.AtomicLong;
+import java.util.function.LongSupplier;
 
 /**
  * The memory that clients can make one broker hold, and how much of it each {@link MemoryKind}
@@ -19,6 +22,8 @@ public final class MemoryBudget {
 
     private final long totalBytes;
     private final Map<MemoryKind, AtomicLong> usedBytes = new EnumMap<>(MemoryKind.class);
+    private final Map<MemoryKind, LongSupplier> measured = new ConcurrentHashMap<>();
+    private final Semaphore oversizedWork = new Semaphore(1, true);
     private volatile long smallestInClusterBytes;
 
     public MemoryBudget(long totalBytes) {
@@ -36,6 +41,11 @@ public final class MemoryBudget {
     /** The size of the budget of a broker with that heap. */
     public static long forHeap(long heapBytes) {
         return heapBytes / 100 * PERCENT_OF_HEAP;
+    }
+
+    /** The budget of a broker that has this JVM to itself. */
+    public static MemoryBudget ofWholeHeap() {
+        return new MemoryBudget(forHeap(Runtime.getRuntime().maxMemory()));
     }
 
     public long totalBytes() {
@@ -65,8 +75,47 @@ public final class MemoryBudget {
         Objects.requireNonNull(usedBytes.get(kind)).addAndGet(bytes);
     }
 
+    /** Counts the bytes only if they fit into the kind's share, and returns whether they did. */
+    public boolean addWithinShare(MemoryKind kind, long bytes) {
+        if (Objects.requireNonNull(usedBytes.get(kind)).addAndGet(bytes) <= shareBytes(kind)) {
+            return true;
+        }
+        add(kind, -bytes);
+        return false;
+    }
+
+    /** For an owner that keeps its own count and does not call {@link #add}. */
+    public void measure(MemoryKind kind, LongSupplier bytes) {
+        measured.put(kind, bytes);
+    }
+
     public long usedBytes(MemoryKind kind) {
-        return Objects.requireNonNull(usedBytes.get(kind)).get();
+        LongSupplier owner = measured.get(kind);
+        return owner != null
+                ? owner.getAsLong()
+                : Objects.requireNonNull(usedBytes.get(kind)).get();
+    }
+
+    /** Whether the kind uses more than that fraction of its share. */
+    public boolean isAbove(MemoryKind kind, double fraction) {
+        return usedBytes(kind) > fraction * shareBytes(kind);
+    }
+
+    /**
+     * The most that one piece of work may take: what long-lived state leaves of the budget, and a
+     * part of the collector's reserve.
+     */
+    long largestWorkBytes() {
+        long free = totalBytes + totalBytes / 5;
+        for (MemoryKind kind : MemoryKind.values()) {
+            free -= kind.isLongLived() ? usedBytes(kind) : 0;
+        }
+        return Math.min(totalBytes, free);
+    }
+
+    /** Held by the one piece of work that exceeds the share. */
+    Semaphore oversizedWork() {
+        return oversizedWork;
     }
 
     /**

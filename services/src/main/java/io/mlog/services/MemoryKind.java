@@ -4,8 +4,8 @@ import java.util.Locale;
 
 /**
  * What clients can make a broker hold, and the share of the {@link MemoryBudget} that each kind may
- * use. The shares add up to the whole budget, so a client that exhausts one kind does not take
- * memory from another. A new feature adds a kind here and lowers the other shares.
+ * use. The shares on the heap add up to the whole budget, so a client that exhausts one kind does
+ * not take memory from another. A new feature adds a kind here and lowers the other shares.
  */
 public enum MemoryKind {
     /** Topics and partitions in the metadata, and this broker's replicas with their segments. */
@@ -21,8 +21,19 @@ public enum MemoryKind {
     TRANSACTIONS(10, "transactional ids", "reuse transactional ids"),
     /** Fetch sessions of consumers. */
     FETCH_SESSIONS(3, "fetch sessions", "run fewer consumers"),
-    /** Short-lived work: decompression, responses that are being built, and compaction. */
-    WORK(17, "decompression, responses and compaction", "send smaller records");
+    /** Requests that wait for their response, and responses that wait for earlier ones. */
+    WAITING_REQUESTS(5, "waiting requests", "run fewer clients"),
+    /** The table of keys of the partition that is being compacted. */
+    COMPACTION(4, "the keys of a compaction", "lower compaction-memory-bytes"),
+    /** Short-lived work on records; see {@link WorkMemory}. */
+    WORK(8, "decompressing and encoding records", "send smaller records"),
+    /** Requests that have not arrived completely. Outside the heap. */
+    REQUEST_BUFFERS(40, "incoming requests", "send smaller requests"),
+    /** Responses that clients have not read yet. Outside the heap. */
+    RESPONSE_BUFFERS(40, "unread responses", "check the clients that read slowly");
+
+    /** Larger network buffers would gain nothing. */
+    private static final long MOST_BUFFER_BYTES = 256L << 20;
 
     private final int percent;
     private final String description;
@@ -36,7 +47,14 @@ public enum MemoryKind {
 
     /** This kind's share of a budget of that size. */
     public long shareOf(long budgetBytes) {
-        return budgetBytes / 100 * percent;
+        long share = budgetBytes / 100 * percent;
+        boolean offHeap = this == REQUEST_BUFFERS || this == RESPONSE_BUFFERS;
+        return offHeap ? Math.min(share, MOST_BUFFER_BYTES) : share;
+    }
+
+    /** Whether this is state that stays until it is deleted or expires. */
+    public boolean isLongLived() {
+        return this == PARTITIONS || this == GROUPS || this == PRODUCERS || this == TRANSACTIONS;
     }
 
     /** The name in metrics. */

@@ -151,7 +151,12 @@ final class BrokerLife {
                         new CoordinatorQuestions(coordination, coordinator));
         this.records =
                 new FencingRecordService(
-                        new LocalRecords(hosted, lifetime, lifetime, machine.clock()));
+                        new LocalRecords(
+                                hosted,
+                                lifetime,
+                                lifetime,
+                                machine.clock(),
+                                MemoryBudget.ofWholeHeap()));
         this.reports = new LogReports(self, seat, lifetime);
         this.reconciler =
                 new Reconciler(

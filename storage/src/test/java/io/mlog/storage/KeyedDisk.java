@@ -7,6 +7,7 @@ import io.mlog.records.Codec;
 import io.mlog.records.RecordBatchBuilder;
 import io.mlog.records.RecordReader;
 import io.mlog.records.RecordsSlice;
+import io.mlog.records.Room;
 import io.mlog.storage.compaction.CompactionBacklog;
 import io.mlog.storage.compaction.CompactionConfig;
 import io.mlog.storage.compaction.CompactionMemory;
@@ -99,7 +100,7 @@ public final class KeyedDisk implements AutoCloseable {
 
     public Optional<CompactionReport> compact(CompactionPace pace) {
         Optional<CompactionRun> run = plan();
-        return run.map(planned -> planned.run(new CompactionMemory(keyBytes), pace));
+        return run.map(planned -> planned.run(new CompactionMemory(keyBytes, Room.UNSHARED), pace));
     }
 
     public Optional<CompactionRun> plan() {

@@ -4,6 +4,9 @@ import io.mlog.broker.partition.HostedPartitions;
 import io.mlog.broker.partition.Partition;
 import io.mlog.model.MlogException;
 import io.mlog.model.TopicPartition;
+import io.mlog.services.MemoryBudget;
+import io.mlog.services.MemoryKind;
+import io.mlog.services.WorkMemory;
 import io.mlog.storage.DataDirectory;
 import io.mlog.storage.compaction.CompactionBacklog;
 import io.mlog.storage.compaction.CompactionMemory;
@@ -35,6 +38,7 @@ public final class Compactor implements AutoCloseable {
     private final HostedPartitions hosted;
     private final DataDirectory directory;
     private final CompactionLimits limits;
+    private final MemoryBudget budget;
     private final Consumer<Throwable> fatal;
     private final CompactionThrottle throttle;
     private final CompactionStats stats = new CompactionStats();
@@ -51,7 +55,9 @@ public final class Compactor implements AutoCloseable {
             HostedPartitions hosted,
             DataDirectory directory,
             CompactionLimits limits,
+            MemoryBudget budget,
             Consumer<Throwable> fatal) {
+        this.budget = budget;
         this.hosted = hosted;
         this.directory = directory;
         this.limits = limits;
@@ -88,14 +94,18 @@ public final class Compactor implements AutoCloseable {
     }
 
     private void work() {
-        try {
-            CompactionMemory memory = new CompactionMemory(limits.keyBytes());
+        long keyBytes = Math.min(limits.keyBytes(), budget.shareBytes(MemoryKind.COMPACTION));
+        budget.add(MemoryKind.COMPACTION, keyBytes);
+        try (WorkMemory room = new WorkMemory(budget, Long.MAX_VALUE)) {
+            CompactionMemory memory = new CompactionMemory(keyBytes, room);
             for (int followed = looks.get(); followed > 0; followed = looks.addAndGet(-followed)) {
                 compactAll(memory);
             }
         } catch (RuntimeException | Error bug) {
             looks.set(0);
             fatal.accept(bug);
+        } finally {
+            budget.add(MemoryKind.COMPACTION, -keyBytes);
         }
     }
 

@@ -14,7 +14,7 @@ enum CloseReason {
     NO_REQUEST,
     /** A request began and did not go on. */
     HALF_REQUEST,
-    /** A frame is empty, too long, or does not fit into the memory for unfinished frames. */
+    /** A frame is empty or too long. */
     BAD_FRAME,
     /** Nothing arrived, and no answer was pending. */
     IDLE,

@@ -26,6 +26,7 @@ final class Connection extends ChannelInboundHandlerAdapter {
     private static final Phase OPENING = new Phase() {};
 
     private static final long NOTHING_TO_SEND = 0;
+    private static final long UNREAD_UNDER_PRESSURE_MS = 5_000;
 
     private final ListenerContext context;
     private final Channel channel;
@@ -49,6 +50,11 @@ final class Connection extends ChannelInboundHandlerAdapter {
     interface Phase {
         /** Whether the peer waits for an answer. */
         default boolean isWaiting() {
+            return false;
+        }
+
+        /** Whether unread responses of this peer hold memory that others are waiting for. */
+        default boolean holdsScarceMemory() {
             return false;
         }
 
@@ -233,6 +239,13 @@ final class Connection extends ChannelInboundHandlerAdapter {
                     "has read nothing for "
                             + elapsedMs(lastSentNanos, now)
                             + " ms while its answers wait (connection.stall.ms)");
+        } else if (unsent
+                && phase.holdsScarceMemory()
+                && elapsedMs(lastSentNanos, now) >= UNREAD_UNDER_PRESSURE_MS) {
+            closeFor(
+                    CloseReason.NOT_READING,
+                    "has read nothing for %d ms while the memory for unread responses is short (MLOG_HEAP)"
+                            .formatted(elapsedMs(lastSentNanos, now)));
         } else if (owesRequest() && elapsedMs(startedNanos, now) >= limits.firstFrameMs()) {
             closeFor(
                     CloseReason.NO_REQUEST,

@@ -17,8 +17,6 @@ import io.mlog.protocol.Frame;
  * @param maxRequestsInFlight most unanswered requests of one connection, 1 or more
  * @param maxReplyBytes most bytes of replies waiting to be sent on one connection before reading
  *     from it stops, 1 or more
- * @param maxPartialBytes most bytes held for unfinished frames over all connections; a connection
- *     that would exceed it closes, at least {@code maxFrameBytes}
  */
 public record ConnectionLimits(
         int maxFrameBytes,
@@ -27,19 +25,11 @@ public record ConnectionLimits(
         long unreadMs,
         int maxConnections,
         int maxRequestsInFlight,
-        int maxReplyBytes,
-        long maxPartialBytes) {
+        int maxReplyBytes) {
     /** The limits of a broker without other settings. */
     public static final ConnectionLimits DEFAULT =
             new ConnectionLimits(
-                    Frame.DEFAULT_MAX_BYTES,
-                    600_000,
-                    30_000,
-                    30_000,
-                    10_000,
-                    128,
-                    4 << 20,
-                    256L << 20);
+                    Frame.DEFAULT_MAX_BYTES, 600_000, 30_000, 30_000, 10_000, 128, 4 << 20);
 
     public ConnectionLimits {
         Frame.checkLimit(maxFrameBytes);
@@ -49,11 +39,6 @@ public record ConnectionLimits(
         positive("maxConnections", maxConnections);
         positive("maxRequestsInFlight", maxRequestsInFlight);
         positive("maxReplyBytes", maxReplyBytes);
-        if (maxPartialBytes < maxFrameBytes) {
-            throw new IllegalArgumentException(
-                    "maxPartialBytes %d is below maxFrameBytes %d: no such frame could come in"
-                            .formatted(maxPartialBytes, maxFrameBytes));
-        }
     }
 
     /** The same limits with another idle limit, which also bounds the wait for the first frame. */
@@ -65,8 +50,7 @@ public record ConnectionLimits(
                 unreadMs,
                 maxConnections,
                 maxRequestsInFlight,
-                maxReplyBytes,
-                maxPartialBytes);
+                maxReplyBytes);
     }
 
     /** The same limits with another longest frame. */
@@ -78,8 +62,7 @@ public record ConnectionLimits(
                 unreadMs,
                 maxConnections,
                 maxRequestsInFlight,
-                maxReplyBytes,
-                Math.max(maxPartialBytes, newMaxFrameBytes));
+                maxReplyBytes);
     }
 
     /** The same limits with another number of connections. */
@@ -91,8 +74,7 @@ public record ConnectionLimits(
                 unreadMs,
                 newMaxConnections,
                 maxRequestsInFlight,
-                maxReplyBytes,
-                maxPartialBytes);
+                maxReplyBytes);
     }
 
     /** The same limits with another time for peers that do not read. */
@@ -104,8 +86,7 @@ public record ConnectionLimits(
                 newUnreadMs,
                 maxConnections,
                 maxRequestsInFlight,
-                maxReplyBytes,
-                maxPartialBytes);
+                maxReplyBytes);
     }
 
     private static void positive(String name, long value) {

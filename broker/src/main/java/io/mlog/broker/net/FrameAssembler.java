@@ -27,7 +27,7 @@ final class FrameAssembler {
     static final int BEGINNING_BYTES = 64 << 10;
 
     private final ByteBufAllocator allocator;
-    private final FrameBudget budget;
+    private final FrameBudget.Claim budget;
     private int maxFrameBytes;
     private final boolean keepsBeginnings;
 
@@ -45,8 +45,7 @@ final class FrameAssembler {
     /** Bytes of that frame that are still to be dropped. */
     private int toDrop;
 
-    /** Bytes that {@link #partial} has reserved from the budget. */
-    private int budgetBytes;
+    private boolean waitsForMemory;
 
     /** Bytes of a length field that arrived in pieces, and their number. */
     private int lengthSoFar;
@@ -56,14 +55,16 @@ final class FrameAssembler {
     /**
      * @param keepsBeginnings whether {@link #next} gives the beginning of a frame that is too long,
      *     and does not throw
+     * @param whenMemory called on any thread when it is this assembler's turn to get memory
      */
     FrameAssembler(
             ByteBufAllocator allocator,
             FrameBudget budget,
             int maxFrameBytes,
-            boolean keepsBeginnings) {
+            boolean keepsBeginnings,
+            Runnable whenMemory) {
         this.allocator = allocator;
-        this.budget = budget;
+        this.budget = budget.new Claim(whenMemory);
         this.maxFrameBytes = maxFrameBytes;
         this.keepsBeginnings = keepsBeginnings;
     }
@@ -129,6 +130,25 @@ final class FrameAssembler {
         return wholeLength;
     }
 
+    /**
+     * Whether {@link #next} returned null for lack of memory. The caller stops reading, and calls
+     * it again later.
+     */
+    boolean waitsForMemory() {
+        return waitsForMemory;
+    }
+
+    /** Makes {@link #next} return the whole frame that it has just returned once more. */
+    void putBack(int length) {
+        if (partial != null) {
+            partial.readerIndex(0);
+        } else if (received != null) {
+            received.readerIndex(received.readerIndex() - length);
+            lengthSoFar = length;
+            lengthBytes = Frame.LENGTH_BYTES;
+        }
+    }
+
     /** Whether a frame has begun that is not complete yet. */
     boolean isInsideFrame() {
         return lengthBytes > 0 || isUnfinished();
@@ -168,24 +188,31 @@ final class FrameAssembler {
         return frame.nioBuffer(0, partialLength);
     }
 
-    private void beginPartial(int length) throws BadFrameException {
+    private void beginPartial(int length) {
         int have = received == null ? 0 : received.readableBytes();
         int capacity = grown(have, length);
-        takeBudget(capacity);
+        if (!budget.take(capacity, length)) {
+            capacity = 0;
+        }
         partialLength = length;
         ByteBuf frame = allocator.directBuffer(capacity, length);
         partial = frame;
         fillPartial(frame);
     }
 
-    private void fillPartial(ByteBuf frame) throws BadFrameException {
+    private void fillPartial(ByteBuf frame) {
+        waitsForMemory = false;
         ByteBuf in = received;
         int have = in == null ? 0 : in.readableBytes();
         int take = Math.min(have, partialLength - frame.writerIndex());
         if (frame.writableBytes() <= take && frame.capacity() < partialLength) {
             int capacity = grown(frame.writerIndex() + take, partialLength);
-            takeBudget(capacity - frame.capacity());
-            frame.capacity(capacity);
+            if (budget.take(capacity - frame.capacity(), partialLength)) {
+                frame.capacity(capacity);
+            } else {
+                waitsForMemory = true;
+                take = frame.writableBytes();
+            }
         }
         if (in != null) {
             frame.writeBytes(in, take);
@@ -206,19 +233,6 @@ final class FrameAssembler {
     /** Capacity for a frame of {@code length} bytes of which {@code have} arrived. */
     private static int grown(int have, int length) {
         return (int) Math.min(length, Math.max(256, (long) have * GROWTH));
-    }
-
-    private void takeBudget(int bytes) throws BadFrameException {
-        if (!budget.take(bytes)) {
-            throw new BadFrameException(
-                    "unfinished frames of all connections hold "
-                            + budget.heldBytes()
-                            + " bytes, "
-                            + bytes
-                            + " more would exceed "
-                            + budget.maxBytes());
-        }
-        budgetBytes += bytes;
     }
 
     /** The length of the next frame, or -1 while it is not whole. */
@@ -267,8 +281,8 @@ final class FrameAssembler {
     }
 
     private void releasePartial() {
-        budget.giveBack(budgetBytes);
-        budgetBytes = 0;
+        budget.release();
+        waitsForMemory = false;
         if (partial != null) {
             partial.release();
             partial = null;

@@ -51,8 +51,14 @@ final class FramedConnection extends ChannelInboundHandlerAdapter implements Con
         ListenerContext context = connection.context();
         this.frames =
                 new FrameAssembler(
-                        channel.alloc(), context.budget(), context.limits().maxFrameBytes(), true);
-        this.replies = new ReplyWriter(channel, context.metrics().bytesOut);
+                        channel.alloc(),
+                        context.budget(),
+                        context.limits().maxFrameBytes(),
+                        true,
+                        this::scheduleSend);
+        this.replies =
+                new ReplyWriter(
+                        channel, context.metrics().bytesOut, context.memory(), this::scheduleSend);
         this.login = context.security().login(Peers.of(channel));
         this.throttle = context.security().throttle(login);
         this.session =
@@ -172,6 +178,11 @@ final class FramedConnection extends ChannelInboundHandlerAdapter implements Con
     }
 
     @Override
+    public boolean holdsScarceMemory() {
+        return replies.mustDrainFirst();
+    }
+
+    @Override
     public boolean owesLogin() {
         return login.isStranger() && connection.context().gate().isOpen();
     }
@@ -287,14 +298,19 @@ final class FramedConnection extends ChannelInboundHandlerAdapter implements Con
                 frames.limit(maxFrameBytes());
                 ByteBuffer request = frames.next();
                 if (request == null) {
-                    starved = true;
+                    starved = !frames.waitsForMemory();
+                    if (!starved) {
+                        wakeAfter(FrameBudget.RETRY_MS);
+                    }
                     break;
                 }
                 connection.asked();
-                if (frames.tooLong() == 0) {
-                    session.request(request);
-                } else {
+                if (frames.tooLong() != 0) {
                     session.refuse(request, tooLong(frames.tooLong()));
+                } else if (!session.request(request)) {
+                    frames.putBack(request.remaining());
+                    wakeAfter(FrameBudget.RETRY_MS);
+                    break;
                 }
             }
         } catch (BadFrameException e) {
@@ -329,6 +345,7 @@ final class FramedConnection extends ChannelInboundHandlerAdapter implements Con
                 && !closing
                 && !connection.isEnding()
                 && channel.isWritable()
+                && !replies.mustDrainFirst()
                 && session.takesMore()
                 && login.takesMore()
                 && !pausesForQuota();
@@ -337,7 +354,14 @@ final class FramedConnection extends ChannelInboundHandlerAdapter implements Con
     /** Whether a quota pauses the connection; it then goes on by itself afterwards. */
     private boolean pausesForQuota() {
         int pauseMs = throttle.pauseMs();
-        if (pauseMs > 0 && !wakeScheduled) {
+        if (pauseMs > 0) {
+            wakeAfter(pauseMs);
+        }
+        return pauseMs > 0;
+    }
+
+    private void wakeAfter(int pauseMs) {
+        if (!wakeScheduled) {
             wakeScheduled = true;
             channel.eventLoop()
                     .schedule(
@@ -348,6 +372,5 @@ final class FramedConnection extends ChannelInboundHandlerAdapter implements Con
                             pauseMs,
                             TimeUnit.MILLISECONDS);
         }
-        return pauseMs > 0;
     }
 }

@@ -3,12 +3,14 @@ package io.mlog.broker.net;
 import io.mlog.model.HostPort;
 import io.mlog.services.Login;
 import io.mlog.services.Throttle;
+import java.io.OutputStream;
 import java.nio.ByteBuffer;
+import java.util.function.Consumer;
 import java.util.function.Supplier;
 
 /**
- * One JSON request on its way to its answer. Exactly one of {@link #reply} and {@link
- * #replyNothing} is called, once, from any thread.
+ * One JSON request on its way to its answer. Exactly one of {@link #reply}, {@link #replyLarge} and
+ * {@link #replyNothing} is called, once, from any thread.
  */
 public interface JsonExchange {
     /**
@@ -19,6 +21,19 @@ public interface JsonExchange {
      *     share one buffer
      */
     void reply(Supplier<ByteBuffer> payload);
+
+    /**
+     * Answers with a payload that {@code encoder} writes during this call, outside the heap.
+     *
+     * @return the size of the payload
+     */
+    int replyLarge(Consumer<OutputStream> encoder);
+
+    /** False while the responses that clients have not read use up their share of memory. */
+    boolean hasRoomForLargeReply();
+
+    /** As {@link #executeLater}, after some milliseconds. */
+    void executeAfterPause(Runnable task);
 
     /** Sends no answer, as acks=0 requires. */
     void replyNothing();

@@ -2,19 +2,25 @@ package io.mlog.broker.net;
 
 import io.mlog.model.ErrorCode;
 import io.mlog.model.HostPort;
+import io.mlog.model.MlogException;
 import io.mlog.protocol.ErrorResponse;
 import io.mlog.protocol.RequestCodec;
 import io.mlog.protocol.ResponseCodec;
 import io.mlog.services.Login;
+import io.mlog.services.MemoryKind;
 import io.mlog.services.Throttle;
+import io.mlog.services.WorkMemory;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
+import java.io.OutputStream;
 import java.nio.ByteBuffer;
 import java.util.HashSet;
 import java.util.OptionalLong;
 import java.util.Queue;
 import java.util.Set;
 import java.util.concurrent.ConcurrentLinkedQueue;
+import java.util.concurrent.TimeUnit;
+import java.util.function.Consumer;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
@@ -26,6 +32,9 @@ final class JsonSession implements ProtocolSession {
     /** Waiting requests may hold records in memory: beyond this size no more are taken. */
     private static final long MAX_IN_FLIGHT_BYTES = 32L << 20;
 
+    /** A larger request is not decoded while waiting requests exceed their share. */
+    private static final int LARGE_REQUEST_BYTES = 2 << 20;
+
     private final FramedConnection connection;
     private final ListenerContext context;
     private final HostPort localAddress;
@@ -36,6 +45,9 @@ final class JsonSession implements ProtocolSession {
     private final Set<Pending> inFlight = new HashSet<>();
 
     private long inFlightBytes;
+
+    /** The estimate for the request that waits for memory; 0 if there is none. */
+    private long offeredHeapBytes;
 
     /** Answered requests whose reply is to be written; never more than are in flight. */
     private final Queue<Pending> ready = new ConcurrentLinkedQueue<>();
@@ -50,20 +62,56 @@ final class JsonSession implements ProtocolSession {
 
     @Override
     public boolean takesMore() {
-        return inFlight.size() < maxInFlight && inFlightBytes < MAX_IN_FLIGHT_BYTES;
+        return inFlight.size() < maxInFlight
+                && inFlightBytes < MAX_IN_FLIGHT_BYTES
+                && (inFlight.isEmpty() || !isShort());
+    }
+
+    private boolean isShort() {
+        return context.memory().isAbove(MemoryKind.WAITING_REQUESTS, 1);
     }
 
     @Override
-    public void request(ByteBuffer payload) {
-        Pending pending = new Pending(payload.remaining());
-        inFlightBytes += pending.requestBytes;
-        inFlight.add(pending);
-        context.gate().json().handle(payload, pending);
+    public boolean request(ByteBuffer payload) {
+        if (offeredHeapBytes == 0) {
+            offeredHeapBytes = JsonHeapEstimate.of(payload);
+        }
+        if (payload.remaining() > LARGE_REQUEST_BYTES && isShort()) {
+            return false;
+        }
+        try (WorkMemory room = new WorkMemory(context.memory(), 0)) {
+            try {
+                room.take(offeredHeapBytes);
+            } catch (MlogException noRoom) {
+                if (WorkMemory.isBusy(noRoom)) {
+                    return false;
+                }
+                offeredHeapBytes = 0;
+                int length = Math.min(payload.remaining(), FrameAssembler.BEGINNING_BYTES);
+                refuse(payload.slice(payload.position(), length), noRoom.code(), noRoom.reason());
+                return true;
+            }
+            offeredHeapBytes = 0;
+            Pending pending = new Pending(payload.remaining());
+            count(pending.requestBytes);
+            inFlight.add(pending);
+            context.gate().json().handle(payload, pending);
+            return true;
+        }
+    }
+
+    private void count(long requestBytes) {
+        inFlightBytes += requestBytes;
+        context.memory().add(MemoryKind.WAITING_REQUESTS, requestBytes);
     }
 
     /** The id is known when it comes early in the object, as our clients write it. */
     @Override
     public void refuse(ByteBuffer beginning, String why) {
+        refuse(beginning, ErrorCode.INVALID_REQUEST, why);
+    }
+
+    private void refuse(ByteBuffer beginning, ErrorCode code, String why) {
         connection.complain("a request is refused: " + why);
         Pending pending = new Pending(0);
         inFlight.add(pending);
@@ -76,7 +124,7 @@ final class JsonSession implements ProtocolSession {
                 };
         ByteArrayOutputStream error = new ByteArrayOutputStream();
         try {
-            ResponseCodec.encode(id, ErrorResponse.of(ErrorCode.INVALID_REQUEST, why), error);
+            ResponseCodec.encode(id, ErrorResponse.of(code, why), error);
         } catch (IOException e) {
             throw new IllegalStateException("writing into memory cannot fail", e);
         }
@@ -87,7 +135,11 @@ final class JsonSession implements ProtocolSession {
     public void writeReady() {
         for (Pending pending = ready.poll(); pending != null; pending = ready.poll()) {
             inFlight.remove(pending);
-            inFlightBytes -= pending.requestBytes;
+            count(-pending.requestBytes);
+            EncodedResponse encoded = pending.encoded;
+            if (encoded != null) {
+                connection.replies().frame(encoded);
+            }
             Supplier<ByteBuffer> payload = pending.payload;
             if (payload != null) {
                 ByteBuffer bytes = payload.get();
@@ -107,6 +159,7 @@ final class JsonSession implements ProtocolSession {
         ready.clear();
         Set<Pending> abandoned = Set.copyOf(inFlight);
         inFlight.clear();
+        count(-inFlightBytes);
         abandoned.forEach(Pending::abandon);
     }
 
@@ -114,6 +167,7 @@ final class JsonSession implements ProtocolSession {
     private final class Pending implements JsonExchange {
         private final int requestBytes;
         private volatile @Nullable Supplier<ByteBuffer> payload;
+        private volatile @Nullable EncodedResponse encoded;
         private boolean answered; // guarded by this
         private boolean abandoned; // guarded by this
         private @Nullable Runnable cancel; // guarded by this
@@ -126,6 +180,40 @@ final class JsonSession implements ProtocolSession {
         public void reply(Supplier<ByteBuffer> bytes) {
             payload = bytes;
             answer();
+        }
+
+        @Override
+        public int replyLarge(Consumer<OutputStream> encoder) {
+            EncodedResponse response =
+                    new EncodedResponse(connection.channel().alloc(), context.memory());
+            boolean kept = false;
+            try {
+                encoder.accept(response);
+                synchronized (this) {
+                    kept = !abandoned;
+                    encoded = kept ? response : null;
+                }
+            } finally {
+                if (!kept) {
+                    response.discard();
+                }
+            }
+            answer();
+            return response.sizeBytes();
+        }
+
+        @Override
+        public boolean hasRoomForLargeReply() {
+            return !ReplyWriter.isShort(context.memory());
+        }
+
+        @Override
+        public void executeAfterPause(Runnable task) {
+            connection
+                    .channel()
+                    .eventLoop()
+                    .schedule(
+                            () -> executeLater(task), FrameBudget.RETRY_MS, TimeUnit.MILLISECONDS);
         }
 
         @Override
@@ -203,6 +291,10 @@ final class JsonSession implements ProtocolSession {
             Runnable action;
             synchronized (this) {
                 abandoned = true;
+                EncodedResponse unsent = encoded;
+                if (unsent != null) {
+                    unsent.discard();
+                }
                 action = cancel;
                 cancel = null;
             }

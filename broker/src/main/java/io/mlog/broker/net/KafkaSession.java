@@ -2,6 +2,7 @@ package io.mlog.broker.net;
 
 import io.mlog.kafka.api.KafkaReply;
 import io.mlog.kafka.api.ReplyPart;
+import io.mlog.services.MemoryKind;
 import io.mlog.services.WaitingFetch;
 import java.io.IOException;
 import java.nio.ByteBuffer;
@@ -17,6 +18,13 @@ import org.jspecify.annotations.Nullable;
  * whichever is ready first. Owner: the connection's event loop; replies may come from any thread.
  */
 final class KafkaSession implements ProtocolSession {
+    private static final int PRODUCE_KEY = 0;
+
+    /** The heap of a waiting request: a fixed part, and a multiple of its size on the wire. */
+    private static final int WAITING_BYTES = 512;
+
+    private static final int PARSED_FACTOR = 8;
+
     private final FramedConnection connection;
     private final ListenerContext context;
     private final ConnectedKafkaClient peer;
@@ -28,6 +36,8 @@ final class KafkaSession implements ProtocolSession {
     /** Bytes in memory of answers that wait for earlier ones. */
     private final AtomicLong readyBytes = new AtomicLong();
 
+    private long countedReadyBytes;
+
     KafkaSession(FramedConnection connection, ListenerContext context) {
         this.connection = connection;
         this.context = context;
@@ -38,6 +48,7 @@ final class KafkaSession implements ProtocolSession {
     @Override
     public boolean takesMore() {
         return places.size() < maxInFlight
+                && (places.isEmpty() || !context.memory().isAbove(MemoryKind.WAITING_REQUESTS, 1))
                 && readyBytes.get() < context.limits().maxReplyBytes()
                 && context.gate().isOpen();
     }
@@ -70,12 +81,17 @@ final class KafkaSession implements ProtocolSession {
     }
 
     @Override
-    public void request(ByteBuffer payload) {
+    public boolean request(ByteBuffer payload) {
+        int sizeBytes = payload.remaining();
         Place place = newPlace(payload);
         WaitingFetch waiting = context.gate().kafka().handle(payload, peer, place);
         if (place.reply == null) {
             place.waiting = waiting;
+            // A waiting produce request does not hold its records.
+            boolean produce = place.apiKey == PRODUCE_KEY;
+            place.count(WAITING_BYTES + (produce ? 0 : (long) PARSED_FACTOR * sizeBytes));
         }
+        return true;
     }
 
     @Override
@@ -84,8 +100,19 @@ final class KafkaSession implements ProtocolSession {
                 place != null && place.reply != null && !connection.isClosing();
                 place = places.peek()) {
             places.poll();
+            place.uncount();
             readyBytes.addAndGet(-bytesInMemory(place.reply));
             write(place, place.reply);
+        }
+        countReady();
+    }
+
+    /** Counts the responses that wait behind an unanswered request. */
+    private void countReady() {
+        long bytes = connection.isClosing() ? 0 : readyBytes.get();
+        if (bytes != countedReadyBytes) {
+            context.memory().add(MemoryKind.WAITING_REQUESTS, bytes - countedReadyBytes);
+            countedReadyBytes = bytes;
         }
     }
 
@@ -97,9 +124,11 @@ final class KafkaSession implements ProtocolSession {
     @Override
     public void closed() {
         peer.closed();
+        countReady();
         for (Iterator<Place> all = places.iterator(); all.hasNext(); ) {
             Place place = all.next();
             place.abandon();
+            place.uncount();
             KafkaReply late = place.reply;
             if (late != null) {
                 all.remove();
@@ -168,6 +197,7 @@ final class KafkaSession implements ProtocolSession {
         private final long startedNanos;
         private volatile @Nullable KafkaReply reply;
         private @Nullable WaitingFetch waiting;
+        private long countedBytes;
 
         Place(int apiKey, long startedNanos) {
             this.apiKey = apiKey;
@@ -184,6 +214,18 @@ final class KafkaSession implements ProtocolSession {
             readyBytes.addAndGet(bytesInMemory(ready));
             reply = ready;
             connection.replyReady();
+        }
+
+        void count(long bytes) {
+            countedBytes = bytes;
+            context.memory().add(MemoryKind.WAITING_REQUESTS, bytes);
+        }
+
+        void uncount() {
+            if (countedBytes > 0) {
+                context.memory().add(MemoryKind.WAITING_REQUESTS, -countedBytes);
+                countedBytes = 0;
+            }
         }
 
         void abandon() {

@@ -2,6 +2,8 @@ package io.mlog.broker.net;
 
 import io.mlog.broker.security.Security;
 import io.mlog.cluster.net.RateLimitedLog;
+import io.mlog.services.MemoryBudget;
+import io.mlog.services.MemoryKind;
 import java.net.InetAddress;
 import java.util.Optional;
 import java.util.function.LongSupplier;
@@ -16,6 +18,7 @@ record ListenerContext(
         Optional<Certificates> certificates,
         Connections connections,
         FrameBudget budget,
+        MemoryBudget memory,
         NetMetrics metrics,
         KafkaStats kafkaStats,
         RateLimitedLog faults,
@@ -23,7 +26,9 @@ record ListenerContext(
     /** A context with no connections yet. Shares the metrics of the given services. */
     static ListenerContext of(
             ConnectionLimits limits, ListenerServices services, LongSupplier nanoTime) {
-        FrameBudget budget = new FrameBudget(limits.maxPartialBytes());
+        FrameBudget budget =
+                new FrameBudget(services.memory().shareBytes(MemoryKind.REQUEST_BUFFERS));
+        services.memory().measure(MemoryKind.REQUEST_BUFFERS, budget::heldBytes);
         NetMetrics metrics = new NetMetrics(budget);
         services.metrics().add(metrics);
         return new ListenerContext(
@@ -34,6 +39,7 @@ record ListenerContext(
                 services.certificates(),
                 new Connections(limits.maxConnections()),
                 budget,
+                services.memory(),
                 metrics,
                 new KafkaStats(services.requests()),
                 new RateLimitedLog(LoggerFactory.getLogger(Listener.class), nanoTime),

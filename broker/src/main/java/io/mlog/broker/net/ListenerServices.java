@@ -3,6 +3,7 @@ package io.mlog.broker.net;
 import io.mlog.broker.metrics.Metrics;
 import io.mlog.broker.metrics.RequestMetrics;
 import io.mlog.broker.security.Security;
+import io.mlog.services.MemoryBudget;
 import java.util.Optional;
 
 /**
@@ -20,4 +21,5 @@ public record ListenerServices(
         Metrics metrics,
         RequestMetrics requests,
         Security security,
-        Optional<Certificates> certificates) {}
+        Optional<Certificates> certificates,
+        MemoryBudget memory) {}

@@ -30,7 +30,7 @@ public final class PeerConnections implements MetricSource, AutoCloseable {
         this.security = security;
         this.maxFrameBytes = maxFrameBytes;
         this.nanoTime = nanoTime;
-        this.budget = new FrameBudget(2L * maxFrameBytes);
+        this.budget = new FrameBudget(maxFrameBytes);
     }
 
     /**

@@ -35,6 +35,7 @@ final class PeerFrames extends ChannelInboundHandlerAdapter {
     /** The login while it lasts. */
     private @Nullable PeerLogin login;
 
+    private boolean retrying;
     private String ending = "the other end has closed the connection";
     private PeerConnection.Failure failure = PeerConnection.Failure.BROKEN;
 
@@ -45,7 +46,8 @@ final class PeerFrames extends ChannelInboundHandlerAdapter {
         this.security = lines.security();
         this.encrypted = channel.pipeline().get(SslHandler.class) != null;
         this.frames =
-                new FrameAssembler(channel.alloc(), lines.budget(), lines.maxFrameBytes(), false);
+                new FrameAssembler(
+                        channel.alloc(), lines.budget(), lines.maxFrameBytes(), false, () -> {});
         FrameReceiveBuffers receiveBuffers = new FrameReceiveBuffers(lines.bytesIn());
         if (!encrypted) {
             receiveBuffers.preferFramesOf(frames);
@@ -104,12 +106,27 @@ final class PeerFrames extends ChannelInboundHandlerAdapter {
     @Override
     public void channelRead(ChannelHandlerContext ctx, Object message) {
         frames.feed((ByteBuf) message);
+        takeFrames(ctx);
+    }
+
+    /** While this broker waits for memory, the peer does not count as silent. */
+    private void takeFrames(ChannelHandlerContext ctx) {
         line.heard(attempt);
         try {
             ByteBuffer next = next();
             while (next != null) {
                 take(next);
                 next = next();
+            }
+            channel.config().setAutoRead(!frames.waitsForMemory());
+            if (frames.waitsForMemory() && !retrying && line.isCurrent(attempt)) {
+                retrying = true;
+                line.after(
+                        FrameBudget.RETRY_MS,
+                        () -> {
+                            retrying = false;
+                            takeFrames(ctx);
+                        });
             }
         } catch (BadFrameException e) {
             failure = PeerConnection.Failure.BAD_FRAME;

@@ -10,8 +10,12 @@ interface ProtocolSession {
     /** Whether one more request may be taken now; becomes true again only with {@code resume}. */
     boolean takesMore();
 
-    /** Takes a request; the payload may be used only during the call. */
-    void request(ByteBuffer payload);
+    /**
+     * Takes a request; the payload may be used only during the call.
+     *
+     * @return false if other work holds the memory that it needs: offer it again later
+     */
+    boolean request(ByteBuffer payload);
 
     /**
      * Refuses a request that is too long, as far as the protocol can.

@@ -1,8 +1,12 @@
 package io.mlog.broker.net;
 
 import io.mlog.records.RecordsSlice;
+import io.mlog.services.MemoryBudget;
+import io.mlog.services.MemoryKind;
 import io.netty.buffer.ByteBuf;
+import io.netty.buffer.Unpooled;
 import io.netty.channel.Channel;
+import io.netty.channel.ChannelOutboundBuffer;
 import io.netty.channel.ChannelPromise;
 import java.io.IOException;
 import java.nio.ByteBuffer;
@@ -26,15 +30,44 @@ final class ReplyWriter {
     private final ChannelPromise unobserved;
     private final LongAdder bytesOut;
     private final boolean encrypted;
+    private final MemoryBudget memory;
+    private final Runnable whenDrained;
 
     private @Nullable ByteBuf gathering;
     private boolean unflushed;
 
-    ReplyWriter(Channel channel, LongAdder bytesOut) {
+    /** Buffers that were written since the last flush. */
+    private long writtenBytes;
+
+    /** Buffers that the socket did not take at once; they count against the budget. */
+    private long backlogBytes;
+
+    ReplyWriter(Channel channel, LongAdder bytesOut, MemoryBudget memory, Runnable whenDrained) {
+        this.memory = memory;
+        this.whenDrained = whenDrained;
         this.channel = channel;
         this.unobserved = channel.voidPromise();
         this.bytesOut = bytesOut;
         this.encrypted = channel.pipeline().get(TlsStream.ENGINE) != null;
+    }
+
+    /** Whether unread responses take so much that no large ones should be added. */
+    static boolean isShort(MemoryBudget memory) {
+        return memory.isAbove(MemoryKind.RESPONSE_BUFFERS, 0.75);
+    }
+
+    /** Whether the peer has to read its responses before it may ask for more. */
+    boolean mustDrainFirst() {
+        return backlogBytes > 0 && isShort(memory);
+    }
+
+    /** Sends a whole frame, and takes over its buffers. */
+    void frame(EncodedResponse payload) {
+        frame(payload.sizeBytes());
+        bytesOut.add(payload.sizeBytes());
+        pass();
+        payload.handOver().forEach(this::write);
+        flush();
     }
 
     /** Begins a frame with a payload of {@code payloadBytes} bytes, which must follow. */
@@ -77,7 +110,29 @@ final class ReplyWriter {
         if (unflushed) {
             unflushed = false;
             channel.flush();
+            countBacklog();
         }
+    }
+
+    private void countBacklog() {
+        long bytes = writtenBytes;
+        writtenBytes = 0;
+        ChannelOutboundBuffer outbound = channel.unsafe().outboundBuffer();
+        if (outbound == null || outbound.totalPendingWriteBytes() == 0 || bytes == 0) {
+            return;
+        }
+        backlogBytes += bytes;
+        memory.add(MemoryKind.RESPONSE_BUFFERS, bytes);
+        // Completes after everything before it, and also when the connection closes.
+        channel.writeAndFlush(Unpooled.EMPTY_BUFFER)
+                .addListener(_ -> {
+                    boolean wasPaused = !channel.config().isAutoRead();
+                    backlogBytes -= bytes;
+                    memory.add(MemoryKind.RESPONSE_BUFFERS, -bytes);
+                    if (wasPaused && backlogBytes == 0) {
+                        whenDrained.run();
+                    }
+                });
     }
 
     /** Drops bytes that were not yet passed to the channel. Idempotent. */
@@ -122,6 +177,7 @@ final class ReplyWriter {
 
     private void write(Object message) {
         unflushed = true;
+        writtenBytes += message instanceof ByteBuf buffer ? buffer.capacity() : 0;
         channel.write(message, unobserved);
     }
 }

@@ -4,6 +4,8 @@ import io.mlog.core.producer.TransactionGuards;
 import io.mlog.model.ErrorCode;
 import io.mlog.model.MlogException;
 import io.mlog.records.BatchHeader;
+import io.mlog.services.MemoryBudget;
+import io.mlog.services.MemoryKind;
 import io.mlog.services.ProduceCommand;
 import java.nio.ByteBuffer;
 import java.util.ArrayDeque;
@@ -22,14 +24,21 @@ import org.jspecify.annotations.Nullable;
  * thread at a time works on a line.
  */
 final class HeldBatches {
-    /** Of all partitions; producers whose batch finds no room send it again. */
+    /** Of all partitions, if the budget has it; a producer without room sends its batch again. */
     static final int MOST_BYTES = 32 << 20;
 
     /** A marker may break the guard while the question is under way. */
     private static final int MOST_QUESTIONS = 3;
 
     private final Map<Line, ArrayDeque<Write>> lines = new HashMap<>();
+    private final MemoryBudget memory;
+    private final long mostBytes;
     private long bytes;
+
+    HeldBatches(MemoryBudget memory) {
+        this.memory = memory;
+        this.mostBytes = Math.min(MOST_BYTES, memory.totalBytes() / 10);
+    }
 
     /**
      * One batch on its way into a log.
@@ -79,14 +88,13 @@ final class HeldBatches {
                 return;
             }
         }
-        Write held = write.copy();
-        switch (hold(line, held)) {
-            case FIRST -> work(line, held, 0);
+        switch (hold(line, write)) {
+            case FIRST -> work(line, first(line), 0);
             case BEHIND -> {}
             case NO_ROOM ->
                     write.done.accept(
                             again(
-                                    MOST_BYTES
+                                    mostBytes
                                             + " bytes of records wait for the coordinators of their transactions"));
         }
     }
@@ -141,19 +149,27 @@ final class HeldBatches {
     }
 
     private synchronized Place hold(Line line, Write write) {
-        if (bytes >= MOST_BYTES) {
+        int size = write.batch.remaining();
+        if (bytes >= mostBytes || (bytes > 0 && size > mostBytes)) {
             return Place.NO_ROOM;
         }
-        bytes += write.batch.capacity();
+        bytes += size;
+        memory.add(MemoryKind.WAITING_REQUESTS, size);
         ArrayDeque<Write> waiting = lines.computeIfAbsent(line, begun -> new ArrayDeque<>());
-        waiting.add(write);
+        waiting.add(write.copy());
         return waiting.size() == 1 ? Place.FIRST : Place.BEHIND;
+    }
+
+    private synchronized Write first(Line line) {
+        return Objects.requireNonNull(lines.get(line)).element();
     }
 
     /** Removes the first of the line, which is done, and returns the one after it. */
     private synchronized @Nullable Write next(Line line) {
         ArrayDeque<Write> waiting = Objects.requireNonNull(lines.get(line));
-        bytes -= waiting.remove().batch.capacity();
+        int size = waiting.remove().batch.capacity();
+        bytes -= size;
+        memory.add(MemoryKind.WAITING_REQUESTS, -size);
         if (waiting.isEmpty()) {
             lines.remove(line);
         }

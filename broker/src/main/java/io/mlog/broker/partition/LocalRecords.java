@@ -14,9 +14,11 @@ import io.mlog.records.BatchLimits;
 import io.mlog.records.Codec;
 import io.mlog.records.Recompression;
 import io.mlog.records.RecordsCheck;
+import io.mlog.records.Room;
 import io.mlog.services.FetchCommand;
 import io.mlog.services.Isolation;
 import io.mlog.services.LogSummary;
+import io.mlog.services.MemoryBudget;
 import io.mlog.services.OffsetFound;
 import io.mlog.services.OffsetWanted;
 import io.mlog.services.PartitionFetched;
@@ -26,6 +28,7 @@ import io.mlog.services.ProduceCommand;
 import io.mlog.services.ProduceCommand.PartitionBatches;
 import io.mlog.services.RecordService;
 import io.mlog.services.WaitingFetch;
+import io.mlog.services.WorkMemory;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.time.InstantSource;
@@ -45,11 +48,17 @@ import org.jspecify.annotations.Nullable;
  * thread; lookups that may scan the disk and reads from the disk run on {@code scans}.
  */
 public final class LocalRecords implements RecordService {
+    /** A produce request runs on an event loop, so it waits only briefly for memory. */
+    private static final long PRODUCE_WAIT_MS = 200;
+
+    private static final long LOOKUP_WAIT_MS = 20_000;
+
+    private final MemoryBudget memory;
     private final HostedPartitions partitions;
     private final Timer timer;
     private final Executor scans;
     private final InstantSource clock;
-    private final HeldBatches held = new HeldBatches();
+    private final HeldBatches held;
 
     /**
      * Serves {@code partitions}.
@@ -57,7 +66,13 @@ public final class LocalRecords implements RecordService {
      * @param scans runs the work that may wait for the disk; bounded, rejecting when full
      */
     public LocalRecords(
-            HostedPartitions partitions, Timer timer, Executor scans, InstantSource clock) {
+            HostedPartitions partitions,
+            Timer timer,
+            Executor scans,
+            InstantSource clock,
+            MemoryBudget memory) {
+        this.memory = memory;
+        this.held = new HeldBatches(memory);
         this.partitions = partitions;
         this.timer = timer;
         this.scans = scans;
@@ -75,7 +90,7 @@ public final class LocalRecords implements RecordService {
 
     private void append(
             ProduceCommand command, PartitionBatches part, int index, ProduceOperation operation) {
-        try {
+        try (WorkMemory room = new WorkMemory(memory, PRODUCE_WAIT_MS)) {
             InternalTopics.refuse(part.partition().topic(), "records cannot be written to it");
             Partition partition = hosted(part.partition());
             Optional<AppendOutcome.Refused> refusal = partition.writer().refusal();
@@ -83,32 +98,38 @@ public final class LocalRecords implements RecordService {
                 refuse(refusal.get(), part.partition(), index, operation);
                 return;
             }
-            Optional<BadRecords> bad = check(part, partition.settings());
+            Optional<BadRecords> bad = check(part, partition.settings(), room);
             if (bad.isPresent()) {
                 operation.settle(index, PartitionProduced.refused(part.partition(), bad.get()));
             } else {
-                ByteBuffer batches = compressed(part.batches(), partition.settings());
+                ByteBuffer batches = compressed(part.batches(), partition.settings(), room);
                 append(command, part.partition(), batches, index, operation, partition);
             }
         } catch (MlogException refusal) {
-            operation.refuse(index, part.partition(), refusal.code(), refusal.reason());
+            // Every client sends a batch again after NOT_ENOUGH_REPLICAS, and knows it is not
+            // stored.
+            ErrorCode code =
+                    WorkMemory.isBusy(refusal) ? ErrorCode.NOT_ENOUGH_REPLICAS : refusal.code();
+            operation.refuse(index, part.partition(), code, refusal.reason());
         }
     }
 
-    private Optional<BadRecords> check(PartitionBatches part, PartitionSettings settings) {
+    private Optional<BadRecords> check(
+            PartitionBatches part, PartitionSettings settings, Room room) {
         BatchLimits limits = settings.limits(part.maxBatches());
         BatchCheck.produced(part.batches(), limits);
         return RecordsCheck.produced(
-                part.batches(), limits, settings.topic().compact(), clock.millis());
+                part.batches(), limits, settings.topic().compact(), clock.millis(), room);
     }
 
     /** As the topic wants them, which may make them too large. */
-    private static ByteBuffer compressed(ByteBuffer batches, PartitionSettings settings) {
+    private static ByteBuffer compressed(
+            ByteBuffer batches, PartitionSettings settings, Room room) {
         Optional<Codec> codec = settings.codec();
         if (codec.isEmpty()) {
             return batches;
         }
-        ByteBuffer result = Recompression.to(codec.get(), batches);
+        ByteBuffer result = Recompression.to(codec.get(), batches, room);
         BatchCheck.sizes(result, settings.limits(Integer.MAX_VALUE));
         return result;
     }
@@ -236,10 +257,14 @@ public final class LocalRecords implements RecordService {
                                     partition.log().logStartOffset(), -1, partition.leaderEpoch()));
             case OffsetWanted.Latest() -> latest(partition, isolation);
             case OffsetWanted.MaxTimestamp() ->
-                    scan(() -> TimeLookup.onLeader(partition, isolation).maxTimestamp());
+                    scan(() -> lookup(partition, isolation).maxTimestamp());
             case OffsetWanted.AtOrAfter(long timestampMs) ->
-                    scan(() -> TimeLookup.onLeader(partition, isolation).atOrAfter(timestampMs));
+                    scan(() -> lookup(partition, isolation).atOrAfter(timestampMs));
         };
+    }
+
+    private TimeLookup lookup(Partition partition, Isolation isolation) {
+        return TimeLookup.onLeader(partition, isolation, new WorkMemory(memory, LOOKUP_WAIT_MS));
     }
 
     private static CompletableFuture<OffsetFound> latest(Partition partition, Isolation isolation) {

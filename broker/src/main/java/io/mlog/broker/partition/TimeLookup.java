@@ -1,8 +1,9 @@
 package io.mlog.broker.partition;
 
-import io.mlog.records.LogRecord;
-import io.mlog.records.RecordReader;
+import io.mlog.records.RawRecords;
+import io.mlog.records.RecordsCheck;
 import io.mlog.records.RecordsSlice;
+import io.mlog.records.Room;
 import io.mlog.services.Isolation;
 import io.mlog.services.OffsetFound;
 import io.mlog.storage.log.PartitionLog;
@@ -10,8 +11,7 @@ import io.mlog.storage.segment.FoundBatch;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.util.Optional;
-import java.util.function.Predicate;
-import org.jspecify.annotations.Nullable;
+import java.util.function.LongPredicate;
 
 /**
  * Finds records of one partition by their timestamps: the log finds the batch, this class searches
@@ -20,13 +20,12 @@ import org.jspecify.annotations.Nullable;
 final class TimeLookup {
     private static final OffsetFound NOTHING = new OffsetFound(-1, -1, -1);
 
-    /** Most bytes to which one batch may decompress during the search. */
-    private static final int MAX_DECOMPRESSED_BYTES = 256 << 20;
-
+    private final Room room;
     private final PartitionLog log;
     private final long limitOffset;
 
-    private TimeLookup(PartitionLog log, long limitOffset) {
+    private TimeLookup(PartitionLog log, long limitOffset, Room room) {
+        this.room = room;
         this.log = log;
         this.limitOffset = limitOffset;
     }
@@ -37,8 +36,8 @@ final class TimeLookup {
      * @throws io.mlog.model.MlogException as {@link ReplicaReader#latestOffset}: a replica that
      *     does not lead, or does not know its high watermark, might miss the record
      */
-    static TimeLookup onLeader(Partition partition, Isolation isolation) {
-        return new TimeLookup(partition.log(), partition.reader().latestOffset(isolation));
+    static TimeLookup onLeader(Partition partition, Isolation isolation, Room room) {
+        return new TimeLookup(partition.log(), partition.reader().latestOffset(isolation), room);
     }
 
     /** The first readable record with a timestamp at or after {@code timestampMs}. */
@@ -80,8 +79,8 @@ final class TimeLookup {
         walk(
                 batch,
                 fromOffset,
-                record -> {
-                    largest[0] = Math.max(largest[0], record.timestampMs());
+                recordMs -> {
+                    largest[0] = Math.max(largest[0], recordMs);
                     return false;
                 });
         return largest[0];
@@ -89,32 +88,30 @@ final class TimeLookup {
 
     private OffsetFound firstIn(FoundBatch batch, long fromOffset, long timestampMs)
             throws IOException {
-        LogRecord found = walk(batch, fromOffset, record -> record.timestampMs() >= timestampMs);
-        return found == null
-                ? NOTHING
-                : new OffsetFound(found.offset(), found.timestampMs(), batch.leaderEpoch());
+        return walk(batch, fromOffset, recordMs -> recordMs >= timestampMs);
     }
 
-    /** The first record of the batch from {@code fromOffset} on that is wanted. */
-    private @Nullable LogRecord walk(FoundBatch batch, long fromOffset, Predicate<LogRecord> wanted)
+    /** The first record of the batch from {@code fromOffset} on whose timestamp is wanted. */
+    private OffsetFound walk(FoundBatch batch, long fromOffset, LongPredicate wanted)
             throws IOException {
         long from = Math.max(batch.baseOffset(), fromOffset);
         RecordsSlice slice = log.read(from, 1, limitOffset, true);
         try {
+            room.take(slice.sizeBytes());
             ByteBuffer bytes = ByteBuffer.allocate(slice.sizeBytes());
             slice.read(0, bytes);
-            try (RecordReader records =
-                    RecordReader.open(bytes.flip(), 0, MAX_DECOMPRESSED_BYTES)) {
-                records.skipTo(from);
-                while (records.hasNext()) {
-                    LogRecord record = records.next();
-                    if (wanted.test(record)) {
-                        return record;
+            try (RawRecords records =
+                    RawRecords.open(bytes.flip(), 0, RecordsCheck.MAX_DECOMPRESSED_BYTES, room)) {
+                while (records.next()) {
+                    if (records.offset() >= from && wanted.test(records.timestampMs())) {
+                        return new OffsetFound(
+                                records.offset(), records.timestampMs(), batch.leaderEpoch());
                     }
                 }
             }
-            return null;
+            return NOTHING;
         } finally {
+            room.giveBackAll();
             slice.release();
         }
     }

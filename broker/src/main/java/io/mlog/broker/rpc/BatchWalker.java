@@ -8,7 +8,9 @@ import io.mlog.records.BatchHeader;
 import io.mlog.records.LogRecord;
 import io.mlog.records.RecordReader;
 import io.mlog.services.Isolation;
+import io.mlog.services.MemoryBudget;
 import io.mlog.services.PartitionFetched;
+import io.mlog.services.WorkMemory;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.util.Collections;
@@ -22,10 +24,15 @@ final class BatchWalker {
     /** Opening a page must not fill the heap, as one well compressed record could. */
     private static final int MAX_DECOMPRESSED_BYTES = 16 << 20;
 
+    private static final int KEPT_BYTES = 2 << 20;
+    private static final long WAIT_MS = 5_000;
+
     private final LedLogs logs;
+    private final WorkMemory work;
     private ByteBuffer buffer = ByteBuffer.allocate(0);
 
-    BatchWalker(LedLogs logs) {
+    BatchWalker(LedLogs logs, MemoryBudget memory) {
+        this.work = new WorkMemory(memory, WAIT_MS);
         this.logs = logs;
     }
 
@@ -62,6 +69,7 @@ final class BatchWalker {
                         ErrorCode.STORAGE_ERROR,
                         "records of %s cannot be read from disk: %s".formatted(partition, e));
             } finally {
+                work.giveBackAll();
                 piece.records().release();
             }
         }
@@ -76,7 +84,8 @@ final class BatchWalker {
             ByteBuffer buffer = batches.buffer();
             int at = batches.at();
             // Opening checks the checksum, without which the header is not believed.
-            try (RecordReader records = RecordReader.open(buffer, at, MAX_DECOMPRESSED_BYTES)) {
+            try (RecordReader records =
+                    RecordReader.open(buffer, at, MAX_DECOMPRESSED_BYTES, work)) {
                 boolean hidden = BatchHeader.control(buffer, at) || aborted.contains(buffer, at);
                 end = BatchHeader.lastOffset(buffer, at) + 1;
                 if (!visitor.visit(
@@ -87,11 +96,16 @@ final class BatchWalker {
                     return -1;
                 }
             }
+            work.giveBackAll();
         }
         return end;
     }
 
     private ByteBuffer room(int bytes) {
+        if (bytes > KEPT_BYTES) {
+            work.take(bytes);
+            return ByteBuffer.allocate(bytes);
+        }
         if (buffer.capacity() < bytes) {
             buffer = ByteBuffer.allocate(bytes);
         }

@@ -13,12 +13,14 @@ import io.mlog.protocol.FetchBatch;
 import io.mlog.protocol.Produce;
 import io.mlog.protocol.ProduceBatch;
 import io.mlog.protocol.RequestCodec;
+import io.mlog.protocol.ResponseCodec;
 import io.mlog.protocol.RpcRequest;
 import io.mlog.protocol.RpcResponse;
 import io.mlog.protocol.Search;
 import io.mlog.services.Caller;
 import io.mlog.services.GroupCaller;
 import io.mlog.services.Login;
+import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.util.OptionalLong;
 import java.util.concurrent.CompletableFuture;
@@ -95,6 +97,29 @@ final class Call {
         } else {
             exchange.reply(() -> payload(response));
         }
+    }
+
+    /** Answers a fetch, and encodes the response at once, so that its records can be released. */
+    void answerLarge(RpcResponse response) {
+        stats.answered(System.nanoTime() - startedNanos, false);
+        int sizeBytes =
+                exchange.replyLarge(out -> {
+                    try {
+                        ResponseCodec.encode(id, response, out);
+                    } catch (IOException e) {
+                        throw new IllegalStateException("writing to memory cannot fail", e);
+                    }
+                });
+        exchange.execute(() -> charge(QuotaKey.CONSUMER_BYTE_RATE, sizeBytes));
+    }
+
+    boolean hasRoomForLargeAnswer() {
+        return exchange.hasRoomForLargeReply();
+    }
+
+    /** As {@link #executeLater}, after some milliseconds. */
+    void executeAfterPause(Runnable task) {
+        exchange.executeAfterPause(() -> execute(task));
     }
 
     private ByteBuffer payload(RpcResponse response) {

@@ -2,15 +2,18 @@ package io.mlog.broker.rpc;
 
 import io.mlog.core.metadata.image.TopicImage;
 import io.mlog.model.ErrorCode;
+import io.mlog.model.MlogException;
 import io.mlog.model.TopicPartition;
 import io.mlog.protocol.Fetch;
 import io.mlog.protocol.FetchBatch;
 import io.mlog.protocol.RpcResponse;
 import io.mlog.services.FetchCommand;
 import io.mlog.services.Isolation;
+import io.mlog.services.MemoryBudget;
 import io.mlog.services.OffsetWanted;
 import io.mlog.services.PartitionFetched;
 import io.mlog.services.WaitingFetch;
+import io.mlog.services.WorkMemory;
 import java.io.IOException;
 import java.util.List;
 import java.util.OptionalLong;
@@ -35,13 +38,18 @@ final class FetchHandler {
     /** After so many such reads a FetchBatch says how far it has come. */
     private static final int MAX_SKIPS = 16;
 
+    /** How long a worker waits for the memory that other work holds. */
+    private static final long MEMORY_WAIT_MS = 20_000;
+
     private final RpcServices services;
     private final GroupAnswers groups;
     private final RpcLimits limits;
     private final LongAdder followerReads = new LongAdder();
     private final Executor workers;
+    private final MemoryBudget memory;
 
-    FetchHandler(RpcServices services, RpcLimits limits, Executor workers) {
+    FetchHandler(RpcServices services, RpcLimits limits, Executor workers, MemoryBudget memory) {
+        this.memory = memory;
         this.services = services;
         this.groups = new GroupAnswers(services);
         this.limits = limits;
@@ -193,27 +201,41 @@ final class FetchHandler {
     }
 
     private void answer(PartitionFetched fetched, Reading reading) {
-        if (fetched.error() == ErrorCode.NONE) {
-            RecordsFound.Search search =
-                    new RecordsFound.Search(fetched.records(), fetched.aborted(), reading.wanted);
-            search(search, false, fetched, reading);
-        } else {
+        if (fetched.error() != ErrorCode.NONE) {
             fetched.records().release();
             refuse(fetched, reading.call);
+        } else if (!search(false, fetched, reading)) {
+            try {
+                workers.execute(() -> search(true, fetched, reading));
+            } catch (RejectedExecutionException full) {
+                fetched.records().release();
+                readAgainSoon(reading);
+            }
         }
     }
 
-    /** Owns the slice until the search is over or passed on. */
-    private void search(
-            RecordsFound.Search search,
-            boolean decompressing,
-            PartitionFetched fetched,
-            Reading reading) {
+    private void readAgainSoon(Reading reading) {
+        reading.call.executeAfterPause(() -> read(reading));
+    }
+
+    /**
+     * Finds the records, answers and releases the slice. On the event loop it returns false
+     * instead, and keeps the slice, if it would have to decompress or wait for memory.
+     */
+    private boolean search(boolean onWorker, PartitionFetched fetched, Reading reading) {
         boolean over = true;
-        try {
-            over = search.goOn(decompressing);
+        try (WorkMemory room = new WorkMemory(memory, onWorker ? MEMORY_WAIT_MS : 0)) {
+            if (fetched.records().sizeBytes() > BatchIterator.PIECE_BYTES
+                    && !reading.call.hasRoomForLargeAnswer()) {
+                readAgainSoon(reading);
+                return true;
+            }
+            RecordsFound.Search search =
+                    new RecordsFound.Search(
+                            fetched.records(), fetched.aborted(), reading.wanted, room);
+            over = search.goOn(onWorker);
             if (over) {
-                reading.call.execute(() -> answerFound(search.found(), fetched, reading));
+                answerFound(search.found(), fetched, reading);
             }
         } catch (IOException e) {
             LOG.error("records of {} cannot be read", reading.source.partition, e);
@@ -221,27 +243,16 @@ final class FetchHandler {
                     ErrorCode.STORAGE_ERROR,
                     "records of " + reading.source.partition + " cannot be read from disk: " + e);
         } catch (RuntimeException e) {
-            reading.call.fail(e);
+            over = onWorker || !(e instanceof MlogException failure && WorkMemory.isBusy(failure));
+            if (over) {
+                reading.call.fail(e);
+            }
         } finally {
             if (over) {
                 fetched.records().release();
             }
         }
-        if (!over) {
-            decompress(() -> search(search, true, fetched, reading));
-        }
-    }
-
-    /**
-     * Runs the work on {@code workers}, or on the caller's thread when they are full: this slows
-     * down the client that requests more.
-     */
-    private void decompress(Runnable rest) {
-        try {
-            workers.execute(rest);
-        } catch (RejectedExecutionException full) {
-            rest.run();
-        }
+        return over;
     }
 
     /** Continues behind markers, aborted batches, and those that compaction has emptied. */
@@ -250,9 +261,17 @@ final class FetchHandler {
         if (skipped && (reading.skips < MAX_SKIPS || !reading.source.tellsNextOffset)) {
             reading.call.executeLater(
                     () -> read(reading.from(found.nextOffset(), reading.skips + 1)));
+        } else if (found.isLarge() && !reading.call.hasRoomForLargeAnswer()) {
+            readAgainSoon(reading);
         } else {
             countFollowerRead(reading.source.partition, found.entries().size());
-            reading.call.answer(reading.response.of(found, fetched));
+            RpcResponse response = reading.response.of(found, fetched);
+            // Even a few records are views that keep their whole batches on the heap.
+            if (found.isLarge() || fetched.records().sizeBytes() > BatchIterator.PIECE_BYTES) {
+                reading.call.answerLarge(response);
+            } else {
+                reading.call.answer(response);
+            }
         }
     }
 

@@ -11,6 +11,7 @@ import io.mlog.protocol.RpcResponse;
 import io.mlog.protocol.Search;
 import io.mlog.services.Caller;
 import io.mlog.services.LogSummary;
+import io.mlog.services.MemoryBudget;
 import java.time.InstantSource;
 import java.util.concurrent.ArrayBlockingQueue;
 import java.util.concurrent.CompletableFuture;
@@ -33,11 +34,13 @@ final class InspectionHandler {
     private final RpcServices services;
     private final InstantSource clock;
     private final LedLogs logs;
+    private final MemoryBudget memory;
     private final Executor searches = thread("mlog-search", MAX_WAITING_SEARCHES);
     private final Executor lookups = thread("mlog-lookup", MAX_WAITING_LOOKUPS);
     private final Executor sums = thread("mlog-sums", MAX_WAITING_LOOKUPS);
 
-    InspectionHandler(RpcServices services, InstantSource clock) {
+    InspectionHandler(RpcServices services, InstantSource clock, MemoryBudget memory) {
+        this.memory = memory;
         this.services = services;
         this.clock = clock;
         this.logs = new LedLogs(services);
@@ -46,13 +49,16 @@ final class InspectionHandler {
     void addTo(RequestHandlers requests) {
         requests.on(
                         Search.Request.class,
-                        on(searches, (request, _) -> new SearchStep(logs, request).run()))
+                        on(searches, (request, _) -> new SearchStep(logs, request, memory).run()))
                 .on(
                         DescribeVolume.Request.class,
                         on(lookups, (request, _) -> new VolumeLookup(logs, request).run()))
                 .on(
                         DescribeLag.Request.class,
-                        on(lookups, (request, caller) -> new LagLookup(logs).run(request, caller)))
+                        on(
+                                lookups,
+                                (request, caller) ->
+                                        new LagLookup(logs, memory).run(request, caller)))
                 .on(DescribeLoad.Request.class, on(sums, (_, caller) -> load(caller)))
                 .on(
                         ListFindings.Request.class,

@@ -19,6 +19,9 @@ import org.jspecify.annotations.Nullable;
 final class JsonBatchBuilder {
     private static final int INITIAL_BYTES = 16 * 1024;
 
+    /** A thread does not keep the memory of a larger batch. */
+    private static final int KEPT_BYTES = 1 << 20;
+
     private final int maxBatchBytes;
     private final ThreadLocal<RecordBatchBuilder> builders;
 
@@ -57,7 +60,11 @@ final class JsonBatchBuilder {
                                 + " bytes that one batch may have; send fewer at a time");
             }
         }
-        return builder.build();
+        ByteBuffer batch = builder.build();
+        if (builder.sizeBytes() > KEPT_BYTES) {
+            builders.remove();
+        }
+        return batch;
     }
 
     /**

@@ -13,6 +13,7 @@ import io.mlog.protocol.ProduceBatch;
 import io.mlog.protocol.RequestCodec;
 import io.mlog.protocol.RpcRequest;
 import io.mlog.services.Login;
+import io.mlog.services.MemoryBudget;
 import java.nio.ByteBuffer;
 import java.time.InstantSource;
 import java.util.concurrent.Executor;
@@ -38,13 +39,14 @@ public final class JsonRpc implements JsonService, MetricSource {
             RpcLimits limits,
             InstantSource clock,
             RequestMetrics requests,
-            Executor workers) {
+            Executor workers,
+            MemoryBudget memory) {
         this.stats = new RpcStats(requests);
         new ProduceHandler(services, limits, clock).addTo(handlers);
-        this.fetches = new FetchHandler(services, limits, workers);
+        this.fetches = new FetchHandler(services, limits, workers, memory);
         fetches.addTo(handlers);
         new OffsetHandler(services).addTo(handlers);
-        new InspectionHandler(services, clock).addTo(handlers);
+        new InspectionHandler(services, clock, memory).addTo(handlers);
         new TopicHandler(services).addTo(handlers);
         new ClusterHandler(services).addTo(handlers);
         new PlacementHandler(services).addTo(handlers);

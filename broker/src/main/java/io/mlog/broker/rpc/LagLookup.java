@@ -6,6 +6,7 @@ import io.mlog.protocol.PartitionOffset;
 import io.mlog.records.LogRecord;
 import io.mlog.services.Caller;
 import io.mlog.services.Isolation;
+import io.mlog.services.MemoryBudget;
 import io.mlog.services.OffsetWanted;
 import io.mlog.services.PartitionStatus;
 import java.util.ArrayList;
@@ -30,9 +31,9 @@ final class LagLookup {
     private final BatchWalker walker;
     private final long endNanos = System.nanoTime() + TimeUnit.MILLISECONDS.toNanos(READ_MS);
 
-    LagLookup(LedLogs logs) {
+    LagLookup(LedLogs logs, MemoryBudget memory) {
         this.logs = logs;
-        this.walker = new BatchWalker(logs);
+        this.walker = new BatchWalker(logs, memory);
     }
 
     DescribeLag.Response run(DescribeLag.Request request, Caller caller) {

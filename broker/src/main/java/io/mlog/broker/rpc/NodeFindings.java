@@ -205,8 +205,9 @@ final class NodeFindings {
                         && problem.kind() != Health.Kind.TOO_FEW_IN_SYNC) {
                     findings.add(
                             new Finding(
-                                    problem.kind() == Health.Kind.OTHER_CLUSTER
-                                                    && services.broker().health().serves()
+                                    problem.kind() == Health.Kind.MEMORY_LIMIT
+                                                    || (problem.kind() == Health.Kind.OTHER_CLUSTER
+                                                            && services.broker().health().serves())
                                             ? Finding.WARNING
                                             : Finding.PROBLEM,
                                     problem.kind().name(),

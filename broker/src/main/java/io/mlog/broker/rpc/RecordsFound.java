@@ -11,7 +11,9 @@ import io.mlog.records.BatchHeader;
 import io.mlog.records.BatchState;
 import io.mlog.records.LogRecord;
 import io.mlog.records.RecordReader;
+import io.mlog.records.RecordsCheck;
 import io.mlog.records.RecordsSlice;
+import io.mlog.records.Room;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
@@ -25,8 +27,20 @@ import org.jspecify.annotations.Nullable;
  * @param nextOffset the offset for the next request, at least the requested one
  */
 record RecordsFound(List<FetchedRecord> entries, long nextOffset) {
-    /** Most bytes that one compressed batch may decompress to, as a stream. */
-    private static final int MAX_DECOMPRESSED_BYTES = 256 << 20;
+    /** The heap of a found record beyond its bytes. */
+    private static final int RECORD_BYTES = 120;
+
+    /** A response with more than this is encoded outside the heap. */
+    private static final int SMALL_BYTES = 8 << 10;
+
+    boolean isLarge() {
+        long bytes = 0;
+        for (int i = 0; i < entries.size() && bytes <= SMALL_BYTES; i++) {
+            FetchedRecord entry = entries.get(i);
+            bytes += sizeBytes(entry) + (long) RECORD_BYTES * (1 + entry.headers().size());
+        }
+        return bytes > SMALL_BYTES;
+    }
 
     /**
      * The limits of a request.
@@ -35,10 +49,7 @@ record RecordsFound(List<FetchedRecord> entries, long nextOffset) {
      */
     record Wanted(long offset, int maxCount, int maxBytes) {}
 
-    /**
-     * Reads the records on one thread, and from the first compressed batch on maybe on another. The
-     * caller keeps the slice and releases it.
-     */
+    /** Reads the records. The caller keeps the slice and releases it. */
     static final class Search {
         private final Gathering gathering;
         private final BatchIterator batches;
@@ -47,10 +58,16 @@ record RecordsFound(List<FetchedRecord> entries, long nextOffset) {
         /** Whether the present batch is not processed yet. */
         private boolean pending;
 
-        Search(RecordsSlice slice, List<AbortedTransaction> aborted, Wanted wanted) {
+        Search(RecordsSlice slice, List<AbortedTransaction> aborted, Wanted wanted, Room room) {
             this.aborted = new AbortedBatches(aborted);
-            gathering = new Gathering(wanted);
-            batches = new BatchIterator(slice, ByteBuffer::allocate);
+            gathering = new Gathering(wanted, room);
+            batches =
+                    new BatchIterator(
+                            slice,
+                            bytes -> {
+                                room.take(bytes);
+                                return ByteBuffer.allocate(bytes);
+                            });
         }
 
         /**
@@ -103,12 +120,14 @@ record RecordsFound(List<FetchedRecord> entries, long nextOffset) {
     /** The records found so far. */
     private static final class Gathering {
         private final Wanted wanted;
+        private final Room room;
         private final List<FetchedRecord> entries = new ArrayList<>();
         private long nextOffset;
         private long bytes;
         private boolean full;
 
-        Gathering(Wanted wanted) {
+        Gathering(Wanted wanted, Room room) {
+            this.room = room;
             this.wanted = wanted;
             this.nextOffset = wanted.offset;
         }
@@ -119,7 +138,8 @@ record RecordsFound(List<FetchedRecord> entries, long nextOffset) {
 
         void takeBatch(ByteBuffer buffer, int at) {
 
-            try (RecordReader records = RecordReader.open(buffer, at, MAX_DECOMPRESSED_BYTES)) {
+            try (RecordReader records =
+                    RecordReader.open(buffer, at, RecordsCheck.MAX_DECOMPRESSED_BYTES, room)) {
                 records.skipTo(wanted.offset);
                 while (records.hasNext()) {
                     if (!wantsMore() || !take(records.next())) {
@@ -142,6 +162,7 @@ record RecordsFound(List<FetchedRecord> entries, long nextOffset) {
                 full = true;
                 return false;
             }
+            room.take(RECORD_BYTES);
             entries.add(entry);
             bytes += size;
             nextOffset = record.offset() + 1;

@@ -3,6 +3,7 @@ package io.mlog.broker.rpc;
 import io.mlog.core.metadata.image.TopicImage;
 import io.mlog.protocol.FetchedRecord;
 import io.mlog.protocol.Search;
+import io.mlog.services.MemoryBudget;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
@@ -30,9 +31,9 @@ final class SearchStep {
     private final SearchPace pace = new SearchPace(System::nanoTime, LockSupport::parkNanos);
     private long heldBytes;
 
-    SearchStep(LedLogs logs, Search.Request request) {
+    SearchStep(LedLogs logs, Search.Request request, MemoryBudget memory) {
         this.logs = logs;
-        this.walker = new BatchWalker(logs);
+        this.walker = new BatchWalker(logs, memory);
         this.request = request;
     }
 

@@ -21,6 +21,7 @@ import io.mlog.model.TopicId;
 import io.mlog.model.TopicPartition;
 import io.mlog.records.Codec;
 import io.mlog.records.RecordBatchBuilder;
+import io.mlog.services.MemoryBudget;
 import io.mlog.storage.DataDirectory;
 import io.mlog.storage.memory.MemoryFileStore;
 import io.mlog.storage.segment.LogConfig;
@@ -58,7 +59,13 @@ class CompactorTest {
     @BeforeEach
     void begin() throws IOException {
         directory = DataDirectory.open(files, ROOT, 0, Clock.systemUTC(), new Random(1));
-        compactor = new Compactor(hosted, directory, new CompactionLimits(1 << 20, 0), bugs::add);
+        compactor =
+                new Compactor(
+                        hosted,
+                        directory,
+                        new CompactionLimits(1 << 20, 0),
+                        MemoryBudget.ofWholeHeap(),
+                        bugs::add);
         metrics = new Metrics();
         metrics.add(new CompactionMetrics(compactor, hosted));
     }
@@ -242,7 +249,12 @@ class CompactorTest {
         Partition partition = host("orders", Optional.of(EAGER));
         fill(partition, 400);
         Compactor slow =
-                new Compactor(hosted, directory, new CompactionLimits(1 << 20, 1), bugs::add);
+                new Compactor(
+                        hosted,
+                        directory,
+                        new CompactionLimits(1 << 20, 1),
+                        MemoryBudget.ofWholeHeap(),
+                        bugs::add);
         slow.look();
         slow.close();
         assertThat(partition.log().cleanedOffset()).isZero();

@@ -14,6 +14,7 @@ import io.mlog.broker.net.Peer;
 import io.mlog.broker.net.Sockets;
 import io.mlog.broker.security.Security;
 import io.mlog.model.HostPort;
+import io.mlog.services.MemoryBudget;
 import java.io.IOException;
 import java.net.URI;
 import java.net.http.HttpClient;
@@ -54,7 +55,8 @@ class HttpOnThePortTest {
                                 metrics,
                                 requests,
                                 new Security(BrokerConfig.ofFlags()),
-                                Optional.empty()));
+                                Optional.empty(),
+                                MemoryBudget.ofWholeHeap()));
     }
 
     @AfterEach

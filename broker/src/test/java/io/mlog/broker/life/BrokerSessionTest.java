@@ -15,6 +15,7 @@ import io.mlog.model.ErrorCode;
 import io.mlog.model.HostPort;
 import io.mlog.model.MlogException;
 import io.mlog.model.PeerId;
+import io.mlog.services.MemoryBudget;
 import java.util.List;
 import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
@@ -35,7 +36,12 @@ final class BrokerSessionTest {
                     log,
                     new FakeQuorum(new PeerId("node-1", "dir-1")),
                     new FencingRecordService(
-                            new LocalRecords(new HostedPartitions(), time, Runnable::run, time)),
+                            new LocalRecords(
+                                    new HostedPartitions(),
+                                    time,
+                                    Runnable::run,
+                                    time,
+                                    MemoryBudget.ofWholeHeap())),
                     time,
                     6000,
                     bug -> {

@@ -10,6 +10,7 @@ import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Random;
+import java.util.concurrent.atomic.AtomicInteger;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
@@ -22,7 +23,7 @@ class FrameAssemblerTest {
 
     private final FrameBudget budget = new FrameBudget(MAX_FRAME);
     private final FrameAssembler frames =
-            new FrameAssembler(ByteBufAllocator.DEFAULT, budget, MAX_FRAME, false);
+            new FrameAssembler(ByteBufAllocator.DEFAULT, budget, MAX_FRAME, false, () -> {});
 
     @AfterEach
     void nothingIsHeldAfterClose() {
@@ -122,23 +123,46 @@ class FrameAssemblerTest {
     }
 
     @Test
-    void unfinishedFramesShareOneBudget() throws Exception {
+    void framesBeyondTheBudgetWaitAndCompleteOneAfterTheOther() throws Exception {
         FrameBudget small = new FrameBudget(10_000);
-        FrameAssembler first = new FrameAssembler(ByteBufAllocator.DEFAULT, small, 9_000, false);
-        FrameAssembler second = new FrameAssembler(ByteBufAllocator.DEFAULT, small, 9_000, false);
-        byte[] start = new byte[3_000];
-        ByteBuffer.wrap(start).putInt(9_000);
-        first.feed(buffer(start, 0, start.length));
+        AtomicInteger turns = new AtomicInteger();
+        FrameAssembler first =
+                new FrameAssembler(ByteBufAllocator.DEFAULT, small, 90_000, false, () -> {});
+        FrameAssembler second =
+                new FrameAssembler(
+                        ByteBufAllocator.DEFAULT, small, 90_000, false, turns::incrementAndGet);
+        byte[] frame = new byte[4 + 90_000];
+        ByteBuffer.wrap(frame).putInt(90_000).put(frame.length - 1, (byte) 7);
+        first.feed(buffer(frame, 0, 30_000));
         assertThat(first.next()).isNull();
-        second.feed(buffer(start, 0, start.length));
+        second.feed(buffer(frame, 0, 30_000));
 
-        assertThatThrownBy(second::next)
-                .isInstanceOf(BadFrameException.class)
-                .hasMessageContaining("would exceed 10000");
+        assertThat(second.next()).isNull();
+        assertThat(first.waitsForMemory()).isFalse();
+        assertThat(second.waitsForMemory()).isTrue();
+        assertThat(small.heldBytes()).isEqualTo(90_000);
 
-        second.close();
         first.close();
+        assertThat(turns).hasValue(1);
+        second.feed(buffer(frame, 30_000, frame.length));
+        assertThat(copy(requireNonNull(second.next()))).hasSize(90_000).endsWith(7);
+        second.close();
         assertThat(small.heldBytes()).isZero();
+    }
+
+    @ParameterizedTest
+    @ValueSource(ints = {2, 6, 7})
+    void aFrameThatIsPutBackIsReturnedAgain(int firstPiece) throws Exception {
+        byte[] frame = Peer.framed((byte) 1, (byte) 2, (byte) 3);
+        frames.feed(buffer(frame, 0, firstPiece));
+        if (firstPiece < frame.length) {
+            assertThat(frames.next()).isNull();
+            frames.feed(buffer(frame, firstPiece, frame.length));
+        }
+        frames.putBack(requireNonNull(frames.next()).remaining());
+
+        assertThat(copy(requireNonNull(frames.next()))).containsExactly(1, 2, 3);
+        assertThat(frames.next()).isNull();
     }
 
     @Test
@@ -153,7 +177,8 @@ class FrameAssemblerTest {
     @ParameterizedTest
     @ValueSource(ints = {1, 3, 1_000, 100_000, 1_000_000})
     void ofAFrameThatIsTooLongTheBeginningIsKeptAndTheNextOneFollows(int piece) throws Exception {
-        FrameAssembler keeping = new FrameAssembler(ByteBufAllocator.DEFAULT, budget, 70_000, true);
+        FrameAssembler keeping =
+                new FrameAssembler(ByteBufAllocator.DEFAULT, budget, 70_000, true, () -> {});
         byte[] payload = new byte[piece < 100 ? 70_001 : 300_000];
         new Random(piece).nextBytes(payload);
         ByteBuf stream = ByteBufAllocator.DEFAULT.heapBuffer();

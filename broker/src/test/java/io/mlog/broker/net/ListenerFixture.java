@@ -7,6 +7,7 @@ import io.mlog.broker.metrics.Metrics;
 import io.mlog.broker.metrics.RequestMetrics;
 import io.mlog.broker.security.Security;
 import io.mlog.model.HostPort;
+import io.mlog.services.MemoryBudget;
 import io.netty.buffer.ByteBuf;
 import io.netty.buffer.Unpooled;
 import io.netty.channel.ChannelFutureListener;
@@ -41,7 +42,8 @@ final class ListenerFixture implements AutoCloseable {
                 metrics,
                 requests,
                 new Security(BrokerConfig.ofFlags()),
-                Optional.empty());
+                Optional.empty(),
+                MemoryBudget.ofWholeHeap());
     }
 
     static ListenerFixture starting(ConnectionLimits limits) throws IOException {

@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import io.mlog.broker.config.BrokerConfig;
 import io.mlog.broker.security.Security;
 import io.mlog.model.HostPort;
+import io.mlog.services.MemoryBudget;
 import java.net.BindException;
 import java.net.ConnectException;
 import java.util.Optional;
@@ -25,7 +26,8 @@ class ListenerLifecycleTest {
                             first.metrics,
                             first.requests,
                             new Security(BrokerConfig.ofFlags()),
-                            Optional.empty());
+                            Optional.empty(),
+                            MemoryBudget.ofWholeHeap());
 
             assertThatThrownBy(() ->
                             Listener.bind(

@@ -10,6 +10,7 @@ import io.mlog.model.Acks;
 import io.mlog.model.ErrorCode;
 import io.mlog.records.Codec;
 import io.mlog.records.RecordBatchBuilder;
+import io.mlog.records.Room;
 import io.mlog.services.OffsetFound;
 import io.mlog.services.OffsetWanted;
 import io.mlog.services.PartitionProduced;
@@ -98,7 +99,7 @@ class CompactedTopicTest {
                 .maintenance()
                 .compaction()
                 .orElseThrow()
-                .run(new CompactionMemory(1 << 20), bytes -> true);
+                .run(new CompactionMemory(1 << 20, Room.UNSHARED), bytes -> true);
         assertThat(partition.log().cleanedOffset()).isEqualTo(100);
         // Of each batch only its second record is left; "first" is in the last one.
         assertThat(found(new OffsetWanted.AtOrAfter(1010))).isEqualTo(new OffsetFound(21, 1010, 3));

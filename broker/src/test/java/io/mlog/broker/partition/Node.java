@@ -17,8 +17,10 @@ import io.mlog.records.BatchHeader;
 import io.mlog.records.LogRecord;
 import io.mlog.records.RecordReader;
 import io.mlog.records.RecordsSlice;
+import io.mlog.records.Room;
 import io.mlog.services.FetchCommand;
 import io.mlog.services.Isolation;
+import io.mlog.services.MemoryBudget;
 import io.mlog.services.PartitionFetched;
 import io.mlog.services.PartitionProduced;
 import io.mlog.services.ProduceCommand;
@@ -83,7 +85,8 @@ final class Node implements AutoCloseable {
         this.time = time;
         this.boot = id * 10L;
         this.random = new Random(id);
-        this.records = new LocalRecords(hosted, time, Runnable::run, time);
+        this.records =
+                new LocalRecords(hosted, time, Runnable::run, time, MemoryBudget.ofWholeHeap());
         this.disk = new MemoryFileStore(time::millis);
         this.directory = openDirectory();
         ProducerStates producers = new ProducerStates(100, 86_400_000);
@@ -149,7 +152,7 @@ final class Node implements AutoCloseable {
                         .maintenance()
                         .compaction()
                         .orElseThrow()
-                        .run(new CompactionMemory(1 << 20), bytes -> true);
+                        .run(new CompactionMemory(1 << 20, Room.UNSHARED), bytes -> true);
         if (report.end() != CompactionReport.End.DONE) {
             throw new AssertionError(report.toString());
         }

@@ -14,6 +14,7 @@ import io.mlog.records.BatchHeader;
 import io.mlog.records.Codec;
 import io.mlog.records.RecordBatchBuilder;
 import io.mlog.services.FetchCommand;
+import io.mlog.services.MemoryBudget;
 import io.mlog.services.PartitionFetched;
 import io.mlog.services.PartitionProduced;
 import io.mlog.services.ProduceCommand;
@@ -48,7 +49,8 @@ final class PartitionFixture implements AutoCloseable {
     final List<Runnable> elsewhere = new ArrayList<>();
 
     boolean holdsReads;
-    final LocalRecords records = new LocalRecords(hosted, timer, this::elsewhere, timer);
+    final LocalRecords records =
+            new LocalRecords(hosted, timer, this::elsewhere, timer, MemoryBudget.ofWholeHeap());
     final List<PartitionProduced> produced = new ArrayList<>();
     final List<List<PartitionFetched>> fetched = new ArrayList<>();
     private final DataDirectory directory;

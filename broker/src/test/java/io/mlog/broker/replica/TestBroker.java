@@ -38,6 +38,7 @@ import io.mlog.kafka.KafkaApi;
 import io.mlog.kafka.api.KafkaLimits;
 import io.mlog.model.HostPort;
 import io.mlog.model.TopicPartition;
+import io.mlog.services.MemoryBudget;
 import io.mlog.services.ReplicaIdentity;
 import io.mlog.services.SecurityService;
 import io.mlog.services.TransactionService;
@@ -129,7 +130,13 @@ final class TestBroker implements AutoCloseable {
                         proposals,
                         partition -> fetchers.fetchable(partition),
                         (question, epoch) -> new CompletableFuture<>());
-        records = new LocalRecords(hosted, timer, Runnable::run, Clock.systemUTC());
+        records =
+                new LocalRecords(
+                        hosted,
+                        timer,
+                        Runnable::run,
+                        Clock.systemUTC(),
+                        MemoryBudget.ofWholeHeap());
         listener = listen();
     }
 
@@ -188,7 +195,8 @@ final class TestBroker implements AutoCloseable {
                                 metrics,
                                 requests,
                                 new Security(BrokerConfig.ofFlags()),
-                                Optional.empty()));
+                                Optional.empty(),
+                                MemoryBudget.ofWholeHeap()));
         ImageOnly services = new ImageOnly(id, () -> image);
         bound.serve(
                 new RequestServices(
@@ -203,7 +211,8 @@ final class TestBroker implements AutoCloseable {
                                         services,
                                         services,
                                         Unused.service(SecurityService.class),
-                                        KafkaLimits.DEFAULTS)
+                                        KafkaLimits.DEFAULTS,
+                                        MemoryBudget.ofWholeHeap())
                                 ::handle));
         return bound;
     }

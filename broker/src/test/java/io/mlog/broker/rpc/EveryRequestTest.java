@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.mlog.broker.metrics.RequestMetrics;
 import io.mlog.protocol.RpcRequest;
+import io.mlog.services.MemoryBudget;
 import java.time.InstantSource;
 import org.junit.jupiter.api.Test;
 
@@ -16,7 +17,8 @@ class EveryRequestTest {
                         RpcLimits.DEFAULTS,
                         InstantSource.system(),
                         new RequestMetrics(),
-                        Runnable::run);
+                        Runnable::run,
+                        MemoryBudget.ofWholeHeap());
 
         assertThat(RpcRequest.class.getPermittedSubclasses()).allMatch(rpc::serves);
     }

@@ -9,6 +9,7 @@ import io.mlog.records.Codec;
 import io.mlog.records.GapBatch;
 import io.mlog.records.RecordBatchBuilder;
 import io.mlog.records.RecordsSlice;
+import io.mlog.records.Room;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.channels.FileChannel;
@@ -71,7 +72,10 @@ class RecordsFoundTest {
         all.get(bytes);
         RecordsFound.Search search =
                 new RecordsFound.Search(
-                        new Slice(bytes), List.of(), new RecordsFound.Wanted(offset, 10, 10_000));
+                        new Slice(bytes),
+                        List.of(),
+                        new RecordsFound.Wanted(offset, 10, 10_000),
+                        Room.UNSHARED);
         assertThat(search.goOn(true)).isTrue();
         return search.found();
     }

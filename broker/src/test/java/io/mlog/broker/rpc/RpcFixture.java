@@ -20,6 +20,7 @@ import io.mlog.protocol.RequestCodec;
 import io.mlog.protocol.ResponseCodec;
 import io.mlog.protocol.RpcRequest;
 import io.mlog.protocol.RpcResponse;
+import io.mlog.services.MemoryBudget;
 import io.mlog.services.WaitingFetch;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
@@ -57,7 +58,8 @@ final class RpcFixture implements AutoCloseable {
                                 new Metrics(),
                                 requests,
                                 new Security(BrokerConfig.ofFlags()),
-                                Optional.empty()));
+                                Optional.empty(),
+                                MemoryBudget.ofWholeHeap()));
         peer = Peer.connect(listener.port());
     }
 
@@ -83,7 +85,8 @@ final class RpcFixture implements AutoCloseable {
                         RpcLimits.DEFAULTS,
                         InstantSource.fixed(Instant.ofEpochMilli(NOW_MS)),
                         requests,
-                        workers);
+                        workers,
+                        MemoryBudget.ofWholeHeap());
         listener.serve(
                 new RequestServices(
                         rpc,

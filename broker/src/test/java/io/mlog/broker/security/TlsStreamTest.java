@@ -19,6 +19,7 @@ import io.mlog.kafka.api.KafkaReply;
 import io.mlog.kafka.api.ReplyPart;
 import io.mlog.model.HostPort;
 import io.mlog.records.RecordsSlice;
+import io.mlog.services.MemoryBudget;
 import io.mlog.services.WaitingFetch;
 import java.net.Socket;
 import java.nio.ByteBuffer;
@@ -55,7 +56,8 @@ final class TlsStreamTest {
                         new Security(config),
                         config.security()
                                 .tls()
-                                .map(tls -> new Certificates(tls, InstantSource.system())));
+                                .map(tls -> new Certificates(tls, InstantSource.system())),
+                        MemoryBudget.ofWholeHeap());
         Gigabyte slice = new Gigabyte();
         try (Listener listener =
                 Listener.bind(

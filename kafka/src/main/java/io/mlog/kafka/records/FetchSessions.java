@@ -23,6 +23,9 @@ public final class FetchSessions {
     private static final int NEW = 0;
     private static final int CLOSED = -1;
 
+    /** The heap of one partition in a session. */
+    private static final int PARTITION_BYTES = 200;
+
     private final Limits limits;
     private final LongSupplier clockMs;
 
@@ -44,8 +47,11 @@ public final class FetchSessions {
      */
     public record Limits(
             int maxSessions, int maxPartitions, int maxPartitionsOfOne, long evictionMs) {
-        /** Kafka's 1,000 sessions and 2 minutes; about 20 MB when it is full. */
-        public static final Limits DEFAULTS = new Limits(1_000, 100_000, 10_000, 120_000);
+        /** Kafka's 1,000 sessions and 2 minutes, and as many partitions as fit into the memory. */
+        public static Limits within(long heapBytes) {
+            int partitions = (int) Math.min(Integer.MAX_VALUE / 2, heapBytes / PARTITION_BYTES);
+            return new Limits(1_000, partitions, 10_000, 120_000);
+        }
     }
 
     private static final class Entry {
@@ -215,6 +221,11 @@ public final class FetchSessions {
     /** Number of partitions in all sessions. */
     public synchronized int partitions() {
         return partitions;
+    }
+
+    /** The estimated heap of all sessions. */
+    public long heapBytes() {
+        return (long) partitions() * PARTITION_BYTES;
     }
 
     /** Number of sessions dropped to make room for others. */

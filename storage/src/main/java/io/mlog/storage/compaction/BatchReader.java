@@ -1,5 +1,6 @@
 package io.mlog.storage.compaction;
 
+import io.mlog.model.MlogException;
 import io.mlog.records.BatchHeader;
 import io.mlog.storage.segment.BatchBoundary;
 import io.mlog.storage.segment.BatchWalk;
@@ -13,11 +14,15 @@ import java.nio.ByteBuffer;
  * checked. One thread.
  */
 final class BatchReader {
+    private static final ByteBuffer NONE = ByteBuffer.allocate(0);
+
+    private final Segment segment;
     private final BatchWalk walk;
     private final CompactionMemory memory;
-    private ByteBuffer batch = ByteBuffer.allocate(0);
+    private ByteBuffer batch = NONE;
 
     BatchReader(Segment segment, BatchBoundary from, CompactionMemory memory) {
+        this.segment = segment;
         this.memory = memory;
         this.walk =
                 new BatchWalk(
@@ -29,12 +34,18 @@ final class BatchReader {
     }
 
     /** Goes to the next batch; false at the end. */
-    boolean next() throws IOException, CorruptBatchException {
+    boolean next() throws IOException, CorruptBatchException, UncleanableException {
+        batch = NONE;
+        memory.trim();
         if (!walk.next()) {
             return false;
         }
         walk.checkCrc();
-        batch = memory.batch(walk.sizeBytes());
+        try {
+            batch = memory.batch(walk.sizeBytes());
+        } catch (MlogException noMemory) {
+            throw DirtyKeys.unreadable(segment, this, noMemory);
+        }
         walk.copyTo(batch);
         batch.flip();
         return true;

@@ -1,6 +1,9 @@
 package io.mlog.storage.compaction;
 
+import io.mlog.records.RawRecords;
+import io.mlog.records.RecordsCheck;
 import io.mlog.records.RewrittenBatch;
+import io.mlog.records.Room;
 import java.nio.ByteBuffer;
 
 /**
@@ -10,18 +13,21 @@ import java.nio.ByteBuffer;
  */
 public final class CompactionMemory {
     private static final int WINDOW_BYTES = 256 << 10;
-    private static final int KEPT_BATCH_BYTES = 2 << 20;
 
     private final KeyOffsets keys;
     private final ByteBuffer window = ByteBuffer.allocateDirect(WINDOW_BYTES);
     private final ByteBuffer output = ByteBuffer.allocateDirect(WINDOW_BYTES);
-    private final RewrittenBatch rewritten = new RewrittenBatch();
-    private ByteBuffer batch = ByteBuffer.allocate(WINDOW_BYTES);
+    private final ByteBuffer smallBatch = ByteBuffer.allocate(WINDOW_BYTES);
+    private final RewrittenBatch rewritten;
+    private final Room room;
 
     /**
      * @param keyBytes most memory for the table of keys, 24 bytes each
+     * @param room for the batch that is being compacted
      */
-    public CompactionMemory(long keyBytes) {
+    public CompactionMemory(long keyBytes, Room room) {
+        this.room = room;
+        rewritten = new RewrittenBatch(room);
         keys = new KeyOffsets(keyBytes);
     }
 
@@ -43,18 +49,27 @@ public final class CompactionMemory {
         return rewritten;
     }
 
-    /** An empty buffer on the heap for a batch of {@code size} bytes. */
-    ByteBuffer batch(int size) {
-        if (batch.capacity() < size) {
-            batch = ByteBuffer.allocate(Math.max(size, WINDOW_BYTES));
-        }
-        return batch.clear();
+    /** Walks the records of the present batch. */
+    RawRecords records(ByteBuffer batch) {
+        return RawRecords.open(batch, 0, RecordsCheck.MAX_DECOMPRESSED_BYTES, room);
     }
 
-    /** Releases a buffer that grew for an unusually large batch. */
-    void trim() {
-        if (batch.capacity() > KEPT_BATCH_BYTES) {
-            batch = ByteBuffer.allocate(WINDOW_BYTES);
+    /**
+     * An empty buffer on the heap for the next batch, of {@code size} bytes.
+     *
+     * @throws io.mlog.model.MlogException as {@link Room#take}
+     */
+    ByteBuffer batch(int size) {
+        if (size <= smallBatch.capacity()) {
+            return smallBatch.clear();
         }
+        room.take(size);
+        return ByteBuffer.allocate(size);
+    }
+
+    /** Releases the memory of the present batch. */
+    void trim() {
+        rewritten.begin(smallBatch, 0);
+        room.giveBackAll();
     }
 }

@@ -2,14 +2,12 @@ package io.mlog.storage.compaction;
 
 import io.mlog.model.MlogException;
 import io.mlog.records.RawRecords;
-import io.mlog.records.RewrittenBatch;
 import io.mlog.storage.file.Damage;
 import io.mlog.storage.segment.BatchBoundary;
 import io.mlog.storage.segment.CorruptBatchException;
 import io.mlog.storage.segment.Segment;
 import io.mlog.storage.segment.SegmentSearch;
 import java.io.IOException;
-import java.nio.ByteBuffer;
 
 /**
  * The first pass of a compaction: gathers the last offset of each key in the dirty part of a log,
@@ -85,13 +83,11 @@ final class DirtyKeys {
 
     /** Offset of the first record whose key finds no room, -1 when all fit. */
     private long put(Segment segment, BatchReader reader) throws UncleanableException {
-        try (RawRecords records =
-                RawRecords.open(reader.batch(), 0, RewrittenBatch.MAX_DECOMPRESSED_BYTES)) {
+        try (RawRecords records = memory.records(reader.batch())) {
             while (records.next()) {
-                ByteBuffer key = records.key();
-                if (key != null
-                        && records.offset() >= range.firstDirty()
-                        && !memory.keys().put(key, records.offset())) {
+                if (records.offset() >= range.firstDirty()
+                        && memory.keys().select(records)
+                        && !memory.keys().put(records.offset())) {
                     return records.offset();
                 }
             }

@@ -1,5 +1,6 @@
 package io.mlog.storage.compaction;
 
+import io.mlog.records.RawRecords;
 import java.nio.ByteBuffer;
 import java.security.MessageDigest;
 import java.security.NoSuchAlgorithmException;
@@ -57,17 +58,30 @@ final class KeyOffsets {
         keys = 0;
     }
 
+    /** Reads the present record's key for {@link #put} or {@link #get}; false if it has none. */
+    boolean select(RawRecords record) {
+        digest.reset();
+        return record.readKey(digest::update);
+    }
+
+    /** Takes a whole key for {@link #put} or {@link #get}. */
+    KeyOffsets select(ByteBuffer key) {
+        digest.reset();
+        digest.update(key.duplicate());
+        return this;
+    }
+
     int size() {
         return keys;
     }
 
     /**
-     * Stores the offset of a key and replaces its earlier one.
+     * Stores the offset of the selected key and replaces its earlier one.
      *
      * @return false, and nothing is stored, when the key is new and the table is full
      */
-    boolean put(ByteBuffer key, long offset) {
-        int slot = find(key);
+    boolean put(long offset) {
+        int slot = find();
         if (table[slot + 2] == 0) {
             if (keys == mostKeys) {
                 return false;
@@ -80,14 +94,13 @@ final class KeyOffsets {
         return true;
     }
 
-    /** The last offset of a key, -1 when it is not known. */
-    long get(ByteBuffer key) {
-        return keys == 0 ? -1 : table[find(key) + 2] - 1;
+    /** The last offset of the selected key, -1 when it is not known. */
+    long get() {
+        return keys == 0 ? -1 : table[find() + 2] - 1;
     }
 
     /** Index of the key's slot, or of the free slot for it. */
-    private int find(ByteBuffer key) {
-        digest.update(key.duplicate());
+    private int find() {
         try {
             digest.digest(hash, 0, hash.length);
         } catch (java.security.DigestException e) {

@@ -130,11 +130,7 @@ final class SegmentRewrite {
     private ByteBuffer withHorizon(ByteBuffer marker) {
         RewrittenBatch rewritten = memory.rewritten();
         rewritten.begin(marker, 0);
-        try (RawRecords records = RawRecords.open(marker, 0, MarkerBatch.MAX_BYTES)) {
-            while (records.next()) {
-                rewritten.keep(records);
-            }
-        }
+        rewritten.keepAll();
         return rewritten.buildWithHorizon(horizonOfNow());
     }
 
@@ -145,8 +141,7 @@ final class SegmentRewrite {
         rewritten.begin(batch, 0);
         long horizonMs = RewrittenBatch.deleteHorizonMs(batch, 0);
         boolean tombstones = false;
-        try (RawRecords records =
-                RawRecords.open(batch, 0, RewrittenBatch.MAX_DECOMPRESSED_BYTES)) {
+        try (RawRecords records = memory.records(batch)) {
             while (records.next()) {
                 if (stays(records, horizonMs)) {
                     rewritten.keep(records);
@@ -173,8 +168,7 @@ final class SegmentRewrite {
         if (record.offset() >= reached) {
             return true;
         }
-        ByteBuffer key = record.key();
-        if (key == null || record.offset() < memory.keys().get(key)) {
+        if (!memory.keys().select(record) || record.offset() < memory.keys().get()) {
             return false;
         }
         return record.hasValue() || horizonMs < 0 || range.nowMs() < horizonMs;

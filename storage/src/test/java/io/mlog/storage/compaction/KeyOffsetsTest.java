@@ -22,12 +22,13 @@ class KeyOffsetsTest {
         SplittableRandom random = new SplittableRandom(1);
         for (long offset = 0; offset < 20_000; offset++) {
             String key = "key" + random.nextInt(4000);
-            assertThat(offsets.put(key(key), offset)).isTrue();
+            assertThat(offsets.select(key(key)).put(offset)).isTrue();
             model.put(key, offset);
         }
         assertThat(offsets.size()).isEqualTo(model.size());
         for (int i = 0; i < 5000; i++) {
-            assertThat(offsets.get(key("key" + i))).isEqualTo(model.getOrDefault("key" + i, -1L));
+            assertThat(offsets.select(key("key" + i)).get())
+                    .isEqualTo(model.getOrDefault("key" + i, -1L));
         }
     }
 
@@ -36,24 +37,24 @@ class KeyOffsetsTest {
         KeyOffsets offsets = new KeyOffsets(24 * 100);
         offsets.reset(1_000_000);
         int keys = 0;
-        while (offsets.put(key("key" + keys), keys)) {
+        while (offsets.select(key("key" + keys)).put(keys)) {
             keys++;
         }
         assertThat(keys).isEqualTo(80);
-        assertThat(offsets.put(key("key7"), 1000)).isTrue();
-        assertThat(offsets.get(key("key7"))).isEqualTo(1000);
-        assertThat(offsets.get(key("key80"))).isEqualTo(-1);
+        assertThat(offsets.select(key("key7")).put(1000)).isTrue();
+        assertThat(offsets.select(key("key7")).get()).isEqualTo(1000);
+        assertThat(offsets.select(key("key80")).get()).isEqualTo(-1);
         offsets.reset(10);
-        assertThat(offsets.get(key("key7"))).isEqualTo(-1);
-        assertThat(offsets.put(key("key80"), 1)).isTrue();
+        assertThat(offsets.select(key("key7")).get()).isEqualTo(-1);
+        assertThat(offsets.select(key("key80")).put(1)).isTrue();
     }
 
     @Test
     void takesAtLeastOneKeyHoweverLittleMemoryThereIs() {
         KeyOffsets offsets = new KeyOffsets(1);
         offsets.reset(1_000);
-        assertThat(offsets.put(key("a"), 5)).isTrue();
-        assertThat(offsets.put(key("b"), 6)).isFalse();
-        assertThat(offsets.get(key("a"))).isEqualTo(5);
+        assertThat(offsets.select(key("a")).put(5)).isTrue();
+        assertThat(offsets.select(key("b")).put(6)).isFalse();
+        assertThat(offsets.select(key("a")).get()).isEqualTo(5);
     }
 }

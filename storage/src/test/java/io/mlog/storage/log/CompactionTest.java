@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.mlog.records.BatchHeader;
 import io.mlog.records.Codec;
 import io.mlog.records.RecordsSlice;
+import io.mlog.records.Room;
 import io.mlog.storage.Batches;
 import io.mlog.storage.Disk;
 import io.mlog.storage.KeyedDisk;
@@ -122,7 +123,7 @@ class CompactionTest {
                 .log
                 .compaction(KeyedDisk.EAGER, now, hw, true)
                 .orElseThrow()
-                .run(new CompactionMemory(1 << 20), bytes -> true);
+                .run(new CompactionMemory(1 << 20, Room.UNSHARED), bytes -> true);
         List<Long> left = keyed.read().stream().map(Keyed::offset).toList();
         assertThat(left).containsAll(range(hw, 30)).hasSizeLessThan(25);
         assertDone();
@@ -380,13 +381,14 @@ class CompactionTest {
         keyed.rollAndFlush();
         CompactionRun planned = keyed.plan().orElseThrow();
         keyed.disk.log.advanceLogStart(30);
-        CompactionReport report = planned.run(new CompactionMemory(1 << 20), bytes -> true);
+        CompactionReport report =
+                planned.run(new CompactionMemory(1 << 20, Room.UNSHARED), bytes -> true);
         assertThat(report.end()).isEqualTo(End.STOPPED);
         CompactionRun again = keyed.plan().orElseThrow();
         long[] calls = {0};
         report =
                 again.run(
-                        new CompactionMemory(1 << 20),
+                        new CompactionMemory(1 << 20, Room.UNSHARED),
                         bytes -> {
                             if (++calls[0] == 9) {
                                 keyed.disk.log.truncateTo(32);

@@ -1,0 +1,51 @@
+package io.mlog.records;
+
+import io.mlog.model.ErrorCode;
+import io.mlog.model.MlogException;
+
+/**
+ * The memory of one piece of work on records. Code asks before it allocates anything whose size
+ * depends on the data, because a small batch can decompress to hundreds of megabytes. Used by one
+ * thread at a time.
+ */
+public interface Room {
+    /** For tools and for records that a broker wrote itself: only limits single allocations. */
+    Room UNSHARED =
+            new Room() {
+                @Override
+                public void take(long bytes) {
+                    long limitBytes = Runtime.getRuntime().maxMemory() / 3;
+                    if (bytes > limitBytes) {
+                        throw tooLarge(bytes, limitBytes);
+                    }
+                }
+
+                @Override
+                public void giveBack(long bytes) {}
+
+                @Override
+                public void giveBackAll() {}
+            };
+
+    /**
+     * Reserves memory, and may wait for it.
+     *
+     * @throws MlogException MESSAGE_TOO_LARGE if this process cannot hold that much,
+     *     REQUEST_TIMED_OUT if other work did not release it in time
+     */
+    void take(long bytes);
+
+    /** Releases memory that was taken. */
+    void giveBack(long bytes);
+
+    /** Releases everything that was taken; more can be taken afterwards. */
+    void giveBackAll();
+
+    /** The error for work that can never fit. */
+    static MlogException tooLarge(long neededBytes, long limitBytes) {
+        return new MlogException(
+                ErrorCode.MESSAGE_TOO_LARGE,
+                "this needs %d bytes of memory at once, and the limit of this process is %d: raise its MLOG_HEAP, or use a Kafka client, which encodes and decompresses records itself"
+                        .formatted(neededBytes, limitBytes));
+    }
+}
