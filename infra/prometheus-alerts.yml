@@ -49,3 +49,10 @@ groups:
         annotations:
           summary: "a transaction has held back the readers of {{ $labels.topic }}-{{ $labels.partition }} for {{ $value }} s"
           description: "mlog why partition {{ $labels.topic }}-{{ $labels.partition }} says which, and what ends it."
+      - alert: MlogMemoryNearLimit
+        expr: mlog_memory_usage_ratio > 0.8 unless mlog_memory_usage_ratio{kind="compaction"}
+        for: 5m
+        labels: {severity: warning}
+        annotations:
+          summary: "{{ $labels.instance }} uses more than 80 % of its memory for {{ $labels.kind }}"
+          description: "Delete unused state or raise MLOG_HEAP; docs/limits.md says what happens at the limit."

@@ -198,7 +198,8 @@ public final class Settings {
                     "bytes",
                     "Memory for the keys of the partition that is being compacted, 24 bytes and a"
                             + " quarter more for each; a partition with more is compacted in"
-                            + " several rounds. Taken only while something is compacted.");
+                            + " several rounds. Taken only while something is compacted, and"
+                            + " capped at a 25th of the memory budget.");
     public static final Setting<Long> COMPACTION_BYTES_PER_SECOND =
             number(
                     "compaction-bytes-per-second",
