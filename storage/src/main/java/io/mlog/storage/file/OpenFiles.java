@@ -2,6 +2,7 @@ package io.mlog.storage.file;
 
 import java.io.IOException;
 import java.nio.channels.ClosedChannelException;
+import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
 import java.util.Comparator;
 import java.util.LinkedHashSet;
@@ -53,6 +54,9 @@ final class OpenFiles {
 
     private int lent;
     private int evictors;
+
+    /** Files to evict although the cache has room, because the process has no descriptor left. */
+    private int wantedByProcess;
 
     /** A wait has timed out and no place was free since: further waits would only add up. */
     private boolean starved;
@@ -182,6 +186,8 @@ final class OpenFiles {
         synchronized (this) {
             evicted = detachClean();
             if (evicted == null) {
+                wantedByProcess = Math.min(attached.size(), limit - target);
+                startEvictors();
                 shortage(path, "the process has too many open files", cause);
                 pause(path);
             }
@@ -250,8 +256,13 @@ final class OpenFiles {
         return descriptor;
     }
 
+    /** How many files the background tasks are to evict. */
+    private int surplus() {
+        return Math.max(taken - target, wantedByProcess);
+    }
+
     private void startEvictors() {
-        if (evictors < FileCache.EVICTORS && taken - evictors > target) {
+        if (evictors < FileCache.EVICTORS && surplus() > evictors) {
             evictors++;
             try {
                 background.execute(this::evict);
@@ -285,12 +296,14 @@ final class OpenFiles {
 
     /** The next file to evict; null ends the calling task. */
     private synchronized @Nullable CachedFile pinVictim() {
-        for (int left = 2 * attached.size(); left > 0 && taken > target; left--) {
+        for (int left = 2 * attached.size(); left > 0 && surplus() > 0; left--) {
             CachedFile file = nextCandidate();
             if (file != null && !file.unlinked && file.tryPinAlone()) {
+                wantedByProcess = Math.max(0, wantedByProcess - 1);
                 return file;
             }
         }
+        wantedByProcess = 0;
         evictors--;
         return null;
     }
@@ -405,7 +418,7 @@ final class OpenFiles {
             if (!file.tryPin()) {
                 openPinned(file);
             }
-        } catch (ClosedChannelException closedMeanwhile) {
+        } catch (ClosedChannelException | NoSuchFileException nothingToKeep) {
             unlink(others, change);
             return;
         }
