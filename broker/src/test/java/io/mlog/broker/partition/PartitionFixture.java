@@ -33,6 +33,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Random;
 import java.util.concurrent.CompletableFuture;
+import java.util.function.Function;
 
 /**
  * Two hosted partitions on a real disk, with time moved by hand. The flusher has no thread: a test
@@ -68,10 +69,20 @@ final class PartitionFixture implements AutoCloseable {
 
     PartitionFixture(Path root, Durability durability, FileStore files, LogConfig logConfig)
             throws IOException {
+        this(root, durability, files, logConfig, _ -> new ProducerStates(100, 86_400_000));
+    }
+
+    PartitionFixture(
+            Path root,
+            Durability durability,
+            FileStore files,
+            LogConfig logConfig,
+            Function<TopicPartition, ProducerStates> producerStates)
+            throws IOException {
         directory = DataDirectory.open(files, root, 0, Clock.systemUTC(), new Random(1));
         directory.claim("cluster", "node-1");
         for (TopicPartition name : List.of(FIRST, SECOND)) {
-            ProducerStates producers = new ProducerStates(100, 86_400_000);
+            ProducerStates producers = producerStates.apply(name);
             Partition partition =
                     new Partition(
                             name,
