@@ -8,8 +8,10 @@ import java.util.HashMap;
 import java.util.Map;
 
 /**
- * An estimate of the heap that a metadata image costs each broker. The constants are from class
- * histograms of a broker with compressed object pointers.
+ * An estimate of the heap that a metadata image costs each broker. A partition with one replica and
+ * a name of five characters counts 4,250 bytes. Class histograms of a broker with 10,000 such
+ * partitions and compressed object pointers show 4,280 bytes for an empty partition and 4,470 after
+ * its first record. The division of that sum and the other constants are not measured.
  *
  * @param topicBytes topics and partitions, which every broker holds
  * @param configBytes configs, ACLs, users and quotas, which every broker holds

@@ -35,7 +35,11 @@ public final class Segment {
      */
     private static final int MOST_ASKED_BYTES = 4 << 20;
 
-    /** Heap of a closed segment without its index and path, from a class histogram. */
+    /**
+     * An estimate of the heap of a sealed segment without its index and path. With both, a segment
+     * of one batch counts about 1,050 bytes. A class histogram shows about 1,100 bytes while its
+     * file is open.
+     */
     private static final int HEAP_BYTES = 620;
 
     private final FileStore store;
