@@ -78,7 +78,7 @@ class PartitionLimitsTest {
 
     @Test
     void partitionsBeyondTheMemoryShareAreRejectedWithTheLimitAndTheSetting() throws Exception {
-        try (BrokerProcess broker = BrokerProcess.in(folder).environment("MLOG_HEAP", "128m")) {
+        try (BrokerProcess broker = BrokerProcess.in(folder).environment("MLOG_HEAP", "64m")) {
             broker.start();
             try (Admin admin = KafkaClients.admin(broker.address())) {
                 admin.createTopics(List.of(new NewTopic("small", 1, (short) 1))).all().get();
