@@ -48,6 +48,9 @@ class BootstrapTest {
     private static void rejoinsPausedPeers(ClusterProcesses cluster) throws Exception {
         BrokerProcess first = cluster.node(1);
         String clusterId = clusterId(cluster, 2);
+        // The peers can elect a controller only after the end of their promotion has reached them.
+        cluster.awaitAllVote(2);
+        cluster.awaitAllVote(3);
         first.kill9();
         Folders.delete(first.dataDir());
         cluster.node(2).process().signal("STOP");

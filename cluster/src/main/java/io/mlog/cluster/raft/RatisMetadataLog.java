@@ -231,11 +231,11 @@ public final class RatisMetadataLog implements ReopeningMetadataLog.MetadataLogI
 
     @Override
     public Leadership leadership() {
-        QuorumView view = quorum.view();
+        QuorumLeadership leadership = quorum.leadership();
         return new Leadership(
-                view.leadership().leader().map(PeerId::nodeId),
-                view.leadership().term(),
-                view.voters().stream().map(voter -> voter.id().nodeId()).toList());
+                leadership.leader().map(PeerId::nodeId),
+                leadership.term(),
+                quorum.establishedVoters().stream().map(PeerId::nodeId).toList());
     }
 
     @Override

@@ -13,6 +13,7 @@ import io.mlog.model.MlogException;
 import io.mlog.model.PeerId;
 import java.io.IOException;
 import java.util.ArrayList;
+import java.util.Collection;
 import java.util.List;
 import java.util.Optional;
 import java.util.OptionalLong;
@@ -73,6 +74,20 @@ final class RatisQuorum {
         }
         long committed = server.log().getLastCommittedIndex();
         return new QuorumView(leadership, committed, isStable(configuration, committed), members);
+    }
+
+    /**
+     * The voters, without those whose promotion is unfinished in this node's log. An election needs
+     * a majority of the previous voters until then, so the new ones cannot replace a failed voter.
+     */
+    List<PeerId> establishedVoters() {
+        RaftConfiguration configuration = server.configuration();
+        Collection<RaftPeer> previous = configuration.getPreviousPeers(RaftPeerRole.FOLLOWER);
+        return configuration.getCurrentPeers(RaftPeerRole.FOLLOWER).stream()
+                .filter(peer -> previous.isEmpty() || previous.contains(peer))
+                .map(peer -> RaftIds.of(peer.getId()))
+                .sorted()
+                .toList();
     }
 
     CompletableFuture<Void> change(QuorumView present, QuorumChange change) {

@@ -109,6 +109,14 @@ class ListenerTest {
     }
 
     @Test
+    void listenersDoNotReportThemselvesAsVotersWhileTheyDependOnTheFirstNode() throws Exception {
+        try (Cluster cluster = half(directory)) {
+            assertThat(cluster.log("b").leadership().voters()).containsExactly("a");
+            assertThat(cluster.log("c").leadership().voters()).containsExactly("a");
+        }
+    }
+
+    @Test
     void allDieBetweenTheHalvesOfAPromotion() throws Exception {
         try (Cluster cluster = half(directory)) {
             for (String node : List.of("a", "b", "c")) {

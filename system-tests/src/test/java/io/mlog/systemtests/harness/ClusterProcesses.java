@@ -112,11 +112,16 @@ public final class ClusterProcesses implements AutoCloseable {
 
     /** Waits until every broker is in service and votes. */
     public void awaitAllVote() {
+        awaitAllVote(1);
+    }
+
+    /** The same, as {@code node} knows. */
+    public void awaitAllVote(int node) {
         Await.until(
                 LIMIT,
                 "every broker is in service and votes",
                 () -> {
-                    String cluster = describe(1);
+                    String cluster = describe(node);
                     return count(cluster, "\"state\":\"up\"") == brokers.size()
                             && count(cluster, "\"voter\"") == brokers.size();
                 });

@@ -74,7 +74,7 @@ public interface MetadataLog extends AutoCloseable {
      *
      * @param leaderNodeId empty while none is known
      * @param term number of the present Raft leadership
-     * @param voters node ids
+     * @param voters node ids, without nodes whose promotion is unfinished
      */
     record Leadership(Optional<String> leaderNodeId, long term, List<String> voters) {
         public Leadership {
