@@ -5,7 +5,18 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.mlog.systemtests.harness.BrokerProcess;
 import io.mlog.systemtests.harness.KafkaClients;
 import java.nio.file.Path;
+import io.mlog.systemtests.harness.Await;
+import io.mlog.systemtests.harness.Commands;
+import io.mlog.systemtests.harness.Launch;
+import java.nio.file.Files;
+import java.time.Duration;
 import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import org.apache.kafka.clients.consumer.KafkaConsumer;
+import org.apache.kafka.clients.consumer.OffsetAndMetadata;
+import org.apache.kafka.common.TopicPartition;
+import org.junit.jupiter.api.Tag;
 import org.apache.kafka.clients.admin.Admin;
 import org.apache.kafka.clients.admin.GroupListing;
 import org.junit.jupiter.api.Test;
@@ -14,7 +25,43 @@ import org.junit.jupiter.api.io.TempDir;
 
 /** Groups and offsets against the memory limit of a real process. */
 class GroupMemoryTest {
+    private static final Duration LIMIT = Duration.ofSeconds(60);
+
     @TempDir private Path folder;
+    @TempDir private Path output;
+
+    @Test
+    @Timeout(180)
+    void abandonedGroupsAreRejectedWhileAnExistingGroupContinuesAcrossARestart() throws Exception {
+        survivesAbandonedGroups(2_500);
+    }
+
+    @Test
+    @Tag("slow")
+    @Timeout(400)
+    void tenTimesAsManyAbandonedGroupsChangeNothing() throws Exception {
+        survivesAbandonedGroups(25_000);
+    }
+
+    private void survivesAbandonedGroups(int groups) throws Exception {
+        try (BrokerProcess broker = BrokerProcess.in(folder).environment("MLOG_HEAP", "256m")) {
+            broker.start();
+            assertThat(AbandonedGroups.run(broker.address(), 1).accepted()).isOne();
+
+            CommitLoad load = AbandonedGroups.run(broker.address(), groups);
+
+            assertThat(load.accepted()).isGreaterThan(1_000);
+            assertThat(load.rejected()).isPositive();
+            assertThat(broker.process().output()).contains("MLOG_HEAP");
+            commitsAfter(broker, "abandoned-0", 1);
+
+            broker.kill9();
+            broker.start();
+
+            assertThat(listedByCommand(broker)).isEqualTo(load.accepted());
+            commitsAfter(broker, "abandoned-0", 2);
+        }
+    }
 
     @Test
     @Timeout(180)
@@ -36,6 +83,7 @@ class GroupMemoryTest {
     }
 
     @Test
+    @Tag("slow")
     @Timeout(180)
     void groupsThatExceedTheHeapOpenAndCanBeReadAndDeleted() throws Exception {
         try (BrokerProcess broker = BrokerProcess.in(folder).environment("MLOG_HEAP", "3g")) {
@@ -64,6 +112,38 @@ class GroupMemoryTest {
                 assertThat(groups(admin)).hasSize(16);
             }
         }
+    }
+
+    /** A member joins the group, finds that offset committed, and commits the next one. */
+    private static void commitsAfter(BrokerProcess broker, String group, long offset) {
+        TopicPartition partition = new TopicPartition(CommitLoad.TOPIC, 0);
+        try (KafkaConsumer<byte[], byte[]> consumer =
+                KafkaClients.consumer(
+                        broker.address(), Map.of("group.id", group, "enable.auto.commit", false))) {
+            consumer.subscribe(List.of(CommitLoad.TOPIC));
+            Await.until(
+                    LIMIT,
+                    "a member of " + group + " has its partitions",
+                    () -> {
+                        consumer.poll(Duration.ofMillis(100));
+                        return consumer.assignment().contains(partition);
+                    });
+            assertThat(consumer.committed(Set.of(partition)))
+                    .extractingByKey(partition)
+                    .returns(offset, OffsetAndMetadata::offset);
+            consumer.commitSync(Map.of(partition, new OffsetAndMetadata(offset + 1)));
+        }
+    }
+
+    /** The number of abandoned groups that {@code mlog group list} prints. */
+    private long listedByCommand(BrokerProcess broker) throws Exception {
+        Path list = output.resolve("groups.txt");
+        Launch command = Launch.bin("mlog", "group", "list", "--addrs", broker.address());
+        Commands.run(LIMIT, command.to(list)).ok();
+        assertThat(list).content().doesNotContain("no groups");
+        return Files.readAllLines(list).stream()
+                .filter(line -> line.contains("abandoned-"))
+                .count();
     }
 
     private static List<String> groups(Admin admin) throws Exception {
