@@ -2,6 +2,7 @@
 
 write ADDRESS TOPIC | read ADDRESS TOPIC COUNT | group ADDRESS TOPIC COUNT GROUP | admin ADDRESS TOPIC
 copy ADDRESS TOPIC COUNT GROUP: in transactions, as ScriptTransactions.java says
+resume ADDRESS TOPIC GROUP: joins, waits for a line of stdin, then reads the record at the committed offset
 """
 import sys
 import time
@@ -63,6 +64,20 @@ def read_as_member(address, topic, count, group):
     consumer.commit(asynchronous=False)
     consumer.close()
     sys.exit(1 if count else 0)
+
+
+def resume(address, topic, group):
+    def wait_before_offset_fetch(*_):
+        print("assigned", flush=True)
+        sys.stdin.readline()
+
+    consumer = Consumer({"bootstrap.servers": address, "group.id": group, "enable.auto.commit": False})
+    consumer.subscribe([topic], on_assign=wait_before_offset_fetch)
+    record = consumer.poll(60)
+    assert record is not None, "no record within a minute"
+    assert not record.error(), record.error()
+    print(record.value().decode())
+    consumer.close()
 
 
 def copy(address, topic, count, group):
@@ -132,6 +147,8 @@ elif command == "read":
     read(address, topic, int(sys.argv[4]))
 elif command == "group":
     read_as_member(address, topic, int(sys.argv[4]), sys.argv[5])
+elif command == "resume":
+    resume(address, topic, sys.argv[4])
 elif command == "copy":
     copy(address, topic, int(sys.argv[4]), sys.argv[5])
 else:
