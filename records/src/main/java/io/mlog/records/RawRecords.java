@@ -11,8 +11,6 @@ import java.util.function.Consumer;
  * The parts of a record can be read once, in their order. Not thread-safe; close it.
  */
 public final class RawRecords implements AutoCloseable {
-    private static final Consumer<ByteBuffer> IGNORE = _ -> {};
-
     private final RecordBytes bytes;
     private final long baseOffset;
     private final int lastOffsetDelta;
@@ -142,10 +140,10 @@ public final class RawRecords implements AutoCloseable {
     /** Whether the present record has a value; one without is a tombstone. Skips the key. */
     public boolean hasValue() {
         if (fieldsRead == 0) {
-            readKey(IGNORE);
+            readKey(_ -> {});
         }
         if (fieldsRead == 1) {
-            hasValue = readField("value", IGNORE);
+            hasValue = readField("value", _ -> {});
         }
         return hasValue;
     }
