@@ -32,7 +32,8 @@ class DataFilesTest {
     void afterAKillTheDirectoryIsSoundAndEveryFileInItCanBePrinted() throws Exception {
         Path data = folder.resolve("data");
         Path text = Lines.writeNonEmpty(folder.resolve("text"), LINES, 3);
-        try (BrokerProcess broker = BrokerProcess.in(data).flag("--segment-bytes", "20000")) {
+        // A segment has an index entry only if it holds two batches, of up to 16 KiB each.
+        try (BrokerProcess broker = BrokerProcess.in(data).flag("--segment-bytes", "40000")) {
             broker.start();
             new JavaKafkaSpeaker().write(broker.address(), "lines", text);
             Ran inUse = verify(data);
