@@ -7,7 +7,6 @@ import io.mlog.services.MemoryKind;
 import java.util.Arrays;
 import java.util.LinkedHashSet;
 import java.util.List;
-import java.util.SequencedSet;
 import java.util.Set;
 import java.util.function.LongSupplier;
 import java.util.stream.Stream;
@@ -50,7 +49,7 @@ public final class GroupMemory {
         private long nextReloadMs = Long.MIN_VALUE;
 
         /** The latest unloaded groups that clients asked for. */
-        private final SequencedSet<String> wanted = new LinkedHashSet<>();
+        private final Set<String> wanted = new LinkedHashSet<>();
 
         void replace(@Nullable PartitionLedger next) {
             PartitionLedger before = ledger;
@@ -210,9 +209,10 @@ public final class GroupMemory {
      */
     public synchronized boolean wants(String group) {
         Slot slot = slots[OffsetsTopic.partitionFor(group)];
-        slot.wanted.addLast(group);
+        slot.wanted.remove(group);
+        slot.wanted.add(group);
         if (slot.wanted.size() > MAX_WANTED) {
-            slot.wanted.removeFirst();
+            slot.wanted.remove(slot.wanted.iterator().next());
         }
         long now = nowMs.getAsLong();
         if (now < slot.nextReloadMs) {
