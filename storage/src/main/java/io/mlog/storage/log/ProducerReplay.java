@@ -35,7 +35,11 @@ public final class ProducerReplay {
             throws IOException {
         long end = segments[segments.length - 1].end().offset();
         OptionalLong restored = snapshots.restore(end, state);
-        if (restored.orElse(0) <= logStartOffset) {
+        if (restored.isPresent() && restored.getAsLong() < logStartOffset) {
+            // The deleted batches may have advanced any sequence. With a stale one, a producer's
+            // next batch would be out of order forever; an unknown producer can continue.
+            state.reset();
+        } else if (restored.orElse(0) <= logStartOffset) {
             state.forgetOpenTransactions();
         }
         long from = Math.max(restored.orElse(0), logStartOffset);
