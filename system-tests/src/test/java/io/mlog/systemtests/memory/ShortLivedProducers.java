@@ -33,7 +33,7 @@ public final class ShortLivedProducers {
         try (RawConnection connection =
                 RawConnection.to(
                         Integer.parseInt(address.substring(address.lastIndexOf(':') + 1)),
-                        Duration.ofSeconds(120))) {
+                        Duration.ofMinutes(2))) {
             int sent = 0;
             for (int read = 0; read < count; read++) {
                 for (; sent < count && sent < read + IN_FLIGHT; sent++) {
