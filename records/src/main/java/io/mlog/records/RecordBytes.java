@@ -119,13 +119,13 @@ final class RecordBytes implements AutoCloseable {
 
     /** Fails at once when a record of that length cannot follow. */
     void require(int length) {
+        if (more != null && position() + length > maxBytes) {
+            throw tooLarge();
+        }
         if (more == null ? length > window.remaining() : atEnd()) {
             throw new RecordFormatException(
                     "its length is %d where %d bytes are left"
                             .formatted(length, window.remaining()));
-        }
-        if (position() + length > maxBytes) {
-            throw tooLarge();
         }
     }
 
