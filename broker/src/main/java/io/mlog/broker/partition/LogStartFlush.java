@@ -8,7 +8,8 @@ import org.slf4j.LoggerFactory;
 
 /**
  * Makes the log start offset of one replica durable, on a thread of the flusher. It is a flush
- * target of its own, so the records of a topic with {@code flush=os} are not fsynced for it.
+ * target of its own, so the records of a topic with {@code flush=os} are fsynced for it only when
+ * some of the deleted ones were not durable yet.
  */
 final class LogStartFlush implements FlushTarget {
     private static final Logger LOG = LoggerFactory.getLogger(Partition.class);

@@ -8,6 +8,7 @@ import io.mlog.storage.file.NoSpaceException;
 import io.mlog.storage.recovery.LogPosition;
 import io.mlog.storage.segment.LeaderEpochs;
 import java.io.IOException;
+import java.nio.file.Path;
 import java.util.concurrent.Semaphore;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -172,6 +173,22 @@ final class LogFlush {
 
     private boolean isDue(FlushPlan plan) {
         return plan.hasFiles() || savesEpochs(plan);
+    }
+
+    /**
+     * Removes the epochs file durably, before the log restarts at another offset; the caller holds
+     * the lock. After a crash, the old epochs would describe records that the log never had.
+     * Without the file, recovery reads the epochs from the batches.
+     */
+    void dropSavedEpochs() throws IOException {
+        if (savedEpochs.size() > 0) {
+            Path file = log.directory().resolve(LeaderEpochs.FILE);
+            if (log.store().exists(file)) {
+                log.store().delete(file);
+                log.store().syncDirectory(log.directory());
+            }
+            savedEpochs = LeaderEpochs.EMPTY;
+        }
     }
 
     boolean savesEpochs(FlushPlan plan) {

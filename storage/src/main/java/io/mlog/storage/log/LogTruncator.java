@@ -150,6 +150,7 @@ final class LogTruncator {
         LogPosition flushed = flush.flushed();
         LeaderEpochs epochs = log.epochs();
         long start = log.startOffset();
+        flush.dropSavedEpochs();
         compactor.endAt(0);
         flush.restartAt(new LogPosition(offset, 0, offset));
         log.restartAt(offset);

@@ -443,8 +443,8 @@ public final class PartitionLog {
         if (durableLogStartOffset >= logStartOffset()) {
             return;
         }
-        if (!flush.epochsAreSaved()) {
-            flush.flush(); // Until then this log has no recovery point to write.
+        if (!flush.epochsAreSaved() || flush.flushed().offset() < logStartOffset()) {
+            flush.flush(); // Until then this log has no recovery point with that start.
         }
         try {
             log.context().recoveryPoints().write();
@@ -490,13 +490,14 @@ public final class PartitionLog {
 
     /**
      * The point up to which the next start may rely on the log; empty: the point on disk stays
-     * valid.
+     * valid. Its log start offset is never above the flushed offset: after a crash, such a log
+     * would end there without the leader epoch of its last record, and seem to diverge.
      */
     public Optional<RecoveryPoint> recoveryPoint() {
+        LogPosition flushed = flush.flushed();
+        long start = Math.min(logStartOffset(), flushed.offset());
         return flush.epochsAreSaved()
-                ? Optional.of(
-                        new RecoveryPoint(
-                                log.context().topicId(), flush.flushed(), logStartOffset()))
+                ? Optional.of(new RecoveryPoint(log.context().topicId(), flushed, start))
                 : Optional.empty();
     }
 
