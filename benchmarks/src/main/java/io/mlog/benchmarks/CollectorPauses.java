@@ -44,7 +44,7 @@ public final class CollectorPauses {
         }
         System.out.printf(
                 "live %d MiB, longest pause %d ms, total %d ms%n",
-                (long) live.length * ROW * ENTRY_BYTES >> 20,
+                ((long) live.length * ROW * ENTRY_BYTES) >> 20,
                 longest / 1_000_000,
                 (last - begun) / 1_000_000);
     }

@@ -85,7 +85,9 @@ class PausedPeersTest {
             return admin.describeConsumerGroups(List.of(GROUP))
                     .all()
                     .get()
-                    .get(GROUP)
+                    .values()
+                    .iterator()
+                    .next()
                     .coordinator()
                     .port();
         }
