@@ -21,6 +21,7 @@ final class ReplicaWatch {
     private long logEnd;
     private int verified;
     private boolean damaged;
+    private boolean empty;
 
     ReplicaWatch(SimulatedBroker broker, int index, CommittedRecords records, Counts counts) {
         this.broker = broker;
@@ -48,6 +49,13 @@ final class ReplicaWatch {
         if (present.log().logEndOffset() < highWatermark
                 && (wasDamaged || broker.isLossy(index, highWatermark))) {
             // A damaged copy was deleted, to be copied again.
+            opened(present, who);
+        }
+        boolean wasEmpty = empty;
+        empty = present.log().logStartOffset() == present.log().logEndOffset();
+        if (wasEmpty && empty && present.log().logEndOffset() < highWatermark) {
+            // The leader's log starts within a batch. This log moved back to copy the whole batch,
+            // and has no space for it yet. It held no record, so it lost none.
             opened(present, who);
         }
         cutOrGrown(present.log().logEndOffset());
