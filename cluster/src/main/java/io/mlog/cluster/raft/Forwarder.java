@@ -146,6 +146,8 @@ final class Forwarder {
             giveBack(batch, "%s cannot be reached: %s".formatted(leader.peer(), e.getMessage()));
         } catch (IOException e) {
             LOG.debug("commands handed to {} were not answered", leader.peer(), e);
+            // A node that is not a member yet learns of another leader only by asking again.
+            leaders.forget(leader);
             sendAgain(batch, forwarded);
         }
     }

@@ -74,10 +74,13 @@ final class LeaderLocator {
                                         .map(address -> new QuorumReply.Leader(leader, address))));
     }
 
-    /** Another node has told. */
+    /**
+     * Another node has named the leader. It may still name this node, even with the data directory
+     * that it has lost; that is ignored.
+     */
     void learn(QuorumReply.Leads told) {
         told.leader()
-                .filter(leader -> !leader.peer().equals(self))
+                .filter(leader -> !leader.peer().nodeId().equals(self.nodeId()))
                 .ifPresent(leader -> {
                     lines.remember(leader.peer(), leader.address());
                     Found.There there = new Found.There(leader.peer(), told.term());
