@@ -1,7 +1,5 @@
 package io.mlog.broker;
 
-import io.mlog.core.metadata.quorum.VoterPlan;
-import io.mlog.cluster.raft.files.BootstrapMark;
 import io.mlog.broker.config.BrokerConfig;
 import io.mlog.broker.config.Exposure;
 import io.mlog.broker.http.Readiness;
@@ -14,6 +12,7 @@ import io.mlog.broker.life.ClusterServices.OpenMetadata;
 import io.mlog.broker.life.ClusterServices.QuorumNode;
 import io.mlog.broker.life.PeerCalls;
 import io.mlog.broker.life.RemovalCheck;
+import io.mlog.cluster.raft.files.BootstrapMark;
 import io.mlog.core.membership.Member;
 import io.mlog.core.membership.MemberState;
 import io.mlog.core.metadata.command.CommandResult;
@@ -21,6 +20,7 @@ import io.mlog.core.metadata.command.MetadataCommand;
 import io.mlog.core.metadata.command.MetadataLog;
 import io.mlog.core.metadata.image.BrokerImage;
 import io.mlog.core.metadata.quorum.MetadataQuorum;
+import io.mlog.core.metadata.quorum.VoterPlan;
 import io.mlog.model.ErrorCode;
 import io.mlog.model.HostPort;
 import io.mlog.model.MlogException;

@@ -1,6 +1,5 @@
 package io.mlog.broker;
 
-import io.mlog.core.membership.OtherCluster;
 import io.mlog.broker.life.FencingRecordService;
 import io.mlog.broker.life.FencingRecordService.From;
 import io.mlog.broker.metrics.MetricSource;
@@ -9,6 +8,7 @@ import io.mlog.broker.partition.HostedPartitions;
 import io.mlog.broker.partition.Partition;
 import io.mlog.broker.partition.UnopenedReplica;
 import io.mlog.broker.topics.FromImage;
+import io.mlog.core.membership.OtherCluster;
 import io.mlog.core.metadata.image.MetadataImage;
 import io.mlog.core.metadata.image.PartitionImage;
 import io.mlog.core.metadata.image.TopicImage;

@@ -2,10 +2,10 @@ package io.mlog.systemtests;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.mlog.systemtests.harness.Folders;
 import io.mlog.systemtests.harness.Await;
 import io.mlog.systemtests.harness.BrokerProcess;
 import io.mlog.systemtests.harness.Child;
+import io.mlog.systemtests.harness.Folders;
 import io.mlog.systemtests.harness.JsonRpc;
 import java.nio.file.Path;
 import java.time.Duration;

@@ -1,20 +1,20 @@
 package io.mlog.broker.life;
 
-import java.util.concurrent.TimeUnit;
 import io.mlog.broker.config.ConfigRefusedException;
-import io.mlog.core.membership.PeerContact;
-import io.mlog.core.membership.MemberState;
-import io.mlog.core.membership.BootstrapRule.Step;
-import io.mlog.core.membership.BootstrapRule;
 import io.mlog.broker.config.NodeConfig;
 import io.mlog.broker.http.Readiness;
+import io.mlog.core.membership.BootstrapRule;
+import io.mlog.core.membership.BootstrapRule.Step;
 import io.mlog.core.membership.Member;
+import io.mlog.core.membership.MemberState;
 import io.mlog.core.membership.Membership;
+import io.mlog.core.membership.PeerContact;
 import io.mlog.storage.DataDirectory;
 import io.mlog.storage.DirectoryIdentity;
 import java.io.IOException;
 import java.util.List;
 import java.util.Optional;
+import java.util.concurrent.TimeUnit;
 import java.util.random.RandomGenerator;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;

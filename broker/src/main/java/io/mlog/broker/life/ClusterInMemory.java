@@ -1,10 +1,10 @@
 package io.mlog.broker.life;
 
-import io.mlog.core.membership.OtherCluster;
-import io.mlog.core.membership.PeerContact;
 import io.mlog.core.membership.Member;
 import io.mlog.core.membership.Membership;
 import io.mlog.core.membership.MembershipEvent;
+import io.mlog.core.membership.OtherCluster;
+import io.mlog.core.membership.PeerContact;
 import io.mlog.core.metadata.image.MetadataImage;
 import io.mlog.model.HostPort;
 import io.mlog.storage.DirectoryIdentity;

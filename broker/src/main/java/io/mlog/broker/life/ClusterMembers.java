@@ -1,18 +1,18 @@
 package io.mlog.broker.life;
 
-import java.util.Optional;
-import io.mlog.core.membership.OtherCluster;
-import io.mlog.core.membership.PeerContact;
 import io.mlog.core.membership.Member;
 import io.mlog.core.membership.MemberState;
 import io.mlog.core.membership.Membership;
 import io.mlog.core.membership.MembershipEvent;
+import io.mlog.core.membership.OtherCluster;
+import io.mlog.core.membership.PeerContact;
 import io.mlog.model.HostPort;
 import io.mlog.model.PeerId;
 import java.io.IOException;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;

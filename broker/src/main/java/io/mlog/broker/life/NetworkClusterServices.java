@@ -1,6 +1,5 @@
 package io.mlog.broker.life;
 
-import io.mlog.cluster.raft.files.BootstrapMark;
 import io.mlog.broker.config.NodeConfig;
 import io.mlog.broker.config.Secret;
 import io.mlog.broker.life.ClusterServices.OpenMetadata;
@@ -14,6 +13,7 @@ import io.mlog.cluster.net.Sealing;
 import io.mlog.cluster.raft.RaftSettings;
 import io.mlog.cluster.raft.RatisMetadataLog;
 import io.mlog.cluster.raft.ReopeningMetadataLog;
+import io.mlog.cluster.raft.files.BootstrapMark;
 import io.mlog.cluster.raft.files.RecordedPeer;
 import io.mlog.cluster.raft.rpc.RaftPort;
 import io.mlog.core.membership.Member;

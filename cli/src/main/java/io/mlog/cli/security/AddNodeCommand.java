@@ -1,13 +1,13 @@
 package io.mlog.cli.security;
 
-import java.nio.file.Path;
-import java.nio.file.Files;
 import io.mlog.broker.config.Secret;
 import io.mlog.broker.config.SecuritySettings;
 import io.mlog.broker.config.SettingValues;
 import io.mlog.broker.config.Settings;
 import java.io.IOException;
 import java.io.PrintWriter;
+import java.nio.file.Files;
+import java.nio.file.Path;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.Callable;

@@ -1,6 +1,5 @@
 package io.mlog.cli.security;
 
-import java.util.stream.Stream;
 import io.mlog.broker.pki.Authority;
 import io.mlog.broker.pki.Identity;
 import io.mlog.broker.pki.Validity;
@@ -9,6 +8,7 @@ import java.io.IOException;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 
 /** The folder of a new node. */
 record NodeFiles(Path folder, String nodeId, NodeAddress address, List<NodeAddress> peers) {

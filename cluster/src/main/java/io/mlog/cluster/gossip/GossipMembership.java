@@ -1,7 +1,5 @@
 package io.mlog.cluster.gossip;
 
-import io.mlog.core.membership.OtherCluster;
-import io.mlog.core.membership.PeerContact;
 import io.mlog.cluster.gossip.wire.GossipMessage;
 import io.mlog.cluster.gossip.wire.GossipTransport;
 import io.mlog.cluster.gossip.wire.Packet;
@@ -12,6 +10,8 @@ import io.mlog.cluster.net.BoundPort;
 import io.mlog.core.membership.Member;
 import io.mlog.core.membership.Membership;
 import io.mlog.core.membership.MembershipEvent;
+import io.mlog.core.membership.OtherCluster;
+import io.mlog.core.membership.PeerContact;
 import io.mlog.model.HostPort;
 import java.io.IOException;
 import java.net.UnknownHostException;

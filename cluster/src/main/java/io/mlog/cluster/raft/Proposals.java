@@ -1,9 +1,9 @@
 package io.mlog.cluster.raft;
 
 import io.mlog.core.metadata.codec.CommandCodec;
-import io.mlog.core.metadata.image.MetadataFormatException;
 import io.mlog.core.metadata.command.CommandAdmission;
 import io.mlog.core.metadata.command.MetadataCommand;
+import io.mlog.core.metadata.image.MetadataFormatException;
 import io.mlog.model.ErrorCode;
 import java.io.IOException;
 import java.util.Map;

@@ -3,10 +3,10 @@ package io.mlog.cluster.gossip;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
-import io.mlog.core.membership.OtherCluster;
 import io.mlog.cluster.gossip.wire.Logged;
 import io.mlog.cluster.net.BoundPort;
 import io.mlog.core.membership.MembershipEvent.Left;
+import io.mlog.core.membership.OtherCluster;
 import io.mlog.model.HostPort;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;

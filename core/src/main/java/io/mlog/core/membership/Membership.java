@@ -1,7 +1,7 @@
 package io.mlog.core.membership;
 
-import java.util.Optional;
 import java.util.List;
+import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 
 /**

@@ -1,13 +1,13 @@
 package io.mlog.systemtests.chaos;
 
-import java.util.concurrent.FutureTask;
-import java.time.Duration;
-import io.mlog.systemtests.harness.BrokerProcess;
-import io.mlog.systemtests.harness.Await;
 import io.mlog.systemtests.faults.FaultyCluster;
+import io.mlog.systemtests.harness.Await;
+import io.mlog.systemtests.harness.BrokerProcess;
 import io.mlog.systemtests.harness.Folders;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.List;
+import java.util.concurrent.FutureTask;
 
 /** What happens to disks and to the data on them. One thread. */
 final class DiskFaults {

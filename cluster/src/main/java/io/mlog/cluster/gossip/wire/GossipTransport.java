@@ -1,13 +1,13 @@
 package io.mlog.cluster.gossip.wire;
 
-import io.mlog.core.membership.OtherCluster;
-import java.util.List;
 import io.mlog.cluster.net.BoundPort;
+import io.mlog.core.membership.OtherCluster;
 import io.mlog.model.HostPort;
 import io.scalecube.cluster.transport.api.Message;
 import io.scalecube.cluster.transport.api.Transport;
 import java.io.IOException;
 import java.io.UncheckedIOException;
+import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import reactor.core.Disposable;

@@ -1,9 +1,9 @@
 package io.mlog.cluster.gossip.wire;
 
-import io.mlog.core.membership.OtherCluster;
 import io.mlog.cluster.net.BoundPort;
 import io.mlog.cluster.net.ClusterKey;
 import io.mlog.cluster.net.Sealing;
+import io.mlog.core.membership.OtherCluster;
 import io.mlog.model.HostPort;
 import java.io.DataInputStream;
 import java.io.IOException;
