@@ -25,7 +25,7 @@ final class MemoryReport implements MetricSource {
         this.fullestGroupPartition = fullestGroupPartition;
     }
 
-    /** Short-lived work is left out: it waits at its limit and ends by itself. */
+    /** Short-lived work is left out: it waits at its limit, and soon releases its memory. */
     List<Health.Problem> problems() {
         List<Health.Problem> problems = new ArrayList<>();
         for (MemoryKind kind : MemoryKind.values()) {

@@ -58,6 +58,7 @@ class PausedPeersTest {
                     broker.signal("STOP");
                 }
                 consumer.stdin().close();
+                // The length of the pause is the fault under test; no event is awaited.
                 Thread.sleep(PAUSE);
                 for (Child broker : others) {
                     broker.signal("CONT");
