@@ -4,8 +4,10 @@ import io.mlog.records.BatchHeader;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.zip.CRC32C;
 
 /**
@@ -21,6 +23,7 @@ final class CommittedRecords {
     private final List<Acknowledged> unchecked = new ArrayList<>();
     private final Map<Integer, Long> toldByEpoch = new HashMap<>();
 
+    private final Set<Long> requestedLogStarts = new HashSet<>();
     private long logStart;
 
     /** A batch below the high watermark. */
@@ -76,6 +79,20 @@ final class CommittedRecords {
     /** The highest log start offset that a response to DeleteRecords has acknowledged. */
     long logStart() {
         return logStart;
+    }
+
+    void deletionRequested(long offset) {
+        requestedLogStarts.add(offset);
+    }
+
+    /**
+     * The end of the whole batches below a high watermark. A high watermark is within a batch only
+     * when it was raised to a log start offset there; it stays if a crash then loses that log
+     * start.
+     */
+    long wholeBatchesBelow(long highWatermark) {
+        int index = requestedLogStarts.contains(highWatermark) ? indexOf(highWatermark) : -1;
+        return index < 0 ? highWatermark : committed.get(index).baseOffset;
     }
 
     void deletedBefore(long offset) {

@@ -28,8 +28,8 @@ import java.util.Set;
  *   <li>A transaction has one outcome, in all partitions and for its producer ({@link Intent}).
  *   <li>A replica's last stable offset agrees with its log.
  *   <li>Readers of committed records get those, and no others ({@link StableConsumer}).
- *   <li>After DeleteRecords was acknowledged, no log of the last in-sync set starts below that
- *       offset, also after restarts, elections and changes of the set.
+ *   <li>After DeleteRecords was acknowledged, no log of the last ISR starts below that offset, also
+ *       after restarts, elections and changes of the set.
  * </ol>
  */
 final class Invariants {
@@ -160,7 +160,7 @@ final class Invariants {
                     && open.log().logStartOffset() < acknowledged
                     && broker.hasKnownDisk()) {
                 throw new Violation(
-                        "%s: the deletion below %d was acknowledged, but the log of broker %d of the last in-sync set starts at %d: %s"
+                        "%s: the deletion below %d was acknowledged, but the log of broker %d of the last ISR starts at %d: %s"
                                 .formatted(
                                         open.name(),
                                         acknowledged,

@@ -37,6 +37,7 @@ final class RecordDeleter {
         }
         RandomGenerator random = clients.random();
         long offset = random.nextBoolean() ? most : Math.max(0, most - random.nextInt(8));
+        records.deletionRequested(offset);
         clients.machines()
                 .network()
                 .connect(Network.CLIENTS, clients.leaderOf(partition), () -> {})

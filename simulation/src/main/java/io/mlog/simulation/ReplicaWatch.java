@@ -140,7 +140,8 @@ final class ReplicaWatch {
         if (from <= log.logStartOffset()) {
             verified = records.countBelow(log.logStartOffset());
         }
-        for (long next = Math.max(from, log.logStartOffset()); next < to; ) {
+        long end = records.wholeBatchesBelow(to);
+        for (long next = Math.max(from, log.logStartOffset()); next < end; ) {
             ByteBuffer batches = bytes(log.read(next, 1 << 20, to, true));
             if (!batches.hasRemaining()) {
                 throw new Violation(
