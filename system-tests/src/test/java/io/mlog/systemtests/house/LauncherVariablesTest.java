@@ -56,6 +56,25 @@ class LauncherVariablesTest {
                 .contains("MLOG_HEAP '" + heap + "'", "such as 512m");
     }
 
+    @ParameterizedTest
+    @CsvSource({
+        "'', '', Serial",
+        "2048m, '', Serial",
+        "2049m, '', G1",
+        "3g, '', G1",
+        "3g, -XX:+UseParallelGC, Parallel",
+        "256m, -XX:-UseSerialGC -XX:+UseG1GC, G1"
+    })
+    void theServerUsesG1ForAHeapAbove2GibibytesUnlessACollectorIsNamed(
+            String heap, String options, String collector) throws Exception {
+        Launch server = Launch.bin("server", "--help").env("MLOG_HEAP", heap);
+
+        Ran ran =
+                Commands.run(LIMIT, server.env("MLOG_JVM_OPTS", options + " -Xlog:gc:stderr")).ok();
+
+        assertThat(ran.err()).contains("Using " + collector);
+    }
+
     /** Else a start in another time zone than the build's would be four times as slow. */
     @Test
     void theCacheIsFoundInAnyLocaleAndTimeZone() throws Exception {
