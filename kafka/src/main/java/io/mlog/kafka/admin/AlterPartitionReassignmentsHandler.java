@@ -25,6 +25,7 @@ import org.apache.kafka.common.message.AlterPartitionReassignmentsResponseData.R
 import org.apache.kafka.common.message.AlterPartitionReassignmentsResponseData.ReassignableTopicResponse;
 import org.apache.kafka.common.protocol.ApiKeys;
 import org.apache.kafka.common.protocol.Readable;
+import org.jspecify.annotations.Nullable;
 
 /**
  * AlterPartitionReassignments: moves partitions to the brokers that the client names, or back when
@@ -56,10 +57,7 @@ public final class AlterPartitionReassignmentsHandler
     @Override
     public void answer(AlterPartitionReassignmentsRequestData request, Call call) {
         if (!call.caller().checkCluster(Operation.ALTER)) {
-            call.reply(
-                    new AlterPartitionReassignmentsResponseData()
-                            .setErrorCode(ErrorCode.CLUSTER_AUTHORIZATION_FAILED.kafkaCode())
-                            .setErrorMessage(null));
+            call.reply(failed(request, ErrorCode.CLUSTER_AUTHORIZATION_FAILED.kafkaCode(), null));
             return;
         }
         Answer answer = new Answer(topics.metadata(), request.allowReplicationFactorChange());
@@ -80,7 +78,31 @@ public final class AlterPartitionReassignmentsHandler
                                                                 .toList(),
                                                 placement.reassign(answer.wishes)),
                         answer::filled,
-                        answer::refused));
+                        refusal -> failed(request, refusal.code(), refusal.message())));
+    }
+
+    /**
+     * Kafka's admin client reports a top-level error only if the response lists every partition.
+     */
+    private static AlterPartitionReassignmentsResponseData failed(
+            AlterPartitionReassignmentsRequestData request, short code, @Nullable String message) {
+        var response =
+                new AlterPartitionReassignmentsResponseData()
+                        .setErrorCode(code)
+                        .setErrorMessage(message);
+        for (ReassignableTopic topic : request.topics()) {
+            var entry = new ReassignableTopicResponse().setName(topic.name());
+            for (ReassignablePartition partition : topic.partitions()) {
+                entry.partitions()
+                        .add(
+                                new ReassignablePartitionResponse()
+                                        .setPartitionIndex(partition.partitionIndex())
+                                        .setErrorCode(code)
+                                        .setErrorMessage(null));
+            }
+            response.responses().add(entry);
+        }
+        return response;
     }
 
     /** The response while it is being built. */
@@ -158,12 +180,6 @@ public final class AlterPartitionReassignmentsHandler
                 }
             }
             return response;
-        }
-
-        AlterPartitionReassignmentsResponseData refused(Refusal refusal) {
-            return new AlterPartitionReassignmentsResponseData()
-                    .setErrorCode(refusal.code())
-                    .setErrorMessage(refusal.message());
         }
 
         private static void refuse(ReassignablePartitionResponse result, Refusal refusal) {
