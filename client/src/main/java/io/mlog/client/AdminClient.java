@@ -214,7 +214,7 @@ public final class AdminClient implements AutoCloseable {
 
     /** The consumer groups of the nodes that answer, by name. */
     public List<ListGroups.Group> listGroups() {
-        return caller.await(new ClusterQueries(caller).groups());
+        return caller.await(new GroupListQuery(caller).run());
     }
 
     /**

@@ -7,13 +7,10 @@ import io.mlog.model.TopicPartition;
 import io.mlog.protocol.DescribeCluster;
 import io.mlog.protocol.DescribeGroup;
 import io.mlog.protocol.DescribeTopic;
-import io.mlog.protocol.ErrorResponse;
-import io.mlog.protocol.ListGroups;
 import io.mlog.protocol.ListOffsets;
 import io.mlog.protocol.RpcRequest;
 import io.mlog.protocol.RpcResponse;
 import java.util.ArrayList;
-import java.util.Comparator;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -21,7 +18,6 @@ import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
-import java.util.concurrent.TimeUnit;
 import java.util.function.UnaryOperator;
 import java.util.stream.Stream;
 
@@ -32,11 +28,6 @@ import java.util.stream.Stream;
  */
 final class ClusterQueries {
     static final long NODE_MS = 2000;
-
-    /** A node answers for its groups only after its coordinator has started. */
-    private static final long GROUPS_MS = 15_000;
-
-    private static final long RETRY_MS = 100;
 
     private final ClusterCaller caller;
 
@@ -154,70 +145,6 @@ final class ClusterQueries {
                         ? OptionalLong.of(lags.get(node.id()))
                         : OptionalLong.empty(),
                 Optional.ofNullable(problems.get(node.id())));
-    }
-
-    /** The groups of all nodes, by name. */
-    CompletableFuture<List<ListGroups.Group>> groups() {
-        return caller.any(
-                        new DescribeCluster.Request(), RetryPolicy.ALWAYS, caller.requestDeadline())
-                .thenCompose(cluster ->
-                        groupsOf(
-                                cluster.nodes().stream()
-                                        .filter(node -> !node.state().equals("failed"))
-                                        .map(DescribeCluster.Node::addr)
-                                        .toList()))
-                .thenApply(groups ->
-                        groups.stream()
-                                .distinct()
-                                .sorted(Comparator.comparing(ListGroups.Group::group))
-                                .toList());
-    }
-
-    private CompletableFuture<List<ListGroups.Group>> groupsOf(List<HostPort> nodes) {
-        long untilNanos =
-                caller.clock().getAsLong()
-                        + TimeUnit.MILLISECONDS.toNanos(caller.requestDeadline().allowedMs());
-        CompletableFuture<List<ListGroups.Group>> all =
-                CompletableFuture.completedFuture(List.of());
-        for (HostPort node : nodes) {
-            all =
-                    all.thenCombine(
-                            groupsOf(node, untilNanos, nodes.size() == 1),
-                            (some, more) -> Stream.concat(some.stream(), more.stream()).toList());
-        }
-        return all;
-    }
-
-    /**
-     * Waits while the node loads its groups. An unreachable node is left out unless it is alone.
-     */
-    private CompletableFuture<List<ListGroups.Group>> groupsOf(
-            HostPort node, long untilNanos, boolean alone) {
-        return caller.onLoop(() -> caller.once(node, new ListGroups.Request(), GROUPS_MS))
-                .handle((response, failure) -> {
-                    if (response instanceof ListGroups.Response listed) {
-                        return CompletableFuture.completedFuture(listed.groups());
-                    }
-                    if (response instanceof ErrorResponse error) {
-                        if (!error.code().retriable()
-                                || caller.clock().getAsLong() - untilNanos >= 0) {
-                            throw new MlogException(error.code(), node + ": " + error.message());
-                        }
-                        return CompletableFuture.runAsync(
-                                        () -> {},
-                                        CompletableFuture.delayedExecutor(
-                                                RETRY_MS, TimeUnit.MILLISECONDS))
-                                .thenCompose(due -> groupsOf(node, untilNanos, alone));
-                    }
-                    if (alone) {
-                        return CompletableFuture.<List<ListGroups.Group>>failedFuture(failure);
-                    }
-                    caller.notice(
-                            "left out what %s would tell: %s"
-                                    .formatted(node, MlogException.causeOf(failure).getMessage()));
-                    return CompletableFuture.completedFuture(List.<ListGroups.Group>of());
-                })
-                .thenCompose(groups -> groups);
     }
 
     /**

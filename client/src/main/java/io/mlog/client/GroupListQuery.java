@@ -1,0 +1,125 @@
+package io.mlog.client;
+
+import io.mlog.model.ErrorCode;
+import io.mlog.model.HostPort;
+import io.mlog.model.InternalTopics;
+import io.mlog.model.MlogException;
+import io.mlog.protocol.DescribeCluster;
+import io.mlog.protocol.DescribeTopic;
+import io.mlog.protocol.ErrorResponse;
+import io.mlog.protocol.ListGroups;
+import java.util.Comparator;
+import java.util.List;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.TimeUnit;
+import java.util.function.Supplier;
+import java.util.stream.Stream;
+
+/**
+ * Lists the groups of all brokers. It waits for coordinators that are being elected or are still
+ * loading, and fails at the request's deadline instead of returning an incomplete list. One use.
+ */
+final class GroupListQuery {
+    /** A broker responds only after its coordinator has started. */
+    private static final long RESPONSE_MS = 15_000;
+
+    private static final long RETRY_MS = 100;
+
+    private final ClusterCaller caller;
+    private final long untilNanos;
+
+    GroupListQuery(ClusterCaller caller) {
+        this.caller = caller;
+        this.untilNanos =
+                caller.clock().getAsLong()
+                        + TimeUnit.MILLISECONDS.toNanos(caller.requestDeadline().allowedMs());
+    }
+
+    /** The groups, sorted by name. */
+    CompletableFuture<List<ListGroups.Group>> run() {
+        return caller.any(
+                        new DescribeCluster.Request(), RetryPolicy.ALWAYS, caller.requestDeadline())
+                .thenCompose(cluster ->
+                        leaderlessPartitions()
+                                .thenCompose(leaderless ->
+                                        leaderless.isEmpty()
+                                                ? groupsOf(cluster)
+                                                : retry(
+                                                        this::run,
+                                                        ErrorCode.COORDINATOR_NOT_AVAILABLE,
+                                                        "partitions %s of %s have no leader, so their groups cannot be listed: start the brokers that host them"
+                                                                .formatted(
+                                                                        leaderless,
+                                                                        InternalTopics
+                                                                                .CONSUMER_OFFSETS))));
+    }
+
+    /** Empty also if the offsets topic does not exist, or this user may not describe it. */
+    private CompletableFuture<List<Integer>> leaderlessPartitions() {
+        return caller.any(
+                        new DescribeTopic.Request(InternalTopics.CONSUMER_OFFSETS, false),
+                        RetryPolicy.ALWAYS,
+                        caller.requestDeadline())
+                .thenApply(topic ->
+                        topic.partitions().stream()
+                                .filter(partition -> partition.leaderNodeId().isEmpty())
+                                .map(DescribeTopic.Partition::partition)
+                                .toList())
+                .exceptionally(unknown -> List.of());
+    }
+
+    private CompletableFuture<List<ListGroups.Group>> groupsOf(DescribeCluster.Response cluster) {
+        List<HostPort> nodes =
+                cluster.nodes().stream()
+                        .filter(node -> !node.state().equals("failed"))
+                        .map(DescribeCluster.Node::addr)
+                        .toList();
+        CompletableFuture<Stream<ListGroups.Group>> all =
+                CompletableFuture.completedFuture(Stream.of());
+        for (HostPort node : nodes) {
+            all =
+                    all.thenCombine(
+                            groupsOf(node, nodes.size() == 1),
+                            (some, more) -> Stream.concat(some, more.stream()));
+        }
+        return all.thenApply(groups ->
+                groups.distinct().sorted(Comparator.comparing(ListGroups.Group::group)).toList());
+    }
+
+    /** An unreachable broker is left out with a notice, unless it is the only one. */
+    private CompletableFuture<List<ListGroups.Group>> groupsOf(HostPort node, boolean alone) {
+        return caller.onLoop(() -> caller.once(node, new ListGroups.Request(), RESPONSE_MS))
+                .handle((response, failure) -> {
+                    if (response instanceof ListGroups.Response listed) {
+                        return CompletableFuture.completedFuture(listed.groups());
+                    }
+                    if (response instanceof ErrorResponse error) {
+                        return retry(
+                                () -> groupsOf(node, alone),
+                                error.code(),
+                                node + ": " + error.message());
+                    }
+                    if (alone) {
+                        return CompletableFuture.<List<ListGroups.Group>>failedFuture(failure);
+                    }
+                    caller.notice(
+                            "left out what %s would tell: %s"
+                                    .formatted(node, MlogException.causeOf(failure).getMessage()));
+                    return CompletableFuture.completedFuture(List.<ListGroups.Group>of());
+                })
+                .thenCompose(groups -> groups);
+    }
+
+    private CompletableFuture<List<ListGroups.Group>> retry(
+            Supplier<CompletableFuture<List<ListGroups.Group>>> attempt,
+            ErrorCode code,
+            String message) {
+        if (!code.retriable() || caller.clock().getAsLong() - untilNanos >= 0) {
+            return CompletableFuture.failedFuture(new MlogException(code, message));
+        }
+        return CompletableFuture.runAsync(
+                        () -> {},
+                        CompletableFuture.delayedExecutor(RETRY_MS, TimeUnit.MILLISECONDS))
+                .thenCompose(due -> attempt.get());
+    }
+}
