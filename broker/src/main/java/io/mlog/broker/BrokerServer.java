@@ -110,7 +110,7 @@ public final class BrokerServer implements AutoCloseable {
                                 new ListenAddress(config.network().clientAddress(), "--rpc-port"),
                                 host.sockets(),
                                 NetworkLimits.eventLoops(config.network()),
-                                NetworkLimits.of(config.network()),
+                                NetworkLimits.of(config.network(), memory),
                                 new ListenerServices(
                                         new NotReadyRpc(() -> readiness.state().detail(), requests),
                                         pipeline -> HttpHandler.install(pipeline, site, requests),

@@ -307,7 +307,7 @@ public final class Settings {
                     1,
                     1_000_000,
                     "",
-                    "Connections served at the same time; further ones are closed.");
+                    "Connections served at the same time; further ones are closed. A low ulimit -n, or a heap below 256 MiB, lowers this limit.");
     public static final Setting<Long> CONNECTIONS_MAX_IDLE_MS =
             number(
                     "connections-max-idle-ms",

@@ -51,7 +51,8 @@ public record FileDescriptors(int limit, int inUse) {
     /** Why a connection is closed while {@code open} others are served, for the operator. */
     String tooManyConnections(int open) {
         return open != forConnections(Integer.MAX_VALUE)
-                ? open + " connections are open already (max.connections)"
+                ? open
+                        + " connections are open already, the limit of max-connections or of MLOG_HEAP"
                 : "%d connections are open already, and connections have no file descriptor left of the %d that this process may have: raise ulimit -n or LimitNOFILE"
                         .formatted(open, limit);
     }

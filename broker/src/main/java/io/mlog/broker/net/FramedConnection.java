@@ -218,8 +218,7 @@ final class FramedConnection extends ChannelInboundHandlerAdapter implements Con
     @Override
     public void channelReadComplete(ChannelHandlerContext ctx) {
         batching = false;
-        replies.flush();
-        endWhenAnswered();
+        flush();
     }
 
     @Override
@@ -276,7 +275,20 @@ final class FramedConnection extends ChannelInboundHandlerAdapter implements Con
         } finally {
             batching = false;
         }
+        flush();
+    }
+
+    /**
+     * A large JSON response waits for memory before it is built. The size of a Kafka response is
+     * known only afterwards, so closing the connection is the only way to bound their sum.
+     */
+    private void flush() {
         replies.flush();
+        if (replies.exceedsHardLimit() && session instanceof KafkaSession) {
+            connection.closeFor(
+                    CloseReason.NOT_READING,
+                    "has unread responses while the memory for unread responses is exhausted (MLOG_HEAP)");
+        }
         endWhenAnswered();
     }
 

@@ -61,6 +61,11 @@ final class ReplyWriter {
         return backlogBytes > 0 && isShort(memory);
     }
 
+    /** Whether this peer has a large backlog while all backlogs take twice their share. */
+    boolean exceedsHardLimit() {
+        return backlogBytes > GATHER_BYTES && memory.isAbove(MemoryKind.RESPONSE_BUFFERS, 2);
+    }
+
     /** Sends a whole frame, and takes over its buffers. */
     void frame(EncodedResponse payload) {
         frame(payload.sizeBytes());

@@ -3,6 +3,8 @@ package io.mlog.broker.partition;
 import io.mlog.services.FetchCommand;
 import io.mlog.services.FetchCommand.PartitionFetch;
 import io.mlog.services.Isolation;
+import io.mlog.services.MemoryBudget;
+import io.mlog.services.MemoryKind;
 import io.mlog.services.PartitionFetched;
 import io.mlog.services.WaitingFetch;
 import java.io.IOException;
@@ -29,7 +31,14 @@ final class FetchOperation implements WaitingFetch, AdvanceListener {
      */
     private static final int MOST_ASKED = 64;
 
+    /** A fetch of more partitions counts against the budget while it waits. */
+    private static final int UNCOUNTED_PARTITIONS = 16;
+
+    /** The heap of one partition in the request, the command and the sets of watchers. */
+    private static final int WAITING_PARTITION_BYTES = 200;
+
     private final HostedPartitions partitions;
+    private final MemoryBudget memory;
     private final FetchCommand command;
     private final Consumer<List<PartitionFetched>> answer;
     private final Set<ReplicaReader> watched = new LinkedHashSet<>();
@@ -39,12 +48,15 @@ final class FetchOperation implements WaitingFetch, AdvanceListener {
 
     private Timer.@Nullable Cancellable timeout;
     private boolean finished;
+    private long countedBytes;
 
     FetchOperation(
             HostedPartitions partitions,
+            MemoryBudget memory,
             FetchCommand command,
             Consumer<List<PartitionFetched>> answer) {
         this.partitions = partitions;
+        this.memory = memory;
         this.command = command;
         this.answer = answer;
         this.seen = new long[command.partitions().size()];
@@ -124,7 +136,7 @@ final class FetchOperation implements WaitingFetch, AdvanceListener {
                     return;
                 }
                 found = read();
-                if (last || satisfies(found)) {
+                if (last || satisfies(found) || !hasMemoryToWait()) {
                     finish();
                     break;
                 }
@@ -185,6 +197,19 @@ final class FetchOperation implements WaitingFetch, AdvanceListener {
         return bytes >= Math.max(1, command.minBytes());
     }
 
+    /**
+     * An incremental fetch request of a few bytes can watch thousands of partitions, so the size of
+     * a request does not bound its memory.
+     */
+    private boolean hasMemoryToWait() {
+        if (seen.length <= UNCOUNTED_PARTITIONS || countedBytes > 0) {
+            return true;
+        }
+        long bytes = (long) WAITING_PARTITION_BYTES * seen.length;
+        countedBytes = memory.addWithinShare(MemoryKind.WAITING_REQUESTS, bytes) ? bytes : 0;
+        return countedBytes > 0;
+    }
+
     /** Whether the operation now waits; false when a partition has advanced meanwhile. */
     private boolean watchAll(List<PartitionFetched> found) {
         found.forEach(each -> each.records().release());
@@ -202,6 +227,9 @@ final class FetchOperation implements WaitingFetch, AdvanceListener {
 
     private void finish() {
         finished = true;
+        if (countedBytes > 0) {
+            memory.add(MemoryKind.WAITING_REQUESTS, -countedBytes);
+        }
         watched.forEach(reader -> reader.unwatch(this));
         if (timeout != null) {
             timeout.cancel();

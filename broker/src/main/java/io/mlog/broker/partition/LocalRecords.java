@@ -215,7 +215,7 @@ public final class LocalRecords implements RecordService {
 
     @Override
     public WaitingFetch fetch(FetchCommand command, Consumer<List<PartitionFetched>> done) {
-        FetchOperation operation = new FetchOperation(partitions, command, done);
+        FetchOperation operation = new FetchOperation(partitions, memory, command, done);
         if (operation.isAtHand()) {
             operation.start(timer);
         } else {

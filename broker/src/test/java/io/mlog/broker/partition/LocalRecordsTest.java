@@ -11,6 +11,7 @@ import io.mlog.model.Acks;
 import io.mlog.model.ErrorCode;
 import io.mlog.model.TopicPartition;
 import io.mlog.services.FetchCommand;
+import io.mlog.services.MemoryKind;
 import io.mlog.services.OffsetFound;
 import io.mlog.services.OffsetWanted;
 import io.mlog.services.PartitionFetched;
@@ -19,6 +20,7 @@ import io.mlog.services.WaitingFetch;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.file.Path;
+import java.util.Collections;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import org.junit.jupiter.api.AfterEach;
@@ -189,6 +191,32 @@ class LocalRecordsTest {
         assertThat(broker.fetched).hasSize(1);
         assertThat(broker.fetched.getFirst().get(0).records().sizeBytes()).isZero();
         assertThat(broker.fetched.getFirst().get(1).records().sizeBytes()).isPositive();
+    }
+
+    @Test
+    void aFetchOfManyPartitionsWaitsOnlyWhileTheBudgetHasRoomForIt() {
+        MemoryKind kind = MemoryKind.WAITING_REQUESTS;
+        FetchCommand wide =
+                FetchCommand.ofConsumer(
+                        10_000,
+                        1,
+                        1 << 20,
+                        Collections.nCopies(
+                                100,
+                                FetchCommand.PartitionFetch.ofConsumer(FIRST, 0, 1 << 20, -1)));
+        WaitingFetch waiting = broker.records.fetch(wide, broker.fetched::add);
+        long others = broker.memory.shareBytes(kind) - broker.memory.usedBytes(kind);
+        broker.memory.add(kind, others);
+        broker.fetch(10_000, 1, FIRST, 0);
+        assertThat(broker.fetched).isEmpty();
+
+        broker.records.fetch(wide, broker.fetched::add);
+        assertThat(broker.fetched).hasSize(1);
+
+        waiting.cancel();
+        assertThat(broker.memory.usedBytes(kind)).isEqualTo(others);
+        broker.records.fetch(wide, broker.fetched::add);
+        assertThat(broker.fetched).hasSize(1);
     }
 
     @Test

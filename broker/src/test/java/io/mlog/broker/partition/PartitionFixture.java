@@ -50,8 +50,8 @@ final class PartitionFixture implements AutoCloseable {
     final List<Runnable> elsewhere = new ArrayList<>();
 
     boolean holdsReads;
-    final LocalRecords records =
-            new LocalRecords(hosted, timer, this::elsewhere, timer, MemoryBudget.ofWholeHeap());
+    final MemoryBudget memory = MemoryBudget.ofWholeHeap();
+    final LocalRecords records = new LocalRecords(hosted, timer, this::elsewhere, timer, memory);
     final List<PartitionProduced> produced = new ArrayList<>();
     final List<List<PartitionFetched>> fetched = new ArrayList<>();
     private final DataDirectory directory;
