@@ -6,9 +6,12 @@ import io.mlog.systemtests.harness.Await;
 import io.mlog.systemtests.harness.BrokerProcess;
 import io.mlog.systemtests.harness.Child;
 import io.mlog.systemtests.harness.ClusterProcesses;
+import io.mlog.systemtests.harness.EarlierBuild;
 import io.mlog.systemtests.harness.Folders;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
@@ -32,16 +35,52 @@ class BootstrapTest {
     @Test
     void expectedNodesFormOneClusterThatOutlivesTheFirstNodesDisk() throws Exception {
         try (ClusterProcesses cluster = ClusterProcesses.in(folder, 3)) {
-            for (int node = 1; node <= 3; node++) {
-                cluster.node(node)
-                        .flag(
-                                "--bootstrap-expect",
-                                "3",
-                                "--peer",
-                                "localhost:" + cluster.node(node).gossipPort());
-            }
+            expectThree(cluster);
             cluster.startAgain();
             rejoinsPausedPeers(cluster);
+        }
+    }
+
+    @Test
+    @Tag("slow")
+    @Timeout(1800)
+    void theEmptiedFirstNodeWaitsForPeersOfTheReleaseBefore() throws Exception {
+        Path released = EarlierBuild.of("9a7eca6a").bin("server");
+        try (ClusterProcesses cluster = ClusterProcesses.in(folder, 3)) {
+            cluster.node(1).flag("--bootstrap");
+            cluster.node(2).program(released);
+            cluster.node(3).program(released);
+            cluster.startAgain();
+
+            rejoinsPausedPeers(cluster);
+        }
+    }
+
+    @Test
+    @Tag("slow")
+    void expectedNodesFormOneClusterAfterAllWereKilledDuringTheBootstrap() throws Exception {
+        try (ClusterProcesses cluster = ClusterProcesses.in(folder, 3)) {
+            expectThree(cluster);
+            Path raft = cluster.node(1).dataDir().resolve("raft");
+            try (Child _ = Child.start(cluster.node(3).launch());
+                    Child _ = Child.start(cluster.node(2).launch());
+                    Child first = Child.start(cluster.node(1).launch())) {
+                Await.until(LIMIT, "node-1 begins the bootstrap", () -> Files.exists(raft));
+                first.kill();
+            }
+
+            cluster.startAgain();
+
+            assertThat(clusterId(cluster, 1))
+                    .isEqualTo(clusterId(cluster, 2))
+                    .isEqualTo(clusterId(cluster, 3));
+        }
+    }
+
+    private static void expectThree(ClusterProcesses cluster) {
+        for (int node = 1; node <= 3; node++) {
+            BrokerProcess broker = cluster.node(node);
+            broker.flag("--bootstrap-expect", "3", "--peer", "localhost:" + broker.gossipPort());
         }
     }
 

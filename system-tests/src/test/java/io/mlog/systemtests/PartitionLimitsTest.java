@@ -7,16 +7,20 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import io.mlog.systemtests.harness.BrokerProcess;
 import io.mlog.systemtests.harness.KafkaClients;
 import io.mlog.systemtests.harness.Launch;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.Future;
+import java.util.stream.IntStream;
+import java.util.stream.Stream;
 import org.apache.kafka.clients.admin.Admin;
 import org.apache.kafka.clients.admin.NewPartitions;
 import org.apache.kafka.clients.admin.NewTopic;
 import org.apache.kafka.clients.producer.ProducerRecord;
 import org.apache.kafka.common.errors.PolicyViolationException;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
@@ -24,36 +28,54 @@ import org.junit.jupiter.api.io.TempDir;
 /** A broker with few file descriptors or little heap for its partitions. */
 @Timeout(170)
 class PartitionLimitsTest {
-    private static final int PARTITIONS = 600;
-
     @TempDir private Path folder;
 
     @Test
     void morePartitionsAndSegmentsThanDescriptorsAreWrittenRecoveredReadAndDeleted()
             throws Exception {
+        writesRecoversReadsAndDeletes(400, 600, 3);
+    }
+
+    @Test
+    @Tag("slow")
+    @Timeout(900)
+    void twentyThousandSegmentsNeedOnlyAThousandDescriptors() throws Exception {
+        writesRecoversReadsAndDeletes(1_000, 200, 101);
+    }
+
+    /** Each record gets a segment of its own. The last ones are written after a kill -9. */
+    private void writesRecoversReadsAndDeletes(int descriptors, int partitions, int records)
+            throws Exception {
         try (BrokerProcess broker = BrokerProcess.in(folder)) {
             List<String> command = new ArrayList<>(broker.launch().command());
-            command.addAll(0, List.of("sh", "-c", "ulimit -n 400; exec \"$@\"", "sh"));
+            command.addAll(
+                    0, List.of("sh", "-c", "ulimit -n " + descriptors + "; exec \"$@\"", "sh"));
             Launch limited = Launch.of(command.toArray(String[]::new));
             broker.start(limited);
             try (Admin admin = KafkaClients.admin(broker.address())) {
-                NewTopic topic = new NewTopic("many", PARTITIONS, (short) 1);
+                NewTopic topic = new NewTopic("many", partitions, (short) 1);
                 admin.createTopics(List.of(topic.configs(Map.of("segment.ms", "1")))).all().get();
             }
-            write(broker, 0);
-            write(broker, 1);
+
+            for (int round = 0; round < records - 1; round++) {
+                write(broker, partitions, round);
+            }
             broker.kill9();
+            try (Stream<Path> files = Files.walk(folder)) {
+                assertThat(files.filter(file -> file.toString().endsWith(".log")).count())
+                        .isGreaterThanOrEqualTo(partitions * (records - 1L));
+            }
             broker.start(limited);
-            write(broker, 2);
+            write(broker, partitions, records - 1);
 
             var read = KafkaClients.readEverything(broker.address());
-            assertThat(read).hasSize(PARTITIONS);
+            assertThat(read).hasSize(partitions);
             read.forEach((name, values) ->
                     assertThat(values.stream().map(value -> new String(value, UTF_8)))
-                            .containsExactly(
-                                    name.partition() + "/0",
-                                    name.partition() + "/1",
-                                    name.partition() + "/2"));
+                            .isEqualTo(
+                                    IntStream.range(0, records)
+                                            .mapToObj(round -> name.partition() + "/" + round)
+                                            .toList()));
             try (Admin admin = KafkaClients.admin(broker.address())) {
                 admin.deleteTopics(List.of("many")).all().get();
             }
@@ -63,10 +85,10 @@ class PartitionLimitsTest {
         }
     }
 
-    private static void write(BrokerProcess broker, int round) throws Exception {
+    private static void write(BrokerProcess broker, int partitions, int round) throws Exception {
         try (var producer = KafkaClients.producer(broker.address(), Map.of())) {
             List<Future<?>> sent = new ArrayList<>();
-            for (int partition = 0; partition < PARTITIONS; partition++) {
+            for (int partition = 0; partition < partitions; partition++) {
                 byte[] value = (partition + "/" + round).getBytes(UTF_8);
                 sent.add(producer.send(new ProducerRecord<>("many", partition, null, value)));
             }

@@ -15,11 +15,15 @@ import io.mlog.systemtests.harness.KafkaSink;
 import io.mlog.systemtests.harness.Launch;
 import io.mlog.systemtests.harness.MlogSink;
 import io.mlog.systemtests.harness.NumberWriter;
+import io.mlog.systemtests.memory.AbandonedGroups;
+import io.mlog.systemtests.memory.CommitLoad;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.Map;
+import org.apache.kafka.clients.admin.Admin;
 import org.apache.kafka.clients.producer.ProducerRecord;
 import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -58,6 +62,11 @@ class UpgradeTest {
                 changes.awaitMore(LIMIT, CHANGES_BETWEEN);
                 for (int node = 1; node <= 3; node++) {
                     upgrade(cluster, node);
+                    if (node < 3) {
+                        assertThat(level(cluster.node(node)))
+                                .as("nodes of the release are still there")
+                                .isEqualTo("2");
+                    }
                     if (node == 2) {
                         transactionsAreRefused(cluster);
                         assertThat(cluster.node(1).answersRaftInClear()).isTrue();
@@ -74,6 +83,36 @@ class UpgradeTest {
                 assertThat(cluster.node(node).answersRaftInClear()).isEqualTo(!keyed);
                 assertThat(level(cluster.node(node)))
                         .isEqualTo(Integer.toString(MetadataLevel.NEWEST));
+            }
+        }
+    }
+
+    @Test
+    void nodesOfTheSecondReleaseAreReplacedOneByOne() throws Exception {
+        Path released = EarlierBuild.of("9a7eca6a").bin("server");
+        try (ClusterProcesses cluster = ClusterProcesses.in(folder, 3)) {
+            for (int node = 1; node <= 3; node++) {
+                cluster.node(node).program(released);
+            }
+            cluster.start();
+            createTopic(cluster, "by-kafka");
+            createTopic(cluster, "by-mlog");
+            CommitLoad groups = AbandonedGroups.run(cluster.addresses(), 50);
+
+            try (NumberWriter kafka = kafka(cluster);
+                    NumberWriter mlog = mlog(cluster);
+                    ConfigChanges changes = new ConfigChanges(cluster.addresses(), "by-kafka")) {
+                for (int node = 1; node <= 3; node++) {
+                    changes.awaitMore(LIMIT, CHANGES_BETWEEN);
+                    upgrade(cluster, node);
+                }
+                changes.awaitMore(LIMIT, 2 * CHANGES_BETWEEN);
+
+                finish(cluster, kafka, mlog);
+                aTransactionFollowsTheRecordsOfTheRelease(cluster);
+            }
+            try (Admin admin = KafkaClients.admin(cluster.addresses())) {
+                assertThat(admin.listGroups().all().get()).hasSize(groups.accepted());
             }
         }
     }
@@ -96,9 +135,6 @@ class UpgradeTest {
         broker.start();
         cluster.awaitInSync(node, "by-kafka", 3);
         cluster.awaitInSync(node, "by-mlog", 3);
-        if (node < 3) {
-            assertThat(level(broker)).as("nodes of the release are still there").isEqualTo("2");
-        }
     }
 
     /** A client may ask any node, and those of the release have a sentence of their own. */

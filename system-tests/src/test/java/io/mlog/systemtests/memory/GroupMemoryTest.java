@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.mlog.systemtests.harness.Await;
 import io.mlog.systemtests.harness.BrokerProcess;
+import io.mlog.systemtests.harness.ClusterProcesses;
 import io.mlog.systemtests.harness.Commands;
 import io.mlog.systemtests.harness.KafkaClients;
 import io.mlog.systemtests.harness.Launch;
@@ -53,6 +54,13 @@ class GroupMemoryTest {
             assertThat(load.accepted()).isGreaterThan(1_000);
             assertThat(load.rejected()).isPositive();
             assertThat(broker.process().output()).contains("MLOG_HEAP");
+            assertThat(broker.http("/metrics").body())
+                    .containsPattern("mlog_memory_usage_ratio\\{kind=\"groups\"} (0\\.[89]|1)");
+            Launch why = Launch.bin("mlog", "why", "cluster", "--addrs", broker.address());
+            Commands.run(LIMIT, why.to(output.resolve("why.txt"))).ok();
+            assertThat(output.resolve("why.txt"))
+                    .content()
+                    .contains("consumer groups", "MLOG_HEAP");
             commitsAfter(broker, "abandoned-0", 1);
 
             broker.kill9();
@@ -111,6 +119,25 @@ class GroupMemoryTest {
             try (Admin admin = KafkaClients.admin(broker.address())) {
                 assertThat(groups(admin)).hasSize(16);
             }
+        }
+    }
+
+    @Test
+    @Timeout(180)
+    void theListOfGroupsFailsWhileAnOffsetsPartitionHasNoLeader() throws Exception {
+        try (ClusterProcesses cluster = ClusterProcesses.in(folder, 3)) {
+            for (int node = 1; node <= 3; node++) {
+                cluster.node(node).flag("--offsets-replicas", "1");
+            }
+            cluster.start();
+            AbandonedGroups.run(cluster.addresses(), 16);
+            cluster.node(3).stop();
+
+            Launch list = Launch.bin("mlog", "group", "list", "--timeout", "3s");
+            var listed = Commands.run(LIMIT, list.with("--addrs", cluster.node(1).address()));
+
+            assertThat(listed.exit()).isNotZero();
+            assertThat(listed.err()).contains("of __consumer_offsets have no leader");
         }
     }
 

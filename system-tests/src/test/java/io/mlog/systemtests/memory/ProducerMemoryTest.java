@@ -2,10 +2,13 @@ package io.mlog.systemtests.memory;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.mlog.systemtests.harness.Await;
 import io.mlog.systemtests.harness.BrokerProcess;
+import io.mlog.systemtests.harness.EarlierBuild;
 import io.mlog.systemtests.harness.KafkaClients;
 import io.mlog.systemtests.memory.ShortLivedProducers.Result;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import org.apache.kafka.clients.admin.Admin;
@@ -54,6 +57,32 @@ class ProducerMemoryTest {
             assertFloodIsRejected(broker, 10_000);
             assertThat(ShortLivedProducers.write(broker.address(), "quiet", 1, 20_000, 1))
                     .isEqualTo(new Result(1, 0, 0, ""));
+        }
+    }
+
+    @Test
+    @Tag("slow")
+    @Timeout(1800)
+    void producersOfAnEarlierReleaseBeyondTheBudgetOpenAndTheirTopicCanBeDeleted()
+            throws Exception {
+        try (BrokerProcess broker = BrokerProcess.in(folder).environment("MLOG_HEAP", "2g")) {
+            startWithTopics(broker.program(EarlierBuild.of("9a7eca6a").bin("server")));
+            assertThat(write(broker, 0, 10_000)).isEqualTo(new Result(1_000_000, 0, 0, ""));
+            broker.stop();
+
+            broker.ownProgram();
+            broker.environment("MLOG_HEAP", "64m").start();
+
+            assertRetriesAreNotWrittenAgain(broker, 9_990);
+            Await.until(
+                    Duration.ofSeconds(30),
+                    "advice in the log",
+                    () -> broker.process().output().contains("Topic 'busy' has the most"));
+            try (Admin admin = KafkaClients.admin(broker.address())) {
+                admin.deleteTopics(List.of("busy")).all().get();
+            }
+            assertThat(ShortLivedProducers.write(broker.address(), "quiet", 1, 20_000, 1_000))
+                    .isEqualTo(new Result(1_000, 0, 0, ""));
         }
     }
 

@@ -11,12 +11,15 @@ import io.mlog.systemtests.harness.KafkaClients;
 import io.mlog.systemtests.harness.Launch;
 import io.mlog.systemtests.harness.RawConnection;
 import java.io.IOException;
+import java.nio.ByteBuffer;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import org.apache.kafka.clients.admin.Admin;
+import org.apache.kafka.clients.admin.NewTopic;
 import org.apache.kafka.clients.producer.ProducerRecord;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
@@ -136,6 +139,45 @@ class WorkMemoryTest {
         }
         assertThat(JsonRpc.call(broker.rpcPort(), fetch)).hasSizeGreaterThan(20 * MB);
         Await.until(LIMIT, "the release of all responses", () -> metric(unread) == 0);
+    }
+
+    @Test
+    void kafkaClientsThatNeverReadTheirMetadataHoldABoundedSum() throws Exception {
+        try (Admin admin = KafkaClients.admin(broker.address())) {
+            admin.createTopics(List.of(new NewTopic("wide", 1_000, (short) 1))).all().get();
+        }
+        // Metadata version 0 for all topics, with correlation id 0 and no client id.
+        byte[] request =
+                RawConnection.frame(
+                        ByteBuffer.allocate(14)
+                                .putShort(0, (short) 3)
+                                .putShort(8, (short) -1)
+                                .array());
+        ByteBuffer requests = ByteBuffer.allocate(1_000 * request.length);
+        while (requests.hasRemaining()) {
+            requests.put(request);
+        }
+        List<RawConnection> idle = new ArrayList<>();
+        try {
+            for (int i = 0; i < 20; i++) {
+                idle.add(RawConnection.to(broker.rpcPort(), LIMIT));
+                idle.getLast().send(requests.array());
+            }
+
+            Await.until(
+                    LIMIT,
+                    "the hard limit",
+                    () -> broker.process().output().contains("unread responses is exhausted"));
+            assertThat(metric("mlog_memory_usage_ratio{kind=\"response_buffers\"}")).isLessThan(4);
+            try (var producer = KafkaClients.producer(broker.address(), Map.of())) {
+                assertThat(producer.send(new ProducerRecord<>("small", new byte[1])).get().offset())
+                        .isZero();
+            }
+        } finally {
+            for (RawConnection each : idle) {
+                each.close();
+            }
+        }
     }
 
     private double metric(String name) throws IOException, InterruptedException {
