@@ -18,7 +18,7 @@
     <developer><name>the mlog authors</name></developer>
   </developers>
 
-  <!-- One module per kind of obligation: a module's pom proves what it cannot do. See docs/architecture.md. -->
+  <!-- One module per kind of obligation: a module's pom proves what it cannot do. See docs/internals/architecture.md. -->
   <modules>
     <module>model</module>
     <module>records</module>

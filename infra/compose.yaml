@@ -1,6 +1,6 @@
 # Three brokers as one cluster, for trying it out. Clients on the host use 127.0.0.1:9094, 9097 and 9100, which is
 # also what the brokers tell them; the brokers reach each other by their names.
-# They have no key, TLS or users, and their ports are published to this machine alone; docs/install.md has the secure way.
+# They have no key, TLS or users, and their ports are published to this machine alone; docs/getting-started/install.md has the secure way.
 name: mlog
 
 x-broker: &broker

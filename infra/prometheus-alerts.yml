@@ -1,4 +1,4 @@
-# Rules for Prometheus: rule_files in prometheus.yml names this file. What a rule asks for is in docs/operations.md.
+# Rules for Prometheus: rule_files in prometheus.yml names this file. What a rule asks for is in docs/operations/troubleshooting.md.
 groups:
   - name: mlog
     rules:
@@ -55,4 +55,4 @@ groups:
         labels: {severity: warning}
         annotations:
           summary: "{{ $labels.instance }} uses more than 80 % of its memory for {{ $labels.kind }}"
-          description: "Delete unused state or raise MLOG_HEAP; docs/limits.md says what happens at the limit."
+          description: "Delete unused state or raise MLOG_HEAP; docs/reference/limits.md says what happens at the limit."

@@ -21,7 +21,7 @@
       <groupId>com.fasterxml.jackson.core</groupId>
       <artifactId>jackson-core</artifactId>
     </dependency>
-    <!-- The examples of docs/protocol.md are compared as trees. -->
+    <!-- The examples of docs/reference/json-rpc.md are compared as trees. -->
     <dependency>
       <groupId>com.fasterxml.jackson.core</groupId>
       <artifactId>jackson-databind</artifactId>

@@ -1,5 +1,5 @@
 #!/bin/bash
-# installations.sh SCENE PAGE OLD NEW: does what docs/install.md (PAGE) tells, word by word, on machines of its own, with
+# installations.sh SCENE PAGE OLD NEW: does what docs/getting-started/install.md (PAGE) tells, word by word, on machines of its own, with
 # the packages in the folders OLD and NEW, while a client writes; and counts what was acknowledged. Exit code 0: all is
 # there. Needs the namespaces that machines.sh names.
 set -euo pipefail

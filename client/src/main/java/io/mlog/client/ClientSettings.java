@@ -10,7 +10,7 @@ import java.util.Optional;
 
 /**
  * Addresses, TLS and login as text, from a client file, the environment and flags; what is added
- * later wins. {@code docs/clients.md} lists the names. Immutable.
+ * later wins. {@code docs/guides/client-configuration.md} lists the names. Immutable.
  *
  * <p>Mistakes are an {@link IllegalArgumentException} that names the place and never a secret.
  */

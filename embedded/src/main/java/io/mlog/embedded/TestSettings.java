@@ -84,7 +84,7 @@ final class TestSettings {
         }
         if (Settings.named(name).isEmpty()) {
             throw new IllegalArgumentException(
-                    "a broker has no setting '%s': docs/settings.md of mlog lists them"
+                    "a broker has no setting '%s': docs/reference/settings.md of mlog lists them"
                             .formatted(name));
         }
         return name;

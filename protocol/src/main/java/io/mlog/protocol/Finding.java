@@ -6,7 +6,7 @@ import java.io.IOException;
  * One cause of trouble, however many partitions feel it.
  *
  * @param level {@link #PROBLEM}, {@link #WARNING} or {@link #NOTE}
- * @param cause such as BROKER_AWAY; docs/console.md lists them
+ * @param cause such as BROKER_AWAY; docs/guides/console.md lists them
  * @param about cluster, broker, topic or group
  * @param name of that thing
  * @param partitions number of those that feel it; 0 when they are not counted

@@ -118,7 +118,9 @@ public sealed interface RpcRequest<R extends RpcResponse> extends Message
                 default ->
                         throw new MlogException(
                                 ErrorCode.UNKNOWN_TYPE,
-                                "type '" + type + "' is none of those in docs/protocol.md");
+                                "type '"
+                                        + type
+                                        + "' is none of those in docs/reference/json-rpc.md");
             };
         }
     }

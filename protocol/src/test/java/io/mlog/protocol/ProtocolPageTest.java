@@ -24,7 +24,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 
-/** Holds docs/protocol.md against the code. */
+/** Holds docs/reference/json-rpc.md against the code. */
 class ProtocolPageTest {
     private static final ObjectMapper MAPPER = new ObjectMapper();
 
@@ -131,7 +131,7 @@ class ProtocolPageTest {
     }
 
     private static Path page() {
-        return Path.of(System.getProperty("mlog.root"), "docs", "protocol.md");
+        return Path.of(System.getProperty("mlog.root"), "docs", "reference", "json-rpc.md");
     }
 
     private static boolean isResponse(String example) throws IOException {

@@ -117,7 +117,7 @@ class ClusterTest {
                 List.of(
                         "infra/prometheus-alerts.yml",
                         "infra/grafana-dashboard.json",
-                        "docs/operations.md")) {
+                        "docs/operations/monitoring.md")) {
             Matcher named =
                     Pattern.compile("mlog_[a-z_]+[a-z]")
                             .matcher(Files.readString(Checkout.root().resolve(file)));

@@ -223,10 +223,10 @@ class DiskFullTest {
         return answer.contains("\"Error\"");
     }
 
-    /** The example of docs/protocol.md, with this broker's directory. */
+    /** The example of docs/reference/json-rpc.md, with this broker's directory. */
     private String documentedRefusal() throws Exception {
         String example =
-                Files.readAllLines(Checkout.root().resolve("docs/protocol.md")).stream()
+                Files.readAllLines(Checkout.root().resolve("docs/reference/json-rpc.md")).stream()
                         .filter(line -> line.contains("\"code\":\"DISK_FULL\""))
                         .findFirst()
                         .orElseThrow();

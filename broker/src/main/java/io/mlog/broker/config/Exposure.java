@@ -78,7 +78,7 @@ Or let everybody in who reaches this machine: --insecure, or MLOG_INSECURE=true.
         if (!missing.isEmpty()) {
             return Optional.of(
                     lack()
-                            + ": let only trusted networks reach it, or add them with 'mlog security init' (docs/cluster.md, Securing a running cluster)");
+                            + ": let only trusted networks reach it, or add them with 'mlog security init' (docs/operations/securing-a-running-cluster.md)");
         }
         return optional.isEmpty()
                 ? Optional.empty()

@@ -24,8 +24,8 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * The waiting fetches of one follower broker at this leader, one for each partition, and its
- * unanswered requests (docs/decisions/0023-asks-that-stand.md). Events are handled one after the
- * other, each on the thread that brings it, with no lock held: {@link DeferredActions} orders them.
+ * unanswered requests (decision 23). Events are handled one after the other, each on the thread
+ * that brings it, with no lock held: {@link DeferredActions} orders them.
  *
  * <p>A fetch of a partition, called an ask, waits until records, a divergence or an error answer
  * it. Requests are answered oldest first, with the results of all asks that are ready. A higher

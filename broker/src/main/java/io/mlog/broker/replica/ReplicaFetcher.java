@@ -17,9 +17,9 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Copies from one leader broker all partitions that this broker follows there
- * (docs/decisions/0023-asks-that-stand.md). Owner: the thread of its {@link ReplicaLink}; only
- * {@link #fetchable} and {@link #close} may be called from elsewhere.
+ * Copies from one leader broker all partitions that this broker follows there (decision 23). Owner:
+ * the thread of its {@link ReplicaLink}; only {@link #fetchable} and {@link #close} may be called
+ * from elsewhere.
  *
  * <p>Two rules: while any ask waits at the leader, at least one request waits there too, so that an
  * append is answered at once. And a partition that can be fetched is requested at once, by another

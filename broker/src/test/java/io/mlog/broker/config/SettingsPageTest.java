@@ -11,7 +11,7 @@ import java.util.Objects;
 import java.util.stream.Collectors;
 import org.junit.jupiter.api.Test;
 
-/** Holds the tables in docs/settings.md against those in the code. */
+/** Holds the tables in docs/reference/settings.md against those in the code. */
 final class SettingsPageTest {
     @Test
     void pageForOperatorsHasExactlyTheSettingsOfTheCode() throws IOException {
@@ -35,7 +35,7 @@ final class SettingsPageTest {
     private static String page() throws IOException {
         return Files.readString(
                 Path.of(Objects.requireNonNull(System.getProperty("mlog.root")))
-                        .resolve("docs/settings.md"));
+                        .resolve("docs/reference/settings.md"));
     }
 
     private static String topicConfigs() {

@@ -33,7 +33,7 @@ import org.junit.jupiter.api.io.TempDir;
 /**
  * Sends every request, Kafka's in every version, as a client with exactly the rights of its row in
  * {@link Needs}, and then with each of them denied in turn. {@code -Dmlog.security.write=true}
- * writes the table of docs/security.md anew.
+ * writes the table of docs/reference/permissions.md anew.
  */
 final class RequestAccessTest {
     private static final Path DOCS =
@@ -102,7 +102,7 @@ final class RequestAccessTest {
 
     @Test
     void thePageSaysWhatIsTried() throws IOException {
-        Path page = DOCS.resolve("security.md");
+        Path page = DOCS.resolve("reference/permissions.md");
         if (Boolean.getBoolean("mlog.security.write")) {
             Files.writeString(
                     page,
@@ -179,10 +179,10 @@ final class RequestAccessTest {
                 .replaceAll(code -> Errors.forCode(Short.parseShort(code.group(1))).name());
     }
 
-    /** The request is the first example of protocol.md that has the fields of the row. */
+    /** The request is the first example of json-rpc.md that has the fields of the row. */
     private static String byJson(Row row) throws IOException {
         String example =
-                Files.readAllLines(DOCS.resolve("protocol.md")).stream()
+                Files.readAllLines(DOCS.resolve("reference/json-rpc.md")).stream()
                         .filter(line ->
                                 line.startsWith("{")
                                         && line.contains("\"type\":\"" + row.request() + '"')

@@ -10,7 +10,7 @@ import org.jspecify.annotations.Nullable;
 /**
  * The leader's side of a partition for one leader epoch: how far each follower has come, how far
  * the high watermark may go (R1, R2), and which in-sync set to wish for (R4). Rules by their
- * numbers are those of the replication design, see {@code docs/replication.md}.
+ * numbers are those of the replication design, see {@code docs/internals/replication.md}.
  *
  * <p>Events come in by {@link #local}, {@link #fetched}, {@link #changed} and {@link #tick}; the
  * caller then looks at the high watermark and takes the {@link #proposal}. What became of a

@@ -28,8 +28,8 @@ import org.apache.kafka.common.record.internal.MemoryRecords;
 
 /**
  * Answers the Fetch requests of other brokers' replicas. They use mlog's own kind of sessions
- * (docs/decisions/0023), whose state the replica service keeps: only the encoding is Kafka's.
- * Thread-safe; no state.
+ * (decision 23), whose state the replica service keeps: only the encoding is Kafka's. Thread-safe;
+ * no state.
  */
 final class ReplicaFetches {
     /** The first version with the boot epoch of the replica's broker. */

@@ -29,7 +29,10 @@ import org.junit.jupiter.api.DynamicTest;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestFactory;
 
-/** What docs/architecture.md says about who may know what, as far as a compiled class shows it. */
+/**
+ * What docs/internals/architecture.md says about who may know what, as far as a compiled class
+ * shows it.
+ */
 final class ArchitectureTest {
     /** Each module, and the modules it may import. A pom cannot allow more; it may allow less. */
     private static final Map<String, List<String>> MODULES =

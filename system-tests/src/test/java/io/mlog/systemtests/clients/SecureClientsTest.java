@@ -112,7 +112,7 @@ class SecureClientsTest {
                                         "| " + client.title + " | works".repeat(ways) + " |\n")
                                 .collect(Collectors.joining());
 
-        assertThat(Checkout.root().resolve("docs/clients.md"))
+        assertThat(Checkout.root().resolve("docs/guides/kafka-clients.md"))
                 .content(UTF_8)
                 .contains(table + "\n");
     }

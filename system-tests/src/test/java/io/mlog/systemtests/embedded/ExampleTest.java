@@ -154,7 +154,7 @@ class ExampleTest {
         for (Path source : sources(Checkout.root().resolve("examples"))) {
             examples.append(Files.readString(source));
         }
-        String page = Files.readString(Checkout.root().resolve("docs/mlog-test.md"));
+        String page = Files.readString(Checkout.root().resolve("docs/guides/mlog-test.md"));
         assertThat(Pattern.compile("```java\n(@MlogTest[^`]*)").matcher(page).results())
                 .isNotEmpty()
                 .allSatisfy(shown -> assertThat(examples).contains(shown.group(1)));

@@ -13,8 +13,8 @@ import java.util.stream.Stream;
 
 /**
  * What a dead broker's last segment of a partition has behind its recovery point: the part that the
- * next start checks, and cuts where it is damaged. Files are read as docs/storage-format.md
- * describes them, without the product's own code.
+ * next start checks, and cuts where it is damaged. Files are read as
+ * docs/internals/storage-format.md describes them, without the product's own code.
  */
 public final class UncheckedTail {
     private static final int ENVELOPE_BYTES = 16;

@@ -15,9 +15,9 @@ import java.util.Optional;
 import java.util.stream.Stream;
 
 /**
- * The record batches of a partition's directory in order, as docs/storage-format.md describes them;
- * read without the product's own code, so that a mistake in that cannot hide itself. Where files
- * begin and end does not matter.
+ * The record batches of a partition's directory in order, as docs/internals/storage-format.md
+ * describes them; read without the product's own code, so that a mistake in that cannot hide
+ * itself. Where files begin and end does not matter.
  */
 final class StoredBatches implements Closeable {
     private static final int BEFORE_LENGTH = 8;
