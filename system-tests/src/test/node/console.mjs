@@ -25,6 +25,14 @@ export async function fill(page, label, text) {
   await (await top(page)).getByLabel(label, { exact: true }).fill(text);
 }
 
+/** Focuses a text field and puts the caret before the character with this index. */
+export async function caret(page, label, index) {
+  await (await top(page)).getByLabel(label, { exact: true }).evaluate((field, at) => {
+    field.focus();
+    field.setSelectionRange(at, at);
+  }, Number(index));
+}
+
 /** Saves the command that the dialog shows. */
 export async function saveCommand(page, file) {
   await writeFile(file, await page.locator('dialog .shell').textContent());

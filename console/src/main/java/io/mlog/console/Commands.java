@@ -54,7 +54,7 @@ final class Commands {
         String topic = query.text("topic");
         RecordLine line =
                 RecordLine.read(Bytes.utf8(query.request().body()))
-                        .orElseThrow(() -> Query.refusal("the body has no record"));
+                        .orElseThrow(() -> Query.refusal("the request body contains no record"));
         int partitions = visit.admin().describeTopic(topic).partitions().size();
         Bytes key = line.record().key();
         int partition =
@@ -76,7 +76,8 @@ final class Commands {
     private static PartitionOffset offset(String line) {
         String[] words = line.split(" ", 3);
         if (words.length != 3) {
-            throw Query.refusal("'%s' is not TOPIC PARTITION OFFSET".formatted(line));
+            throw Query.refusal(
+                    "invalid line '%s': expected TOPIC PARTITION OFFSET".formatted(line));
         }
         return new PartitionOffset(
                 words[0],
@@ -89,7 +90,7 @@ final class Commands {
         for (String line : query.lines()) {
             String[] parts = line.split("=", 2);
             if (parts.length != 2) {
-                throw Query.refusal("'%s' is not NAME=VALUE".formatted(line));
+                throw Query.refusal("invalid config '%s': expected NAME=VALUE".formatted(line));
             }
             configs.put(parts[0].strip(), parts[1].strip());
         }

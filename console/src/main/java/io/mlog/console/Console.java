@@ -96,22 +96,23 @@ public final class Console implements Pages {
             return route != null
                     ? serve(route, request)
                     : WebFiles.at(request.path())
-                            .orElseGet(() -> text(404, "there is no page " + request.path()));
+                            .orElseGet(() -> text(404, "page not found: " + request.path()));
         } catch (MlogException refusal) {
             return text(status(refusal.code()), refusal.reason());
         } catch (RuntimeException bug) {
-            LOG.error("the console failed at a request", bug);
-            return text(
-                    500, "the console failed at this request; the broker's log has the details");
+            LOG.error("console request failed", bug);
+            return text(500, "internal error in the console; see the broker log for details");
         }
     }
 
     private Pages.Answer serve(Route route, Pages.Request request) {
         if (route.kind != Kind.READ && !request.post()) {
-            return text(400, request.path() + " needs a POST");
+            return text(400, request.path() + " requires a POST request");
         }
         if (route.kind == Kind.COMMAND && !request.visitor().mayChange()) {
-            return text(403, "this console is read-only: see the broker's setting 'console'");
+            return text(
+                    403,
+                    "the console is read-only; to allow changes, set console=full on the broker");
         }
         Object result =
                 visits.with(

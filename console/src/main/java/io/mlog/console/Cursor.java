@@ -63,6 +63,6 @@ record Cursor(List<Search.Span> spans, List<Search.Span> lateSpans) {
     }
 
     private static MlogException malformed() {
-        return Query.refusal("the body is not the cursor of an earlier answer");
+        return Query.refusal("invalid search cursor in the request body; start the search again");
     }
 }

@@ -111,7 +111,8 @@ final class GroupViews {
                     case "offset" -> new StartAt.Offset(query.number("offset"));
                     default ->
                             throw Query.refusal(
-                                    "'to' is '%s', not start, end, time or offset".formatted(to));
+                                    "invalid value '%s' for 'to': expected start, end, time or offset"
+                                            .formatted(to));
                 };
         return SeekPlan.of(
                         visit.admin(),

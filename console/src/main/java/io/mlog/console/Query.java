@@ -19,7 +19,8 @@ record Query(Pages.Request request) {
     }
 
     String text(String name) {
-        return optional(name).orElseThrow(() -> refusal("'%s' is missing".formatted(name)));
+        return optional(name)
+                .orElseThrow(() -> refusal("parameter '%s' is missing".formatted(name)));
     }
 
     long number(String name) {
@@ -52,7 +53,8 @@ record Query(Pages.Request request) {
     static long parse(String name, String text, long max) {
         if (!text.matches("[0-9]{1,18}") || Long.parseLong(text) > max) {
             throw refusal(
-                    "'%s' is '%s', not a whole number from 0 to %d".formatted(name, text, max));
+                    "invalid value '%s' for '%s': expected an integer from 0 to %d"
+                            .formatted(text, name, max));
         }
         return Long.parseLong(text);
     }

@@ -4,6 +4,7 @@ import io.mlog.client.SearchProgress;
 import io.mlog.client.Volume;
 import io.mlog.model.ErrorCode;
 import io.mlog.model.MlogException;
+import io.mlog.model.Plural;
 import io.mlog.model.TopicPartition;
 import io.mlog.protocol.Bytes;
 import io.mlog.protocol.FetchedRecord;
@@ -172,7 +173,7 @@ final class RecordViews {
                 .orElseThrow(() ->
                         new MlogException(
                                 ErrorCode.OFFSET_OUT_OF_RANGE,
-                                "%s has no committed record from offset %d on"
+                                "%s has no committed record at or after offset %d"
                                         .formatted(partition, offset)));
     }
 
@@ -197,10 +198,10 @@ final class RecordViews {
         List<String> told =
                 missed.entrySet().stream()
                         .limit(MAX_MISSED)
-                        .map(each -> "partition %d, %s".formatted(each.getKey(), each.getValue()))
+                        .map(each -> "partition %d (%s)".formatted(each.getKey(), each.getValue()))
                         .collect(Collectors.toCollection(ArrayList::new));
         if (missed.size() > MAX_MISSED) {
-            told.add("and %d more".formatted(missed.size() - MAX_MISSED));
+            told.add("and " + Plural.of(missed.size() - MAX_MISSED, "more partition"));
         }
         return new Step(
                 after.matches().stream().map(Shown::of).toList(),
@@ -227,7 +228,9 @@ final class RecordViews {
         try {
             return Bytes.of(HexFormat.of().parseHex(key.replace(" ", "")));
         } catch (IllegalArgumentException e) {
-            throw Query.refusal("the key '%s' is not pairs of 0-9 a-f".formatted(key));
+            throw Query.refusal(
+                    "invalid hexadecimal key '%s': expected pairs of the digits 0-9 and a-f"
+                            .formatted(key));
         }
     }
 }

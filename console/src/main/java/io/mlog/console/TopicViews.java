@@ -81,7 +81,7 @@ final class TopicViews {
                         .orElseThrow(() ->
                                 new MlogException(
                                         ErrorCode.UNKNOWN_TOPIC_OR_PARTITION,
-                                        "there is no topic '%s'".formatted(name))),
+                                        "topic '%s' does not exist".formatted(name))),
                 InternalTopics.contains(name),
                 findings);
     }

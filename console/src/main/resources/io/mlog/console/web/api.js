@@ -16,7 +16,7 @@ export async function ask(name, parameters, { body, signal } = {}) {
     });
     text = await answer.text();
   } catch {
-    throw new Error('The broker does not answer');
+    throw new Error('The broker is not responding');
   }
   if (answer.status === 401) location.assign(loginUrl());
   if (!answer.ok) throw Object.assign(new Error(text.trim() || answer.statusText), { status: answer.status });
@@ -30,7 +30,7 @@ export async function command(name, parameters, body = '') {
     dispatchEvent(new Event('changed'));
     return done;
   } catch (problem) {
-    if (!problem.status) problem.message += ': look whether it was done before you try again';
+    if (!problem.status) problem.message += '. The change may have been applied. Check before you try again.';
     throw problem;
   }
 }

@@ -9,7 +9,7 @@ import { Overview } from './overview.js';
 import { Topic } from './topic.js';
 import { Topics } from './topics.js';
 
-const SECTIONS = { '': 'Overview', topics: 'Topics', groups: 'Groups', brokers: 'Brokers' };
+const SECTIONS = { '': 'Overview', topics: 'Topics', groups: 'Consumer groups', brokers: 'Brokers' };
 
 function page(section, topic, tab = '') {
   const { name } = parameters();
@@ -37,7 +37,7 @@ function App() {
   };
   return html`
     <header>
-      <a class="skip" href="#main">Skip to the page</a>
+      <a class="skip" href="#main">Skip to content</a>
       <strong class="wide">mlog</strong>
       <nav aria-label="Sections">${Object.entries(SECTIONS).map(([section, label]) => html`
         <a href="/${section}" aria-current=${section === path[0] ? 'page' : undefined}>${label}</a>`)}
@@ -48,7 +48,7 @@ function App() {
     <footer class="buttons">
       <span class="quiet">Times are in ${zone()}</span>
       <button onClick=${switchZone}>${inUtc() ? 'Use local time' : 'Use UTC'}</button>
-      <a href="/status">Plain status</a>
+      <a href="/status">Status page</a>
     </footer>`;
 }
 

@@ -6,9 +6,9 @@ import { number } from './format.js';
 import { Answered, NameFilter, Table, Title } from './parts.js';
 
 function mayStop({ againstStop }) {
-  if (!againstStop) return html`<span class="quiet">It does not answer</span>`;
+  if (!againstStop) return html`<span class="quiet">Not responding</span>`;
   if (!againstStop.length) return 'Yes';
-  return html`<details><summary>No</summary>${againstStop.map(reason => html`<p>Without it ${reason}</p>`)}</details>`;
+  return html`<details><summary>No</summary>${againstStop.map(reason => html`<p>If this broker stopped, ${reason}</p>`)}</details>`;
 }
 
 const COLUMNS = [
@@ -16,24 +16,24 @@ const COLUMNS = [
   ['State', ({ node }) => html`<span class=${node.state === 'up' ? '' : 'late'}>${node.state}</span>`, 'whole'],
   ['Address', ({ node }) => node.addr, 'wide whole'],
   ['Version', ({ node }) => node.version, 'wide whole'],
-  ['Leads', ({ node }) => number(node.leads), 'number wide'],
+  ['Partitions led', ({ node }) => number(node.leads), 'number wide'],
   ['Replicas', ({ node }) => number(node.replicas), 'number wide'],
-  ['Out of sync', ({ node }) => number(node.outOfSync), 'number wide'],
-  ['May it be stopped?', mayStop],
+  ['Out-of-sync replicas', ({ node }) => number(node.outOfSync), 'number wide'],
+  ['Safe to stop', mayStop],
 ];
 
 export const Brokers = () => html`
   <${Title} text="Brokers" />
   <${Answered} answer=${useAnswer('brokers')}>${brokers => html`
     <${Table} label="Brokers" columns=${COLUMNS} rows=${brokers} id=${({ node }) => node.id} />
-    <p class="quiet">A yes holds for one broker at a time.</p>`}
+    <p class="quiet">“Safe to stop” assumes that you stop only one broker at a time.</p>`}
   <//>`;
 
 const SETTING_COLUMNS = [
   ['Setting', row => (row.source === 'default' ? row.name : html`<strong>${row.name}</strong>`), 'name'],
   ['Value', row => html`<code>${row.value}</code>`, 'name'],
-  ['From', row => row.source, 'wide whole'],
-  ['Meaning', row => row.meaning, 'wide'],
+  ['Source', row => row.source, 'wide whole'],
+  ['Description', row => row.meaning, 'wide'],
 ];
 
 export const Broker = ({ node }) => html`

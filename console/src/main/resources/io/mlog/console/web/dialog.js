@@ -47,7 +47,7 @@ export function Dialog({ title, verb, run, shell, stays, danger, disabled, onClo
       <form onSubmit=${submit}>
         <h2>${title}</h2>
         ${children}
-        <div><span class="quiet">The same as a command</span><${Shell}>${shell}<//></div>
+        <div><span class="quiet">Equivalent command</span><${Shell}>${shell}<//></div>
         <${Problem} of=${problem} />
         <div class="buttons">
           <button class=${danger ? 'danger' : 'primary'} disabled=${disabled} aria-disabled=${busy}

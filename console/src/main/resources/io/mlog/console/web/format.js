@@ -1,7 +1,7 @@
-// Numbers, times, bytes and commands as text.
+// Numbers, times, bytes and records as text.
 
 export const number = value => value.toLocaleString('en');
-export const plural = (count, noun) => `${number(count)} ${noun}${count === 1 ? '' : 's'}`;
+export const plural = (count, noun, nouns = `${noun}s`) => `${number(count)} ${count === 1 ? noun : nouns}`;
 
 export function bytes(count) {
   const power = Math.min(4, Math.floor(Math.log10(Math.max(1, count)) / 3));
@@ -27,7 +27,7 @@ export function toField(ms) {
 }
 
 export const fromField = text => (text ? new Date(inUtc() ? `${text}Z` : text).getTime() : '');
-export const time = ms => (ms < 0 ? 'no time' : toField(ms).replace('T', ' ') || `${ms} ms`);
+export const time = ms => (ms < 0 ? 'no timestamp' : toField(ms).replace('T', ' ') || `${ms} ms`);
 export const second = ms => time(ms).replace(/\.\d+$/, '');
 export const iso = ms => ms && new Date(Number(ms)).toJSON();
 
@@ -60,19 +60,6 @@ export function indented(text) {
     if (token === ',') return token + newLine();
     return token === ':' ? ': ' : token.trim();
   });
-}
-
-/** One word for a shell. */
-export const quoted = word => (/^[\w.,:=/@+-]+$/.test(word) ? word : `'${word.replaceAll("'", "'\\''")}'`);
-
-/** A command with those flags that have a value: true stands alone, a list repeats its flag. */
-export function mlog(words, flags) {
-  const port = location.port || (location.protocol === 'https:' ? 443 : 80);
-  const given = Object.entries({ addrs: `${location.hostname}:${port}`, ...flags }).flatMap(([flag, values]) =>
-    [values].flat()
-      .filter(value => value || value === 0)
-      .map(value => (value === true ? `--${flag}` : `--${flag} ${quoted(String(value))}`)));
-  return ['bin/mlog', words, ...given].join(' ');
 }
 
 /** A record as the line that `mlog producer connect --input json` takes. */

@@ -9,21 +9,21 @@ import { Seek } from './seek.js';
 
 export const GROUP_COLUMNS = [
   ['Group', group => html`<a href=${groupUrl(group.name)}>${group.name || '(no name)'}</a>`, 'name'],
-  ['Behind', group => html`<${Behind} ...${group} />`, 'number'],
-  ['Records', group => (group.known ? number(group.records) : '–'), 'number'],
+  ['Lag', group => (group.known ? number(group.records) : '–'), 'number'],
+  ['Time lag', group => html`<${Behind} ...${group} />`, 'number'],
   ['Members', group => group.members, 'number wide'],
 ];
 
-export const NoGroups = () => html`<p>No group yet. One appears when a consumer joins it or commits an offset.</p>`;
+export const NoGroups = () => html`<p>No consumer groups yet. A group appears when a consumer joins it or commits an offset.</p>`;
 
 export function Groups() {
-  const columns = [...GROUP_COLUMNS, ['What holds it back', group => group.finding?.sentence, 'wide']];
-  const none = parameters().like ? html`<p>No group has that in its name.</p>` : html`<${NoGroups} />`;
+  const columns = [...GROUP_COLUMNS, ['Cause of lag', group => group.finding?.sentence, 'wide']];
+  const none = parameters().like ? html`<p>No consumer group matches this filter.</p>` : html`<${NoGroups} />`;
   return html`
-    <${Title} text="Groups" />
+    <${Title} text="Consumer groups" />
     <${NameFilter} />
     <${Answered} answer=${useAnswer('groups', parameters())}>${groups => (groups.all === 0 ? none : html`
-      <${Table} label="Groups" columns=${columns} id=${group => group.name}
+      <${Table} label="Consumer groups" columns=${columns} id=${group => group.name}
         rows=${groups.rows.map(({ summary, finding }) => ({ ...summary, finding }))} />
       <${Paging} of=${groups} />`)}
     <//>`;
@@ -35,32 +35,32 @@ function standsAt({ lag }) {
   if (!lag) return '–';
   const { at, start, records, heldBack } = lag;
   const next = recordUrl(at.topic, { ...at, offset: Math.max(at.offset, start) });
-  return records && !heldBack ? html`<a href=${next}>record ${number(at.offset)}</a>` : number(at.offset);
+  return records && !heldBack ? html`<a href=${next} title="View the next record to be consumed">${number(at.offset)}</a>` : number(at.offset);
 }
 
 const placeColumns = group => [
   ['Partition', place => html`<a href=${topicUrl(place.partition.topic)}>${nameOf(place)}</a>`],
   ['Member', place => place.member ?? html`<span class="quiet">none</span>`],
-  ['Stands at', standsAt, 'number'],
-  ['Start to end', ({ lag }) => lag && html`<${Track} ...${lag} readers=${[{ group, offset: lag.at.offset }]} />`, 'wide'],
-  ['Behind', ({ lag, waitingMs }) => html`<${Behind} known=${!!lag} records=${lag?.records} waitingMs=${waitingMs} />`, 'number'],
-  ['Records', ({ lag }) => lag && number(lag.records), 'number wide'],
+  ['Committed offset', standsAt, 'number'],
+  ['Position in log', ({ lag }) => lag && html`<${Track} ...${lag} readers=${[{ group, offset: lag.at.offset }]} />`, 'wide'],
+  ['Lag', ({ lag }) => lag && number(lag.records), 'number wide'],
+  ['Time lag', ({ lag, waitingMs }) => html`<${Behind} known=${!!lag} records=${lag?.records} waitingMs=${waitingMs} />`, 'number'],
   ['Last commit', place => (place.committedAtMs > 0 ? second(place.committedAtMs) : '–'), 'number wide'],
 ];
 
 const MEMBER_COLUMNS = [
-  ['Client', member => member.client],
+  ['Client ID', member => member.client],
   ['Host', member => member.host],
-  ['Member id', member => member.id, 'wide'],
+  ['Member ID', member => member.id, 'wide'],
   ['Partitions', member => member.partitions, 'number'],
 ];
 
 const EVENT_COLUMNS = [['Time', event => second(event.atMs), 'name'], ['Event', event => event.what]];
 
 function verdict({ known, records, waitingMs }) {
-  if (!known) return 'Its lag is unknown';
-  const age = waitingMs ? `${duration(waitingMs)} and ` : '';
-  return records ? `${age}${plural(records, 'record')} behind` : 'Up to date';
+  if (!known) return 'Lag unknown';
+  const age = waitingMs ? ` (${duration(waitingMs)})` : '';
+  return records ? `Lag: ${plural(records, 'record')}${age}` : 'No lag';
 }
 
 const Section = ({ label, ...table }) => table.rows.length > 0 && html`<h2>${label}</h2><${Table} label=${label} ...${table} />`;
@@ -69,14 +69,14 @@ export function Group({ group }) {
   const answer = useAnswer('group', { group, skip: parameters().skip });
   return html`
     <${Title} text=${group}>
-      ${answer.data && html`<${Action} label="Set back or forward…" dialog=${Seek} group=${group} topics=${answer.data.topics} />`}
+      ${answer.data && html`<${Action} label="Reset offsets…" dialog=${Seek} group=${group} topics=${answer.data.topics} />`}
     <//>
     <${Answered} answer=${answer}>${({ summary, state, findings, places, members, events }) => html`
       <p class="quiet">${verdict(summary)} · ${plural(summary.members, 'member')} · ${state}</p>
       <${Findings} of=${findings} own="group" />
-      <${Section} label="Places" columns=${placeColumns(group)} rows=${places.rows} id=${nameOf} />
+      <${Section} label="Committed offsets" columns=${placeColumns(group)} rows=${places.rows} id=${nameOf} />
       <${Paging} of=${places} />
       <${Section} label="Members" columns=${MEMBER_COLUMNS} rows=${members} />
-      <${Section} label="What happened last" columns=${EVENT_COLUMNS} rows=${events} />`}
+      <${Section} label="Recent events" columns=${EVENT_COLUMNS} rows=${events} />`}
     <//>`;
 }

@@ -1,26 +1,27 @@
 // The first page: whether anything is wrong, who is behind, what is busy.
 import { html } from './ui.js';
 import { useAnswer } from './api.js';
-import { bytes, mlog, number, plural } from './format.js';
+import { bytes, number, plural } from './format.js';
 import { Answered, Findings, Shell, Table, Title } from './parts.js';
 import { GROUP_COLUMNS, NoGroups } from './groups.js';
+import { mlog } from './shell.js';
 import { NewTopic, NoTopics, TOPIC_COLUMNS } from './topics.js';
 
 function verdict({ data, problem }) {
   if (problem || !data) return 'Overview';
-  return data.findings.all ? `${plural(data.findings.all, 'thing')} to look at` : 'All is well';
+  return data.findings.all ? `${plural(data.findings.all, 'issue')} found` : 'No issues found';
 }
 
 const Top = ({ title, of, columns, more, empty }) => html`
   <section>
     <h2>${title}</h2>
     ${of.all ? html`<${Table} label=${title} columns=${columns} rows=${of.rows} id=${row => row.name} />` : empty}
-    ${of.all > of.rows.length && html`<p><a href="/${more}">All ${number(of.all)} ${more}</a></p>`}
+    ${of.all > of.rows.length && html`<p><a href="/${more}">View all ${number(of.all)} ${more}</a></p>`}
   </section>`;
 
 const totals = all => [
   plural(all.brokers, 'broker'), plural(all.topics.all, 'topic'), plural(all.partitions, 'partition'),
-  `${plural(all.records, 'record')} in ${bytes(all.bytes)}`, plural(all.groups.all, 'group'),
+  `${plural(all.records, 'record')} (${bytes(all.bytes)})`, plural(all.groups.all, 'consumer group'),
 ].join(' · ');
 
 export function Overview() {
@@ -31,11 +32,11 @@ export function Overview() {
       <p class="quiet">${totals(all)}</p>
       <${Findings} of=${all.findings.rows} />
       ${all.findings.all > all.findings.rows.length && html`
-        <p>These weigh most. For all of them:</p><${Shell}>${mlog('why cluster')}<//>`}
+        <p>Only the most severe issues are shown. To list all of them, run:</p><${Shell}>${mlog('why cluster')}<//>`}
       <div class="halves">
-        <${Top} title="Groups, the furthest behind first" of=${all.groups} columns=${GROUP_COLUMNS}
+        <${Top} title="Consumer groups by time lag" of=${all.groups} columns=${GROUP_COLUMNS}
           more="groups" empty=${html`<${NoGroups} />`} />
-        <${Top} title="Topics, the busiest first" of=${all.topics} columns=${TOPIC_COLUMNS}
+        <${Top} title="Topics by throughput" of=${all.topics} columns=${TOPIC_COLUMNS}
           more="topics" empty=${html`<${NoTopics} />`} />
       </div>`}
     <//>`;

@@ -17,7 +17,7 @@ export const Problem = ({ of }) => of && html`<p class="finding problem" role="a
 
 /** Shows an answer of `useAnswer` by the function inside. */
 export const Answered = ({ answer: { data, problem }, children: show }) => html`
-  <${Problem} of=${problem && data ? { message: `${problem.message}. Below is its last answer.` } : problem} />
+  <${Problem} of=${problem && data ? { message: `${problem.message}. The data below may be out of date.` } : problem} />
   ${data ? show(data) : !problem && html`<p class="quiet loading">Loading…</p>`}`;
 
 /** Columns are `[heading, cell of a row, classes]`: "number" aligns, "wide" is left out on a phone. */
@@ -44,7 +44,7 @@ export const Field = ({ label, ...input }) =>
 
 export const NameFilter = () => html`
   <div class="fields" role="search">
-    <${Field} label="Part of the name" type="search" value=${parameters().like ?? ''}
+    <${Field} label="Filter by name" type="search" value=${parameters().like ?? ''}
       onInput=${event => go(here({ like: event.target.value, skip: '' }), { replace: true })} />
   </div>`;
 
@@ -56,22 +56,22 @@ export function Findings({ of, own }) {
   return of.map(finding => html`
     <p class="finding ${finding.level}">
       <span>${finding.sentence}</span>
-      ${finding.about !== own && html`<a href=${link(finding)}>See the ${finding.about}</a>`}
+      ${finding.about !== own && html`<a href=${link(finding)}>View ${finding.about}</a>`}
     </p>`);
 }
 
 export function Behind({ known = true, records, waitingMs }) {
-  if (!known || !records) return html`<span class="quiet">${known ? 'up to date' : 'unknown'}</span>`;
-  return html`<span class=${waitingMs > 60_000 ? 'late' : ''}>${waitingMs ? duration(waitingMs) : 'behind'}</span>`;
+  if (!known || !records) return html`<span class="quiet">${known ? 'none' : 'unknown'}</span>`;
+  return html`<span class=${waitingMs > 60_000 ? 'late' : ''}>${waitingMs ? duration(waitingMs) : 'lagging'}</span>`;
 }
 
 /** A partition as a line from its start to its end, with a mark for each `{group, offset}`. */
 export function Track({ start, end, readers }) {
   const share = offset => (end > start ? Math.min(1, Math.max(0, (offset - start) / (end - start))) : 1);
   const x = offset => `${4 + 92 * share(offset)}%`;
-  const told = reader => `${reader.group} at ${number(reader.offset)}`;
+  const told = reader => `${reader.group} at offset ${number(reader.offset)}`;
   return html`
-    <svg class="track" role="img" aria-label=${readers.map(told).join(', ') || 'no readers'}>
+    <svg class="track" role="img" aria-label=${readers.map(told).join(', ') || 'no committed offsets'}>
       <line x1="4%" x2="96%" y1="7" y2="7" />
       ${readers.map(reader => html`<circle cx=${x(reader.offset)} cy="7" r="5"><title>${told(reader)}</title></circle>`)}
     </svg>`;

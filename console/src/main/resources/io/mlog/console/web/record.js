@@ -16,7 +16,7 @@ const SHOWN_HEADERS = 100;
 const WHOLE_BYTES = 1 << 20;
 
 export function Preview({ of: data }) {
-  if (!data?.size) return html`<i class="quiet">${data ? 'empty' : 'none'}</i>`;
+  if (!data?.size) return html`<i class="quiet">${data ? 'empty' : 'null'}</i>`;
   const text = data.text ?? hex(atob(data.base64).slice(0, PREVIEW_CHARS));
   const shown = text.length > PREVIEW_CHARS ? `${text.slice(0, PREVIEW_CHARS)}…` : text;
   return html`${data.base64 && html`<i class="quiet">hex </i>`}${shown}`;
@@ -24,26 +24,26 @@ export function Preview({ of: data }) {
 
 function Value({ of: value }) {
   const [raw, setRaw] = useState(false);
-  if (!value) return html`<p>No value: in a compacted topic this record deletes its key.</p>`;
+  if (!value) return html`<p>The value is null. In a compacted topic, this record is a tombstone that deletes its key.</p>`;
   const cut = value.base64 ? value.size > SHOWN_BYTES : value.text.length > SHOWN_CHARS;
   const text = value.base64 ? hexDump(atob(value.base64).slice(0, SHOWN_BYTES)) : value.text.slice(0, SHOWN_CHARS);
   const neat = indented(text);
   return html`
     <div>
       <pre class="value" tabindex="0">${raw ? text : neat}</pre>
-      ${cut && html`<p class="quiet">The beginning of ${bytes(value.size)}; the download has all.</p>`}
-      ${neat !== text && html`<button onClick=${() => setRaw(!raw)}>${raw ? 'Indent' : 'Show as written'}</button>`}
+      ${cut && html`<p class="quiet">Only the beginning is shown. Download the value to get all ${bytes(value.size)}.</p>`}
+      ${neat !== text && html`<button onClick=${() => setRaw(!raw)}>${raw ? 'Show formatted' : 'Show raw'}</button>`}
     </div>`;
 }
 
 const Facts = ({ record }) => html`
   <dl>
-    <dt>Place</dt><dd>partition ${record.partition}, offset ${record.offset}</dd>
-    <dt>Time</dt><dd>${time(record.timestampMs)}</dd>
+    <dt>Location</dt><dd>partition ${record.partition}, offset ${record.offset}</dd>
+    <dt>Timestamp</dt><dd>${time(record.timestampMs)}</dd>
     <dt>Key</dt><dd><${Preview} of=${record.key} /></dd>
     ${record.headers.slice(0, SHOWN_HEADERS).map(header => html`
       <dt>Header</dt><dd>${header.key.slice(0, PREVIEW_CHARS)}=<${Preview} of=${header.value} /></dd>`)}
-    ${record.headers.length > SHOWN_HEADERS && html`<dt>Headers</dt><dd>${number(record.headers.length)} in all</dd>`}
+    ${record.headers.length > SHOWN_HEADERS && html`<dt>Headers</dt><dd>${number(record.headers.length)} in total</dd>`}
   </dl>`;
 
 function Uses({ topic, record }) {
@@ -51,18 +51,18 @@ function Uses({ topic, record }) {
   const whole = (value?.size ?? 0) <= WHOLE_BYTES && headers.length <= SHOWN_HEADERS;
   return html`
     <div class="buttons">
-      ${whole && html`<${Action} label="Write again…" dialog=${WriteRecord} topic=${topic} record=${record} />`}
-      <a href=${recordUrl(topic, record)}>Link</a>
+      ${whole && html`<${Action} label="Edit and resend…" dialog=${WriteRecord} topic=${topic} record=${record} />`}
+      <a href=${recordUrl(topic, record)}>Permalink</a>
       ${value && html`
         <a href=${url('/api/value', { topic, partition, offset })}
-          download="${topic}-${partition}-${offset}.bin">Download ${bytes(value.size)}</a>`}
+          download="${topic}-${partition}-${offset}.bin">Download value (${bytes(value.size)})</a>`}
     </div>`;
 }
 
 export const Record = ({ topic, partition, offset }) => html`
   <${Answered} answer=${useAnswer('record', { topic, partition, offset }, { once: true })}>${record => html`
     ${record.offset !== Number(offset) && html`
-      <p class="finding note">Offset ${offset} has no committed record; this is the next one.</p>`}
+      <p class="finding note">There is no committed record at offset ${offset}. The next committed record is shown.</p>`}
     <div class="record">
       <div><${Facts} record=${record} /><${Uses} topic=${topic} record=${record} /></div>
       <${Value} of=${record.value} />

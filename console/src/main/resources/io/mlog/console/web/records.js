@@ -1,10 +1,11 @@
 // The records of a topic, the newest first: the form of a search, its progress and what it has found.
 import { html, useEffect, useLayoutEffect, useRef, useState } from './ui.js';
 import { go, here, parameters } from './address.js';
-import { fromField, iso, mlog, number, plural, second, time, toField, zone } from './format.js';
+import { fromField, iso, number, plural, second, time, toField, zone } from './format.js';
 import { Field, Problem, Shell } from './parts.js';
 import { Preview, Record } from './record.js';
 import { download, useSearch } from './search.js';
+import { mlog } from './shell.js';
 import { Volume } from './volume.js';
 
 const TEXTS = ['key', 'text', 'field', 'header', 'partition'];
@@ -26,26 +27,26 @@ export function Records({ topic }) {
     </div>
     ${search.records.length > 0 && html`
       <div class="row heads wide" aria-hidden="true">
-        <span>Time</span><span>Partition@offset</span><span>Key</span><span>Value</span>
+        <span>Timestamp</span><span>Partition@offset</span><span>Key</span><span>Value</span>
       </div>`}
     <div class="records" onKeyDown=${moveFocus}>${search.records.map(record => html`
       <${Row} key="${record.partition}@${record.offset}" topic=${topic} record=${record} />`)}
     </div>
     ${search.left !== 0 && !query.follow && html`
-      <p><button aria-disabled=${search.busy} onClick=${search.more}>Search further back</button></p>`}`;
+      <p><button aria-disabled=${search.busy} onClick=${search.more}>Search older records</button></p>`}`;
 }
 
 function progress(query, { records, passed, left, skipped, atMs, late, missed, busy, cursor }) {
-  if (!cursor) return busy ? 'Searching…' : 'Nothing was searched.';
+  if (!cursor) return busy ? 'Searching…' : 'The search did not run.';
   if (query.follow) {
-    const rest = skipped ? `, of which ${number(skipped)} came too fast and were passed over` : '';
-    return `Following: ${number(passed + skipped)} new${rest}`;
+    const rest = skipped ? ` (${number(skipped)} skipped to keep up)` : '';
+    return `Following: ${plural(passed + skipped, 'new record')}${rest}`;
   }
-  if (passed + left === 0 && !missed.length) return query.since ? 'No records since then.' : 'No records yet.';
-  const found = `${number(records.length)} found`;
-  if (left === 0) return `${found} in ${missed.length ? 'what could be searched' : `all ${number(passed)}`}`;
-  const reach = late ? '; the rest was written later' : atMs !== null && `, back to ${second(atMs)}`;
-  return `${found} in ${number(passed)} of ${number(passed + left)}${reach || ''}`;
+  if (passed + left === 0 && !missed.length) return query.since ? 'No records in this time range.' : 'No records yet.';
+  const found = plural(records.length, 'match', 'matches');
+  if (left === 0) return missed.length ? `Search incomplete: ${found}` : `Search complete: ${found} in ${plural(passed, 'offset')}`;
+  const reach = late ? '; the remaining records were written after this time range' : atMs !== null && `, back to ${second(atMs)}`;
+  return `${found} so far in ${number(passed)} of ${plural(passed + left, 'offset')}${reach || ''}`;
 }
 
 function searchCommand({ topic, key, hex, text: contains, field, header, partition, since, before }) {
@@ -79,16 +80,16 @@ function SearchForm({ query, onAgain }) {
   return html`
     <form ref=${form} role="search" onSubmit=${submit}>
       <div class="fields">
-        <${Field} label="Key is" name="key" />
+        <${Field} label="Key equals" name="key" />
         <${Field} label="Contains" name="text" />
-        <${Field} label="Field of JSON" name="field" placeholder="ship.city=Lyon" />
+        <${Field} label="JSON field" name="field" placeholder="ship.city=Lyon" />
         <div class="buttons">
           <button class="primary">Search</button>
           <button type="button" onClick=${() => show(!query.follow)}>${query.follow ? 'Stop following' : 'Follow'}</button>
         </div>
       </div>
       <details>
-        <summary>Header, time, partition, binary key</summary>
+        <summary>More filters: header, time, partition, binary key</summary>
         <div class="fields">
           <${Field} label="Header" name="header" placeholder="name=value" />
           <${Field} label="Since" name="since" type="datetime-local" step="any" />
@@ -110,14 +111,14 @@ function Download({ query }) {
     setState({ running: stop });
     try {
       const { count, all } = await download(query, stop.signal);
-      setState({ said: `${plural(count, 'record')} saved${all ? '' : '; there may be more: use mlog search'}` });
+      setState({ said: `${plural(count, 'record')} downloaded${all ? '' : '. There may be more matches. Use mlog search to get them all.'}` });
     } catch (problem) {
       setState({ said: stop.signal.aborted ? '' : problem.message });
     }
   }
 
   return html`
-    <button onClick=${running ? () => running.abort() : begin}>${running ? 'Stop the download' : 'Download matches'}</button>
+    <button onClick=${running ? () => running.abort() : begin}>${running ? 'Cancel download' : 'Download matches'}</button>
     <span aria-live="polite">${said}</span>`;
 }
 

@@ -3,15 +3,16 @@ import { html, useState } from './ui.js';
 import { url } from './address.js';
 import { ask, command } from './api.js';
 import { Dialog, useForm } from './dialog.js';
-import { fromField, iso, mlog, number, plural, toField } from './format.js';
+import { fromField, iso, number, plural, toField } from './format.js';
 import { Field, Table } from './parts.js';
+import { mlog } from './shell.js';
 
 const SHOWN_MOVES = 20;
-const TARGETS = { time: 'a time', start: 'the start', end: 'the end', offset: 'an offset' };
+const TARGETS = { time: 'Timestamp', start: 'Earliest offset', end: 'Latest offset', offset: 'Specific offset' };
 const MOVE_COLUMNS = [
   ['Partition', ({ partition }) => `${partition.topic}-${partition.partition}`],
-  ['Now', move => (move.from === null ? 'none' : number(move.from)), 'number'],
-  ['Then', move => number(move.to), 'number'],
+  ['Current offset', move => (move.from === null ? 'none' : number(move.from)), 'number'],
+  ['New offset', move => number(move.to), 'number'],
 ];
 
 const setOffsets = (group, offsets) =>
@@ -21,10 +22,10 @@ function effect(moves) {
   const sum = sign => moves.reduce((all, { from, to }) => all + Math.max(0, sign * (to - (from ?? to))), 0);
   const fresh = moves.filter(move => move.from === null).length;
   return [
-    sum(-1) && `${plural(sum(-1), 'record')} will be read again.`,
+    sum(-1) && `${plural(sum(-1), 'record')} will be consumed again.`,
     sum(1) && `${plural(sum(1), 'record')} will be skipped.`,
-    fresh && `In ${plural(fresh, 'partition')} it has no offset to go back to.`,
-  ].filter(Boolean).join(' ') || 'It stands there already.';
+    fresh && `${plural(fresh, 'partition')} had no committed offset, so the reset cannot be undone there.`,
+  ].filter(Boolean).join(' ') || 'The committed offsets do not change.';
 }
 
 const Target = ({ form, field, topics }) => html`
@@ -32,7 +33,7 @@ const Target = ({ form, field, topics }) => html`
     <label>
       <span>Topic</span>
       <select ...${field('topic')}>
-        <option value="">all</option>
+        <option value="">All topics</option>
         ${topics.map(topic => html`<option value=${topic}>${topic}</option>`)}
       </select>
     </label>
@@ -40,10 +41,10 @@ const Target = ({ form, field, topics }) => html`
   </div>
   <div class="fields">
     <label>
-      <span>Go to</span>
+      <span>Reset to</span>
       <select ...${field('to')}>${Object.entries(TARGETS).map(([to, label]) => html`<option value=${to}>${label}</option>`)}</select>
     </label>
-    ${form.to === 'time' && html`<${Field} label="Time" type="datetime-local" step="1" required ...${field('time')} />`}
+    ${form.to === 'time' && html`<${Field} label="Timestamp" type="datetime-local" step="1" required ...${field('time')} />`}
     ${form.to === 'offset' && html`<${Field} label="Offset" type="number" min="0" required ...${field('offset')} />`}
   </div>`;
 
@@ -51,13 +52,13 @@ export function Seek({ group, topics, onClose }) {
   const [form, field] = useForm({ to: 'time', time: toField(Date.now() - 3_600_000).slice(0, 16) });
   const [plan, setPlan] = useState({});
   const [before, setBefore] = useState();
-  const frame = { title: 'Set back or forward', onClose };
+  const frame = { title: 'Reset offsets', onClose };
 
   if (before) {
     return html`
-      <${Dialog} ...${frame} verb="Put them back as they were" run=${() => setOffsets(group, before)}
+      <${Dialog} ...${frame} verb="Restore previous offsets" run=${() => setOffsets(group, before)}
         disabled=${!before.length} shell=${before.map(offset => mlog('group seek', { group, ...offset })).join('\n')}>
-        <p role="status">The offsets are set. ${effect(plan.moves)} To go back later, keep the commands below.</p>
+        <p role="status">The offsets were reset. ${effect(plan.moves)} To restore the previous offsets later, save the commands below.</p>
       <//>`;
   }
 
@@ -72,12 +73,12 @@ export function Seek({ group, topics, onClose }) {
   };
   const target = { time: { at: iso(question.time) }, offset: { offset: form.offset } }[form.to] ?? { [form.to]: true };
   return html`
-    <${Dialog} ...${frame} stays verb=${moves ? 'Set offsets' : 'Look first'} run=${moves ? set : look}
+    <${Dialog} ...${frame} stays verb=${moves ? 'Reset offsets' : 'Preview'} run=${moves ? set : look}
       shell=${mlog('group seek', { ...scope, ...target, 'dry-run': !moves })}>
       <${Target} form=${form} field=${field} topics=${topics} />
       ${moves && html`
         <p class="finding note" role="status">${effect(moves)}</p>
-        <${Table} label="Now and then" columns=${MOVE_COLUMNS} rows=${moves.slice(0, SHOWN_MOVES)} />
-        ${moves.length > SHOWN_MOVES && html`<p class="quiet">and ${number(moves.length - SHOWN_MOVES)} more</p>`}`}
+        <${Table} label="Current and new offsets" columns=${MOVE_COLUMNS} rows=${moves.slice(0, SHOWN_MOVES)} />
+        ${moves.length > SHOWN_MOVES && html`<p class="quiet">and ${plural(moves.length - SHOWN_MOVES, 'more partition')}</p>`}`}
     <//>`;
 }

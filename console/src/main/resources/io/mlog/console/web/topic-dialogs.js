@@ -3,8 +3,9 @@ import { html } from './ui.js';
 import { go, topicUrl } from './address.js';
 import { command } from './api.js';
 import { Dialog, useForm } from './dialog.js';
-import { mlog, plural } from './format.js';
+import { plural } from './format.js';
 import { Field } from './parts.js';
+import { mlog } from './shell.js';
 
 export function CreateTopic({ onClose }) {
   const [{ configs, ...shape }, field] = useForm({ topic: '', partitions: '1', configs: '' });
@@ -12,14 +13,14 @@ export function CreateTopic({ onClose }) {
   const config = configs.split('\n').map(line => line.trim().replace(/\s*=\s*/, '='));
   return html`
     <${Dialog} title="Create a topic" verb="Create" run=${run} onClose=${onClose}
-      shell=${mlog('topic create', { ...shape, config })}>
+      shell=${mlog('topic create', { topic: shape.topic, partitions: shape.partitions, 'replication-factor': shape.replicas, config })}>
       <${Field} label="Name" required ...${field('topic')} />
       <div class="fields">
         <${Field} label="Partitions" type="number" min="1" ...${field('partitions')} />
-        <${Field} label="Replicas" type="number" min="1" placeholder="up to 3" ...${field('replicas')} />
+        <${Field} label="Replication factor" type="number" min="1" placeholder="default" ...${field('replicas')} />
       </div>
       <label>
-        <span>Settings, one a line</span>
+        <span>Topic configs, one per line</span>
         <textarea rows="2" placeholder="retention.ms=86400000" ...${field('configs')} />
       </label>
     <//>`;
@@ -31,7 +32,7 @@ export function ChangeConfig({ topic, config, onClose }) {
   return html`
     <${Dialog} title="Change ${config.name}" verb="Change" onClose=${onClose}
       run=${() => command('alter-topic', { topic }, line)} shell=${mlog('topic alter', { topic, config: line })}>
-      <${Field} label="Value, or nothing for the default" ...${field('value')} />
+      <${Field} label="Value (leave empty for the default)" ...${field('value')} />
     <//>`;
 }
 
@@ -40,8 +41,8 @@ export function AddPartitions({ summary, onClose }) {
   return html`
     <${Dialog} title="Add partitions" verb="Add" onClose=${onClose}
       run=${() => command('alter-topic', form)} shell=${mlog('topic alter', form)}>
-      <p>New records of a key may then go to another partition. Partitions cannot be taken away again.</p>
-      <${Field} label="Partitions in all" type="number" required min=${summary.partitions + 1} ...${field('partitions')} />
+      <p>Adding partitions can change the partition to which a key is written. Partitions cannot be removed later.</p>
+      <${Field} label="Total number of partitions" type="number" required min=${summary.partitions + 1} ...${field('partitions')} />
     <//>`;
 }
 
@@ -54,7 +55,7 @@ export function DeleteTopic({ summary: { name: topic, records }, onClose }) {
   return html`
     <${Dialog} title="Delete ${topic}" verb="Delete" danger disabled=${typed !== topic} run=${run} onClose=${onClose}
       shell=${mlog('topic delete', { topic })}>
-      <p>This deletes ${plural(records, 'record')} for good.</p>
-      <${Field} label="Type the topic's name" ...${field('typed')} />
+      <p>This permanently deletes the topic and its ${plural(records, 'record')}.</p>
+      <${Field} label="Type the topic name to confirm" ...${field('typed')} />
     <//>`;
 }

@@ -11,26 +11,26 @@ import { Records } from './records.js';
 import { AddPartitions, ChangeConfig, DeleteTopic } from './topic-dialogs.js';
 import { WriteRecord } from './write.js';
 
-const TABS = { '': 'Records', partitions: 'Partitions and readers', settings: 'Settings' };
+const TABS = { '': 'Records', partitions: 'Partitions and consumers', settings: 'Configs' };
 const VIEWS = new Map([['partitions', Partitions], ['settings', Settings], ['record', RecordPage]]);
 
 const totals = summary => [
-  `${plural(summary.records, 'record')} in ${bytes(summary.bytes)}`,
+  `${plural(summary.records, 'record')} (${bytes(summary.bytes)})`,
   plural(summary.partitions, 'partition'),
-  plural(summary.replicas, 'replica'),
-  summary.perSecond && `${number(summary.perSecond)} a second`,
+  `replication factor ${summary.replicas}`,
+  summary.perSecond && `${plural(summary.perSecond, 'record')} per second`,
 ].filter(Boolean).join(' · ');
 
 export function Topic({ topic, tab }) {
   const answer = useAnswer('topic', { topic });
   return html`
     <${Title} text=${topic}>
-      ${answer.data?.internal === false && html`<${Action} label="Write a record…" dialog=${WriteRecord} topic=${topic} />`}
+      ${answer.data?.internal === false && html`<${Action} label="Produce record…" dialog=${WriteRecord} topic=${topic} />`}
     <//>
     <${Answered} answer=${answer}>${({ summary, findings, internal }) => html`
       <p class="quiet">${totals(summary)}</p>
       <${Findings} of=${findings} own="topic" />
-      <nav class="tabs" aria-label="Views of the topic">${Object.entries(TABS).map(([path, label]) => html`
+      <nav class="tabs" aria-label="Topic views">${Object.entries(TABS).map(([path, label]) => html`
         <a href=${topicUrl(topic) + (path && `/${path}`)} aria-current=${path === tab ? 'page' : undefined}>${label}</a>`)}
       </nav>
       <${VIEWS.get(tab) ?? Records} topic=${topic} summary=${summary} internal=${internal} />`}
@@ -39,28 +39,28 @@ export function Topic({ topic, tab }) {
 
 function replicas({ replicas: all, isr, well }) {
   const lacking = all.filter(node => !isr.includes(node));
-  const without = lacking.length ? `, not ${lacking.join(', ')}` : '';
+  const without = lacking.length ? ` (missing: ${lacking.join(', ')})` : '';
   return html`<span class=${well ? '' : 'late'}>${isr.length} of ${all.length}${without}</span>`;
 }
 
 const PARTITION_COLUMNS = [
   ['Partition', row => row.partition],
   ['Leader', row => row.leader ?? html`<span class="late">none</span>`],
-  ['In sync', replicas],
-  ['Start', ({ log }) => log && number(log.start), 'number wide'],
-  ['Where readers stand', ({ log, readers }) => log && html`<${Track} ...${log} readers=${readers} />`, 'wide'],
-  ['End', ({ log }) => log && number(log.end), 'number'],
+  ['ISR', replicas],
+  ['Log start offset', ({ log }) => log && number(log.start), 'number wide'],
+  ['Committed offsets', ({ log, readers }) => log && html`<${Track} ...${log} readers=${readers} />`, 'wide'],
+  ['High watermark', ({ log }) => log && number(log.end), 'number'],
   ['Size', ({ log }) => log && bytes(log.bytes), 'number wide'],
 ];
 
 function Partitions({ topic }) {
   return html`
     <${Answered} answer=${useAnswer('partitions', { ...parameters(), topic })}>${({ partitions, readers }) => html`
-      <h2>Readers</h2>
+      <h2>Consumer groups</h2>
       ${readers.all
-        ? html`<${Table} label="Readers" columns=${GROUP_COLUMNS} rows=${readers.rows} id=${row => row.name} />`
-        : html`<p>No group has committed an offset here.</p>`}
-      ${readers.all > readers.rows.length && html`<p class="quiet">The furthest behind of ${number(readers.all)}.</p>`}
+        ? html`<${Table} label="Consumer groups" columns=${GROUP_COLUMNS} rows=${readers.rows} id=${row => row.name} />`
+        : html`<p>No consumer group has committed an offset for this topic.</p>`}
+      ${readers.all > readers.rows.length && html`<p class="quiet">Showing the ${readers.rows.length} of ${number(readers.all)} groups with the highest time lag.</p>`}
       <h2>Partitions</h2>
       <${Table} label="Partitions" columns=${PARTITION_COLUMNS} rows=${partitions.rows} />
       <${Paging} of=${partitions} />`}
@@ -69,8 +69,8 @@ function Partitions({ topic }) {
 
 function Settings({ topic, summary, internal }) {
   const columns = [
-    ['Setting', config => (config.source === 'topic' ? html`<strong>${config.name}</strong>` : config.name)],
-    ['From', config => config.source, 'wide'],
+    ['Config', config => (config.source === 'topic' ? html`<strong>${config.name}</strong>` : config.name)],
+    ['Source', config => config.source, 'wide'],
     ['Value', config => html`
       <div class="apart">
         <code>${config.value}</code>
@@ -85,7 +85,7 @@ function Settings({ topic, summary, internal }) {
         <${Action} label="Delete topic…" dialog=${DeleteTopic} summary=${summary} />
       </div>`}
     <${Answered} answer=${useAnswer('configs', { topic }, { everyMs: 10_000 })}>${configs => (configs.length
-      ? html`<${Table} label="Settings" columns=${columns} rows=${configs.toSorted(ownFirst)} id=${row => row.name} />`
-      : html`<p>You may not see its settings.</p>`)}
+      ? html`<${Table} label="Topic configs" columns=${columns} rows=${configs.toSorted(ownFirst)} id=${row => row.name} />`
+      : html`<p>You are not authorized to view the configs of this topic.</p>`)}
     <//>`;
 }

@@ -3,31 +3,32 @@ import { html } from './ui.js';
 import { parameters, topicUrl } from './address.js';
 import { useAnswer } from './api.js';
 import { Action } from './dialog.js';
-import { bytes, mlog, number } from './format.js';
+import { bytes, number } from './format.js';
 import { Answered, NameFilter, Paging, Shell, Table, Title } from './parts.js';
+import { mlog } from './shell.js';
 import { CreateTopic } from './topic-dialogs.js';
 
 export const TOPIC_COLUMNS = [
   ['Topic', topic => html`<a href=${topicUrl(topic.name)}>${topic.name}</a>`],
   ['Records', topic => number(topic.records), 'number'],
-  ['Per second', topic => (topic.perSecond === null ? '–' : number(topic.perSecond)), 'number wide'],
+  ['Records/s', topic => (topic.perSecond === null ? '–' : number(topic.perSecond)), 'number wide'],
   ['Size', topic => bytes(topic.bytes), 'number'],
 ];
 
 const COLUMNS = [
   ...TOPIC_COLUMNS,
   ['Partitions', topic => number(topic.partitions), 'number wide'],
-  ['Replicas', topic => topic.replicas, 'number wide'],
+  ['Replication factor', topic => topic.replicas, 'number wide'],
 ];
 
 export const NewTopic = () => html`<${Action} label="Create topic…" dialog=${CreateTopic} />`;
 
 export const NoTopics = () => html`
-  <p>No topic yet. Create one, or write a first record:</p>
-  <${Shell}>echo hello | ${mlog('producer connect', { topic: 'greetings' })}<//>`;
+  <p>No topics yet. Create a topic, or produce a record to create one automatically:</p>
+  <${Shell}>echo hello | ${mlog('produce greetings')}<//>`;
 
 export function Topics() {
-  const none = parameters().like ? html`<p>No topic has that in its name.</p>` : html`<${NoTopics} />`;
+  const none = parameters().like ? html`<p>No topic matches this filter.</p>` : html`<${NoTopics} />`;
   return html`
     <${Title} text="Topics"><${NewTopic} /><//>
     <${NameFilter} />

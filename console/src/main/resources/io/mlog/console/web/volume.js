@@ -28,7 +28,7 @@ export function Volume({ topic, before, onPick }) {
   return html`
     <div class="volume">
       <svg viewBox="0 0 ${bars.length} 1" preserveAspectRatio="none" tabindex="0" onKeyDown=${move}
-        role="slider" aria-label="Records written over time" aria-valuemin="0" aria-valuemax=${last}
+        role="slider" aria-label="Records produced over time" aria-valuemin="0" aria-valuemax=${last}
         aria-valuenow=${chosen} aria-valuetext=${told(chosen)}>
         ${bars.map((count, bar) => html`
           <g class=${bar > chosen ? 'later' : ''} onClick=${() => pick(bar)}>

@@ -3,31 +3,36 @@ import { html, useState } from './ui.js';
 import { go, parameters, recordUrl } from './address.js';
 import { command } from './api.js';
 import { Dialog, useForm } from './dialog.js';
-import { mlog, quoted, recordLine } from './format.js';
+import { recordLine } from './format.js';
+import { afterInput, joined, split } from './line-endings.js';
 import { Field } from './parts.js';
+import { mlog, quotedJson } from './shell.js';
 
 const LONGEST_COMMAND = 4000;
+const FORMS = { text: 'Text', base64: 'Base64', none: 'Null' };
 
 function editable(data) {
-  if (!data) return { form: 'none', typed: '' };
-  return data.base64 ? { form: 'base64', typed: data.base64 } : { form: 'text', typed: data.text };
+  if (!data) return { form: 'none', ...split('') };
+  return data.base64 ? { form: 'base64', ...split(data.base64) } : { form: 'text', ...split(data.text) };
 }
 
-function edited({ form, typed }) {
+function edited(data) {
+  const { form, typed } = data;
   if (form === 'none') return null;
-  return form === 'base64' && typed ? { base64: typed } : { text: typed };
+  return form === 'base64' && typed ? { base64: typed } : { text: joined(data) };
 }
 
-function DataField({ label, rows = 1, of: { form, typed }, onChange }) {
-  const type = event => onChange({ form: form === 'none' ? 'text' : form, typed: event.target.value });
+function DataField({ label, rows = 1, of: data, onChange }) {
+  const { form, typed } = data;
+  const type = event => onChange(afterInput(form === 'none' ? editable({ text: '' }) : data, event));
   return html`
     <div class="data">
       <label>
         <span>${label}</span>
         <textarea rows=${rows} spellcheck=${false} value=${form === 'none' ? '' : typed} onInput=${type} />
       </label>
-      <select aria-label="${label} as" value=${form} onInput=${event => onChange({ form: event.target.value, typed })}>
-        ${['text', 'base64', 'none'].map(each => html`<option value=${each}>${each}</option>`)}
+      <select aria-label="${label} format" value=${form} onInput=${event => onChange({ ...data, form: event.target.value })}>
+        ${Object.entries(FORMS).map(([each, name]) => html`<option value=${each}>${name}</option>`)}
       </select>
     </div>`;
 }
@@ -38,11 +43,11 @@ function Headers({ of: headers, onChange }) {
   return html`
     ${headers.map(({ key, value }, index) => html`
       <div class="fields">
-        <${Field} label="Header ${index + 1}" value=${key} onInput=${event => change(index, { key: event.target.value })} />
-        <${DataField} label="Its value" of=${value} onChange=${next => change(index, { value: next })} />
+        <${Field} label="Header ${index + 1} name" value=${key} onInput=${event => change(index, { key: event.target.value })} />
+        <${DataField} label="Header ${index + 1} value" of=${value} onChange=${next => change(index, { value: next })} />
         <button type="button" onClick=${() => onChange(headers.toSpliced(index, 1))}>Remove</button>
       </div>`)}
-    <div><button type="button" onClick=${add}>Add a header</button></div>`;
+    <div><button type="button" onClick=${add}>Add header</button></div>`;
 }
 
 export function WriteRecord({ topic, record = { value: { text: '' }, headers: [] }, onClose }) {
@@ -57,7 +62,7 @@ export function WriteRecord({ topic, record = { value: { text: '' }, headers: []
     headers: headers.map(header => ({ ...header, value: edited(header.value) })),
   });
   const producer = mlog('producer connect', { topic, input: 'json' });
-  const shell = line.length > LONGEST_COMMAND ? `${producer} < record.jsonl` : `printf '%s\\n' ${quoted(line)} | ${producer}`;
+  const shell = line.length > LONGEST_COMMAND ? `${producer} < record.jsonl` : `printf '%s\\n' ${quotedJson(line)} | ${producer}`;
 
   async function run() {
     const written = await command('write', { topic }, line);
@@ -65,10 +70,10 @@ export function WriteRecord({ topic, record = { value: { text: '' }, headers: []
   }
 
   return html`
-    <${Dialog} title="Write a record" verb="Write" run=${run} shell=${shell} onClose=${onClose}>
+    <${Dialog} title="Produce a record" verb="Produce" run=${run} shell=${shell} onClose=${onClose}>
       <${DataField} label="Key" of=${key} onChange=${setKey} />
       <${DataField} label="Value" rows="5" of=${value} onChange=${setValue} />
       <${Headers} of=${headers} onChange=${setHeaders} />
-      <${Field} label="Partition" type="number" min="0" placeholder="by the key" ...${field('partition')} />
+      <${Field} label="Partition" type="number" min="0" placeholder="automatic" ...${field('partition')} />
     <//>`;
 }

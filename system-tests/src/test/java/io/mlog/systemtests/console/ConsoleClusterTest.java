@@ -35,13 +35,13 @@ final class ConsoleClusterTest {
             browser.visit("http://" + cluster.node(1).address() + "/brokers")
                     .see("node-3")
                     .follow("Overview")
-                    .see("All is well");
+                    .see("No issues found");
 
             cluster.node(3).kill9();
 
             browser.see(
                             "1 partition can be neither read nor written; a replica is missing in 6 partitions")
-                    .see("1 thing to look at");
+                    .see("1 issue found");
             browser.follow("fragile").see("Not searched: partition");
             Await.until(
                     LIMIT,

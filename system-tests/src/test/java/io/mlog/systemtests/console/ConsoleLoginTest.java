@@ -59,8 +59,8 @@ final class ConsoleLoginTest {
                     .miss("salaries")
                     .follow("news")
                     .see("for all to read");
-            browser.press("Write a record…")
-                    .press("Write")
+            browser.press("Produce record…")
+                    .press("Produce")
                     .see("User:alice is not allowed")
                     .press("Close");
             browser.follow("Brokers")

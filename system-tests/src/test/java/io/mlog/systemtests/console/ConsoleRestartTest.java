@@ -22,16 +22,16 @@ final class ConsoleRestartTest {
             write(broker, "a pear");
             browser.visit("http://" + broker.address() + "/topics/live")
                     .press("Follow")
-                    .see("Following: 0 new");
+                    .see("Following: 0 new records");
             write(broker, "an apple");
-            browser.see("Following: 1 new");
+            browser.see("Following: 1 new record");
 
             broker.kill9();
-            browser.see("The broker does not answer");
+            browser.see("The broker is not responding");
             broker.start();
             write(broker, "a plum");
 
-            browser.see("a plum").see("an apple").see("Following: 2 new");
+            browser.see("a plum").see("an apple").see("Following: 2 new records");
         }
     }
 

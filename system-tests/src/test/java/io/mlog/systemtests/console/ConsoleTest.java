@@ -25,6 +25,7 @@ import io.mlog.systemtests.harness.JsonRpc;
 import io.mlog.systemtests.harness.KafkaClients;
 import io.mlog.systemtests.harness.Launch;
 import io.mlog.systemtests.harness.Ran;
+import java.net.URLEncoder;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -117,11 +118,11 @@ final class ConsoleTest {
 
     @Test
     void findsARecordByKeyAmongAHundredThousandByKeyboard() throws Exception {
-        visit("/topics/orders").see("\"order\":99999,").see("50 found in");
+        visit("/topics/orders").see("\"order\":99999,").see("50 matches so far in");
         browser.play("key", "/")
                 .play("type", "customer-17")
                 .play("key", "Enter")
-                .see("20 found in all 100,000");
+                .see("Search complete: 20 matches in 100,000 offsets");
         browser.play("openSecondRecordByKeys").see("\"order\": 90017").see("\"total\": 57.50");
         browser.play("picture", picture("records"), "dark").accessible();
         assertThat(Files.readAllLines(download("Download matches")))
@@ -129,7 +130,7 @@ final class ConsoleTest {
                 .first()
                 .asString()
                 .contains("\"offset\":4,", "trace");
-        browser.follow("Link").miss("found in").see("partition 1, offset 22504");
+        browser.follow("Permalink").miss("matches in").see("partition 1, offset 22504");
     }
 
     @Test
@@ -137,20 +138,20 @@ final class ConsoleTest {
         visit("/topics/orders")
                 .fill("Contains", "ORDER\":4711,")
                 .press("Search")
-                .see("1 found in all")
+                .see("Search complete: 1 match in")
                 .see("customer-4711");
         browser.fill("Contains", "")
-                .fill("Field of JSON", "order=12")
+                .fill("JSON field", "order=12")
                 .press("Search")
                 .see("\"order\":12,")
-                .see("1 found in all");
-        browser.fill("Field of JSON", "")
-                .unfold("Header, time")
+                .see("Search complete: 1 match in");
+        browser.fill("JSON field", "")
+                .unfold("More filters")
                 .fill("Header", "trace=ff")
                 .press("Search")
                 .see("\"order\":255,")
                 .accessible();
-        browser.open("/topics/orders").press("Search further back").see("100 found in");
+        browser.open("/topics/orders").press("Search older records").see("100 matches so far in");
         long first = admin.inspect().volume("orders", 60).bars().getFirst();
         browser.play("pickFirstBar")
                 .see("\"order\":" + (first - 1) + ",")
@@ -203,10 +204,10 @@ final class ConsoleTest {
                 .see("No records yet")
                 .fill("Contains", "apple")
                 .press("Follow")
-                .see("Following: 0 new");
+                .see("Following: 0 new records");
         write("live", NewRecord.of("a pear"));
         write("live", NewRecord.of("an apple"));
-        browser.see("an apple").see("Following: 2 new").miss("a pear");
+        browser.see("an apple").see("Following: 2 new records").miss("a pear");
     }
 
     @Test
@@ -214,18 +215,15 @@ final class ConsoleTest {
         visit("/")
                 .see("signs of life come from billing-1")
                 .see("no member reads 4 partitions")
-                .see("2 things to look at")
+                .see("2 issues found")
                 .see("2 topics")
-                .see("3 groups");
+                .see("3 consumer groups");
         browser.play("picture", picture("overview"), "light").accessible();
-        browser.follow("Groups").see("What holds it back").accessible();
-        browser.follow("billing").see("4,000 records behind").accessible();
-        browser.press("Set back or forward…")
-                .press("Look first")
-                .see("stop them first")
-                .press("Close");
-        browser.follow("record 21,000").see("\"order\": 84003");
-        browser.follow("Partitions and readers").see("nightly-report").accessible();
+        browser.follow("Consumer groups").see("Cause of lag").accessible();
+        browser.follow("billing").see("Lag: 4,000 records").accessible();
+        browser.press("Reset offsets…").press("Preview").see("stop them first").press("Close");
+        browser.follow("21,000").see("\"order\": 84003");
+        browser.follow("Partitions and consumers").see("nightly-report").accessible();
         assertThat(mlog("why", "group", "billing", "--output", "json").out())
                 .containsOnlyOnce("\"cause\":\"MEMBER_STALLED\"");
         assertThat(mlog("why", "cluster").out()).containsOnlyOnce("no member reads 4 partitions");
@@ -235,18 +233,18 @@ final class ConsoleTest {
     @Test
     void setsAGroupBackAndForwardAgain() throws Exception {
         place("mailer", 20_000, 15_000);
-        visit("/groups?name=mailer").press("Set back or forward…").play("choose", "Go to", "start");
-        browser.press("Look first").see("75,000 records will be read again").accessible();
+        visit("/groups?name=mailer").press("Reset offsets…").play("choose", "Reset to", "start");
+        browser.press("Preview").see("75,000 records will be consumed again").accessible();
         assertThat(admin.inspect().lag("mailer").records()).isEqualTo(25_000);
-        browser.press("Set offsets").see("The offsets are set");
+        browser.press("Reset offsets").see("The offsets were reset");
         assertThat(admin.inspect().lag("mailer").records()).isEqualTo(100_000);
-        browser.press("Put them back as they were").play("closed").see("25,000 records behind");
-        browser.press("Set back or forward…")
-                .play("choose", "Go to", "end")
-                .press("Look first")
+        browser.press("Restore previous offsets").play("closed").see("Lag: 25,000 records");
+        browser.press("Reset offsets…")
+                .play("choose", "Reset to", "end")
+                .press("Preview")
                 .see("25,000 records will be skipped");
         runShownCommand();
-        browser.press("Close").see("Up to date");
+        browser.press("Close").see("No lag");
     }
 
     @Test
@@ -261,7 +259,7 @@ final class ConsoleTest {
                     () -> threads.addAll(empty.threadNames()));
             assertThat(threads)
                     .noneMatch(name -> name.matches("mlog-(console|admin|search|lookup|sums).*"));
-            browser.visit("http://" + empty.address()).see("All is well").see("No topic yet");
+            browser.visit("http://" + empty.address()).see("No issues found").see("No topics yet");
             browser.press("Create topic…")
                     .fill("Name", "a b")
                     .press("Create")
@@ -272,16 +270,19 @@ final class ConsoleTest {
                     .see("--topic first --partitions 2")
                     .press("Create")
                     .see("No records yet");
-            browser.press("Write a record…").fill("Value", "hello").press("Write").see("offset 0");
-            browser.follow("Overview").see("All is well");
+            browser.press("Produce record…")
+                    .fill("Value", "hello")
+                    .press("Produce")
+                    .see("offset 0");
+            browser.follow("Overview").see("No issues found");
             empty.kill9();
-            browser.see("The broker does not answer").miss("All is well").see("1 record in");
+            browser.see("The broker is not responding").miss("No issues found").see("1 record (");
             empty.start();
-            browser.see("All is well")
+            browser.see("No issues found")
                     .follow("first")
-                    .follow("Settings")
+                    .follow("Configs")
                     .press("Change retention.ms");
-            browser.fill("Value, or nothing for the default", "7654321")
+            browser.fill("Value (leave empty for the default)", "7654321")
                     .press("Change")
                     .play("closed")
                     .see("7654321")
@@ -289,9 +290,9 @@ final class ConsoleTest {
             browser.press("Add partitions…").press("Add").see("3 partitions");
             browser.press("Delete topic…")
                     .play("disabled", "Delete")
-                    .fill("Type the topic's name", "first")
+                    .fill("Type the topic name to confirm", "first")
                     .press("Delete")
-                    .see("No topic yet");
+                    .see("No topics yet");
         }
     }
 
@@ -309,15 +310,15 @@ final class ConsoleTest {
         visit("/topics")
                 .see(topic)
                 .accessible()
-                .follow("Groups")
+                .follow("Consumer groups")
                 .follow(markup)
-                .see("record 0")
+                .see("Lag: 1 record")
                 .play("noMarkupRan");
-        browser.follow("record 0")
+        browser.follow("0")
                 .see(markup + "=" + markup)
                 .play("noMarkupRan")
                 .accessible()
-                .press("Write again…")
+                .press("Edit and resend…")
                 .accessible();
         runShownCommand();
         assertWrittenAgain(topic);
@@ -333,18 +334,68 @@ final class ConsoleTest {
                         Bytes.utf8(value),
                         List.of(new RecordHeader("none", null))));
         visit("/topics/large")
-                .unfold("Header, time")
+                .unfold("More filters")
                 .play("tick", "Hexadecimal key")
-                .fill("Key is", "00ff08")
+                .fill("Key equals", "00ff08")
                 .press("Search")
-                .see("0 found in all 1");
-        browser.fill("Key is", "00 ff 07")
+                .see("Search complete: 0 matches in 1 offset");
+        browser.fill("Key equals", "00 ff 07")
                 .press("Search")
                 .unfold("hex 00 ff 07")
-                .see("The beginning of 1.0 MB");
-        assertThat(download("Download 1.0 MB")).hasBinaryContent(value.getBytes(UTF_8));
-        browser.press("Write again…").press("Write").see("offset 1");
+                .see("Download the value to get all 1.0 MB");
+        assertThat(download("Download value (1.0 MB)")).hasBinaryContent(value.getBytes(UTF_8));
+        browser.press("Edit and resend…").press("Produce").see("offset 1");
         assertWrittenAgain("large");
+    }
+
+    @Test
+    void editingKeepsTheLineEndingsThatWereNotEdited() throws Exception {
+        write("endings", textRecord("k\r\nk", "a\r\nb\nc\rd\r\n\n\re\r\n\nf", "h\rh\r\n"));
+        visit("/topics/endings/record?partition=0&offset=0").press("Edit and resend…");
+        // A new line ends with CRLF where all others do, and otherwise with LF.
+        browser.play("caret", "Key", "3").play("key", "Enter").play("type", "new");
+        browser.play("caret", "Header 1 value", "1").play("type", "12").play("key", "Enter");
+        // Only the caret tells which of several adjacent endings is deleted or added.
+        browser.play("caret", "Value", "12").play("key", "Enter");
+        browser.play("caret", "Value", "9").play("key", "Backspace");
+        browser.play("caret", "Value", "0").play("type", "xy");
+        browser.play("caret", "Value", "8").play("key", "Backspace").play("key", "Control+z");
+        runShownCommand();
+        browser.press("Produce").see("offset 2");
+
+        NewRecord edited =
+                textRecord("k\r\nk\r\nnew", "xya\r\nb\nc\rd\r\n\re\r\n\n\nf", "h12\n\rh\r\n");
+        for (long offset = 1; offset <= 2; offset++) {
+            FetchedRecord stored =
+                    admin.fetch(new TopicPartition("endings", 0), offset).orElseThrow();
+            assertThat(new NewRecord(stored.key(), stored.value(), stored.headers()))
+                    .isEqualTo(edited);
+        }
+    }
+
+    @Test
+    void shownCommandsActOnExactlyTheNameThatAClientChose() throws Exception {
+        for (String group :
+                List.of("-x y", "@pom.xml", "it's $(false)\\ !!\n\t\033[2J\r\u202e\u00a0ä\n")) {
+            place(group, 0, 0);
+            previewResetToLatest(group);
+            assertThat(shownCommand()).content(UTF_8).matches("mlog [ -~ä]+");
+            runShownCommand("bash");
+            assertThat(admin.inspect().lag(group).records()).isZero();
+        }
+        place("billing\0x", 0, 0);
+        previewResetToLatest("billing\0x");
+        assertThat(shownCommand()).content(UTF_8).startsWith("# No command");
+    }
+
+    @Test
+    void aShownCommandProducesInvisibleCharactersWithoutContainingThem() throws Exception {
+        String text = "it's \u007f\u009b\u202e\u00a0\udb40\udc01";
+        write("-invisible", textRecord(text, text, text));
+        visit("/topics/-invisible/record?partition=0&offset=0").press("Edit and resend…");
+        assertThat(shownCommand()).content(UTF_8).matches("[ -~]+");
+        runShownCommand();
+        assertWrittenAgain("-invisible");
     }
 
     @Test
@@ -364,12 +415,17 @@ final class ConsoleTest {
             assertThat(admin.inspect().lag("auditor").findings())
                     .extracting(Finding::cause)
                     .containsExactly("AT_TRANSACTION");
-            visit("/topics/ledger").see("A transaction has been open").see("1 found in all 2");
+            visit("/topics/ledger")
+                    .see("A transaction has been open")
+                    .see("Search complete: 1 match in 2 offsets");
             producer.abortTransaction();
         }
         Await.until(
                 LIMIT, "the end of the lag", () -> admin.inspect().lag("auditor").records() == 0);
-        browser.press("Search").see("1 found in all 4").see("kept").miss("regretted");
+        browser.press("Search")
+                .see("Search complete: 1 match in 4 offsets")
+                .see("kept")
+                .miss("regretted");
     }
 
     @Test
@@ -379,7 +435,7 @@ final class ConsoleTest {
             guarded.start();
             browser.visit("http://" + guarded.address())
                     .see("read-only")
-                    .see("All is well")
+                    .see("No issues found")
                     .miss("Create topic…")
                     .play("refused", "/api/create-topic?topic=slip");
         }
@@ -389,7 +445,7 @@ final class ConsoleTest {
     void theOnlyBrokerMayNotBeStopped() throws Exception {
         visit("/brokers").unfold("No").see("would have no leader").accessible();
         browser.follow("node-1")
-                .fill("Part of the name", "console")
+                .fill("Filter by name", "console")
                 .see("The pages for browsers")
                 .accessible();
     }
@@ -470,10 +526,39 @@ final class ConsoleTest {
                 .ok();
     }
 
+    private static NewRecord textRecord(String key, String value, String header) {
+        return new NewRecord(
+                Bytes.utf8(key),
+                Bytes.utf8(value),
+                List.of(new RecordHeader("note", Bytes.utf8(header))));
+    }
+
+    private void previewResetToLatest(String group) throws Exception {
+        visit("/groups?name=" + URLEncoder.encode(group, UTF_8))
+                .press("Reset offsets…")
+                .play("choose", "Reset to", "end")
+                .press("Preview")
+                .see("100,000 records will be skipped");
+    }
+
+    private Path shownCommand() throws Exception {
+        Path script = folder.resolve("shown.sh");
+        browser.play("saveCommand", script.toString());
+        return script;
+    }
+
     private void runShownCommand() throws Exception {
-        String script = folder.resolve("shown.sh").toString();
-        browser.play("saveCommand", script);
-        Commands.run(LIMIT, Launch.of("sh", "-e", script)).ok();
+        runShownCommand("sh");
+    }
+
+    private void runShownCommand(String shell) throws Exception {
+        String path = Checkout.root().resolve("bin") + ":" + System.getenv("PATH");
+        Commands.run(
+                        LIMIT,
+                        Launch.of(shell, "-e", shownCommand().toString())
+                                .env("PATH", path)
+                                .env("LC_ALL", "C.UTF-8"))
+                .ok();
     }
 
     private Path download(String text) throws Exception {

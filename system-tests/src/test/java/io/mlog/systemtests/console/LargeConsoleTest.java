@@ -52,18 +52,18 @@ final class LargeConsoleTest {
             browser.visit("http://" + large.address())
                     .see("10,000 partitions")
                     .follow("wide")
-                    .see("50 found in")
-                    .press("Search further back")
-                    .see("100 found in");
-            browser.fill("Key is", "key-7777")
+                    .see("50 matches so far in")
+                    .press("Search older records")
+                    .see("100 matches so far in");
+            browser.fill("Key equals", "key-7777")
                     .press("Search")
-                    .see("1 found in all 10,000")
+                    .see("Search complete: 1 match in 10,000 offsets")
                     .see("7777@0");
-            browser.follow("Partitions and readers")
+            browser.follow("Partitions and consumers")
                     .follow("Next")
                     .see("201 to 400 of 10,000")
                     .follow("reader")
-                    .see("10,000 records behind");
+                    .see("Lag: 10,000 records");
         }
     }
 }

@@ -1,0 +1,35 @@
+// Commands to paste into a shell. Clients choose the names in them, so every value is quoted as data.
+
+/** Characters that a terminal may interpret, or that are invisible or change when they are copied. */
+const INVISIBLE = /(?! )[\p{Cc}\p{Cf}\p{Z}]/gu;
+
+const octal = character =>
+  Array.from(new TextEncoder().encode(character), byte => `\\${byte.toString(8).padStart(3, '0')}`).join('');
+
+/** One shell word on one line. Quotes inside $'…' are octal, so a shell without that syntax runs nothing of it. */
+function quoted(word) {
+  if (/^[\w.,:/@+-][\w.,:=/@+-]*$/.test(word)) return word;
+  if (word.search(INVISIBLE) < 0) return `'${word.replaceAll("'", "'\\''")}'`;
+  return `$'${word.replace(/['\\]/g, octal).replace(INVISIBLE, octal)}'`;
+}
+
+/** A line of JSON as one shell word. JSON has escapes of its own, which work in every shell. */
+export function quotedJson(json) {
+  const escaped = unit => `\\u${unit.charCodeAt(0).toString(16).padStart(4, '0')}`;
+  return quoted(json.replace(INVISIBLE, character => character.replace(/[^]/g, escaped)));
+}
+
+/** The value is attached with "=" if it would otherwise look like a flag or an argument file. */
+const option = (flag, value) => `--${flag}${/^[-@]/.test(value) ? '=' : ' '}${quoted(value)}`;
+
+/** A command with the flags that have a value: true is a flag without an argument, and a list repeats its flag. */
+export function mlog(words, flags) {
+  const port = location.port || (location.protocol === 'https:' ? 443 : 80);
+  const given = Object.entries({ addrs: `${location.hostname}:${port}`, ...flags })
+    .flatMap(([flag, values]) => [values].flat().map(value => [flag, value]))
+    .filter(([, value]) => value || value === 0);
+  // A shell would cut the value at the NUL, and the command would act on a different name.
+  if (given.some(([, value]) => String(value).includes('\0'))) return '# No command can pass a NUL character as an argument.';
+  const options = given.map(([flag, value]) => (value === true ? `--${flag}` : option(flag, String(value))));
+  return ['mlog', words, ...options].join(' ');
+}
