@@ -17,8 +17,8 @@ import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
 /**
- * Every ordinary row of the client matrix on one broker, and that docs/guides/kafka-clients.md says
- * what was run. {@code -Dmlog.clients.write=true} writes the page's list anew.
+ * Every ordinary row of the client matrix on one broker, and that docs/reference/tested-clients.md
+ * says what was run. {@code -Dmlog.clients.write=true} writes the page's list anew.
  */
 @Timeout(300)
 class ClientMatrixTest {
@@ -66,7 +66,8 @@ class ClientMatrixTest {
             ClientsPage.write(lines);
         }
         assertThat(ClientsPage.written())
-                .as("docs/guides/kafka-clients.md; -Dmlog.clients.write=true writes its list anew")
+                .as(
+                        "docs/reference/tested-clients.md; -Dmlog.clients.write=true regenerates its list")
                 .isEqualTo(lines);
     }
 }

@@ -11,9 +11,9 @@ import java.util.Map;
 import java.util.Optional;
 import org.opentest4j.TestAbortedException;
 
-/** The list of docs/guides/kafka-clients.md: a line for each row, between two marks. */
+/** The list of docs/reference/tested-clients.md: a line for each row, between two marks. */
 final class ClientsPage {
-    private static final Path FILE = Checkout.root().resolve("docs/guides/kafka-clients.md");
+    private static final Path FILE = Checkout.root().resolve("docs/reference/tested-clients.md");
     private static final String BEGIN = "<!-- rows, written by ClientMatrixTest -->\n";
     private static final String END = "<!-- end of rows -->\n";
 

@@ -26,15 +26,15 @@ final class ConnectRows {
         return List.of(
                 Row.works(
                         Client.CONNECT,
-                        "standalone, file source and file sink",
+                        "standalone mode, file source and file sink",
                         ConnectRows::standalone),
                 Row.works(
                         Client.CONNECT,
-                        "distributed, file source and file sink; a new worker goes on",
+                        "distributed mode, file source and file sink, resumed by a new worker",
                         ConnectRows::distributed),
                 Row.works(
                                 Client.CONNECT,
-                                "exactly.once.source.support=enabled, killed with -9 behind a commit and in a transaction",
+                                "exactly.once.source.support=enabled, killed with SIGKILL after a commit and during a transaction",
                                 ConnectRows::exactlyOnce)
                         .slow());
     }

@@ -47,10 +47,10 @@ final class JavaAdminRows {
                         "describeConfigs, incrementalAlterConfigs, listConfigResources",
                         JavaAdminRows::configs),
                 row(
-                        "topic settings as Debezium's and Spring's manuals have them",
+                        "topic configs from the Debezium and Spring documentation",
                         JavaAdminRows::documentedConfigs),
                 row(
-                        "the broker settings that Strimzi's operator and Debezium read",
+                        "broker configs that the Strimzi operator and Debezium read",
                         JavaAdminRows::brokerConfigs),
                 row("deleteRecords", JavaAdminRows::deletesRecords),
                 row(

@@ -25,15 +25,15 @@ final class JavaConsumerRows {
         return List.of(
                 Row.works(
                         Client.JAVA,
-                        "consumer with assign, seek, seekToBeginning, seekToEnd",
+                        "consumer: assign, seek, seekToBeginning, seekToEnd",
                         JavaConsumerRows::seeks),
                 Row.works(
                         Client.JAVA,
-                        "consumer, offsetsForTimes, beginningOffsets, endOffsets",
+                        "consumer: offsetsForTimes, beginningOffsets, endOffsets",
                         JavaConsumerRows::offsets),
                 Row.works(
                         Client.JAVA,
-                        "consumer, partitionsFor and listTopics",
+                        "consumer: partitionsFor, listTopics",
                         JavaConsumerRows::topics));
     }
 

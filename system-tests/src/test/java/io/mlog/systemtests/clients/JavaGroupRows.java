@@ -33,16 +33,20 @@ final class JavaGroupRows {
 
     static List<Row> rows() {
         return List.of(
-                consumer("subscribe, two members, classic", stage -> share(stage, CLASSIC)),
+                consumer(
+                        "subscribe, two members, group.protocol=classic",
+                        stage -> share(stage, CLASSIC)),
                 consumer("cooperative-sticky assignor", JavaGroupRows::cooperates),
-                consumer("static member, classic", stage -> keepsItsPlace(stage, CLASSIC)),
+                consumer(
+                        "static member, group.protocol=classic",
+                        stage -> keepsItsPlace(stage, CLASSIC)),
                 consumer(
                         "subscribe, two members, group.protocol=consumer (KIP-848)",
                         stage -> share(stage, KIP_848)),
                 consumer(
                         "static member, group.protocol=consumer",
                         stage -> keepsItsPlace(stage, KIP_848)),
-                consumer("subscribe to a pattern, classic", JavaGroupRows::matches),
+                consumer("subscribe to a pattern, group.protocol=classic", JavaGroupRows::matches),
                 consumer(
                         "subscribe to a SubscriptionPattern, group.protocol=consumer",
                         JavaGroupRows::matchesAtTheBroker),

@@ -26,11 +26,11 @@ final class JavaProducerRows {
         return List.of(
                 Row.works(
                         Client.JAVA,
-                        "producer with its defaults, keys over 3 partitions",
+                        "producer with default settings, keyed records on 3 partitions",
                         JavaProducerRows::withDefaults),
                 Row.works(
                         Client.JAVA,
-                        "idempotent producer, 5 requests in flight: order and offsets",
+                        "idempotent producer keeps order and offsets with 5 requests in flight",
                         stage -> inOrder(stage, inFlight())),
                 Row.works(Client.JAVA, "producer with acks=0", JavaProducerRows::unacknowledged)
                         .onWholeCluster(),

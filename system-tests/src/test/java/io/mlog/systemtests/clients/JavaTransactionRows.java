@@ -28,20 +28,22 @@ final class JavaTransactionRows {
     static List<Row> rows() {
         return List.of(
                 row(
-                        "commit and abort over 3 partitions, read_committed and read_uncommitted",
+                        "commit and abort across 3 partitions, read_committed and read_uncommitted",
                         JavaTransactionRows::commitsAndAborts),
                 row(
-                        "a second producer with the same id fences the first, and so does fenceProducers",
+                        "fencing by a second producer with the same transactional.id, and by fenceProducers",
                         JavaTransactionRows::fences),
                 // A restart may take longer than the time-out of the transaction that is to
                 // succeed.
-                row("one times out, and its producer goes on", JavaTransactionRows::timesOut)
+                row(
+                                "the producer continues after a transaction times out",
+                                JavaTransactionRows::timesOut)
                         .onWholeCluster(),
                 row(
-                        "sendOffsetsToTransaction twice in one, requireStable",
+                        "sendOffsetsToTransaction twice in one transaction, requireStable",
                         JavaTransactionRows::sendsOffsets),
                 row(
-                        "committed by a new producer that is given id and epoch, as by Flink's sink",
+                        "a new producer commits with a saved producer ID and epoch, as Flink's sink does",
                         JavaTransactionRows::resumes));
     }
 

@@ -21,12 +21,12 @@ final class KcatRows {
         return List.of(
                 Row.works(
                         Client.KCAT,
-                        "-P and -C, every codec",
+                        "-P and -C: produce and consume with every compression codec",
                         KcatRows::producesAndConsumesEveryCodec),
-                Row.works(Client.KCAT, "-L, the cluster and its topics", KcatRows::lists)
+                Row.works(Client.KCAT, "-L: list brokers and topics", KcatRows::lists)
                         .onWholeCluster(),
-                Row.works(Client.KCAT, "-Q, offsets by time", KcatRows::queries),
-                Row.works(Client.KCAT, "-G, as a member of a group", KcatRows::readsAsMember));
+                Row.works(Client.KCAT, "-Q: query offsets by timestamp", KcatRows::queries),
+                Row.works(Client.KCAT, "-G: consume in a consumer group", KcatRows::readsAsMember));
     }
 
     private static void producesAndConsumesEveryCodec(Stage stage) throws Exception {

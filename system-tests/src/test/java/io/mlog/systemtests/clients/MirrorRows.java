@@ -34,7 +34,7 @@ final class MirrorRows {
         return List.of(
                 Row.works(
                         Client.CONNECT,
-                        "MirrorMaker 2: topics with their configs, records, offsets of groups",
+                        "MirrorMaker 2: topics, topic configs, records and committed offsets",
                         MirrorRows::mirror));
     }
 

@@ -43,10 +43,10 @@ final class NodeRows {
                         "admin: topics, partitions, metadata",
                         stage -> administers(stage, PLATFORMATIC)),
                 platformatic(
-                        "consumer in a group, classic",
+                        "consumer in a group, classic protocol",
                         stage -> readsAsMember(stage, PLATFORMATIC, "group-classic")),
                 platformatic(
-                        "consumer in a group, KIP-848",
+                        "consumer in a group, consumer protocol (KIP-848)",
                         stage -> readsAsMember(stage, PLATFORMATIC, "group-consumer")));
     }
 

@@ -31,7 +31,7 @@ final class PythonRows {
                         "admin: topics, partitions, configs",
                         stage -> administers(stage, PythonSpeaker.Library.KAFKA_PYTHON)),
                 kafkaPython(
-                        "admin: list, describe and delete groups, their offsets",
+                        "admin: list, describe and delete groups, list committed offsets",
                         PythonRows::administersGroups),
                 confluent(
                         "idempotent producer, consumer with assign",

@@ -16,7 +16,7 @@ import org.apache.kafka.common.TopicPartition;
  */
 final class ScriptTransactions {
     static final String WHAT =
-            "transactions beside Java's: commit, abort, fenced, offsets, read_committed";
+            "transactions together with a Java client: commit, abort, fencing, offsets, read_committed";
 
     private ScriptTransactions() {}
 

@@ -26,16 +26,16 @@ final class StreamsRows {
     static List<Row> rows() {
         return List.of(
                 row(
-                        "word count, at least once; goes on from its changelog after a restart",
+                        "at-least-once word count, restored from its changelog after a restart",
                         stage -> counts(stage, "classic")),
                 row(
-                        "the same with group.protocol=streams (KIP-1071)",
+                        "at-least-once word count with group.protocol=streams (KIP-1071)",
                         stage -> counts(stage, "streams")),
                 row(
-                        "exactly_once_v2, killed with -9 in the middle of a transaction",
+                        "exactly_once_v2, killed with SIGKILL during a transaction",
                         stage -> countsOnce(stage, "classic")),
                 row(
-                                "exactly_once_v2 with group.protocol=streams, killed the same way",
+                                "exactly_once_v2 with group.protocol=streams, killed with SIGKILL during a transaction",
                                 stage -> countsOnce(stage, "streams"))
                         .slow());
     }

@@ -30,7 +30,7 @@ final class ToolOperationRows {
                                 ToolOperationRows::reassigns)
                         .onWholeCluster(),
                 row(
-                                "kafka-reassign-partitions --generate, --execute, and back by its rollback file",
+                                "kafka-reassign-partitions --generate, --execute, and a rollback with the saved assignment",
                                 ToolOperationRows::rollsBack)
                         .onWholeCluster(),
                 row("kafka-verifiable-producer", ToolOperationRows::verifiableProducer)

@@ -22,9 +22,9 @@ final class ToolRows {
                 row(
                         "kafka-topics --create, --list, --describe, --alter, --delete",
                         ToolRows::topics),
-                row("kafka-configs --describe, --alter of a topic", ToolRows::configs),
+                row("kafka-configs --describe, --alter for a topic", ToolRows::configs),
                 row(
-                        "kafka-configs --describe, --alter of a broker, of all brokers and of a group",
+                        "kafka-configs --describe, --alter for one broker, all brokers and a group",
                         ToolRows::otherConfigs),
                 row("kafka-get-offsets", ToolRows::offsets),
                 row("kafka-delete-records", ToolRows::deletesRecords),
