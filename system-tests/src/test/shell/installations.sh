@@ -1,9 +1,14 @@
 #!/bin/bash
-# installations.sh SCENE PAGE OLD NEW: does what docs/getting-started/install.md (PAGE) tells, word by word, on machines of its own, with
-# the packages in the folders OLD and NEW, while a client writes; and counts what was acknowledged. Exit code 0: all is
-# there. Needs the namespaces that machines.sh names.
+# installations.sh SCENE CHECKOUT OLD NEW: runs the manual's commands for installation, upgrade and backup on machines of
+# its own, with the packages in the directories OLD and NEW, while a client produces. Exits with 0 if every acknowledged
+# record can be read afterwards. Needs the namespaces that machines.sh names.
 set -euo pipefail
-scene=$1 page=$2 old=$3 new=$4
+scene=$1 checkout=$2 old=$3 new=$4
+install=$checkout/docs/getting-started/install.md
+containers=$checkout/docs/operations/containers.md
+growing=$checkout/docs/operations/growing-a-cluster.md
+upgrade=$checkout/docs/operations/upgrade.md
+backup=$checkout/docs/operations/backup.md
 as_admin=MLOG_CLIENT_CONFIG=/root/mlog-secure/clients/admin/client.conf # as the page exports it
 . "$(dirname -- "$0")/machines.sh"
 
@@ -71,34 +76,34 @@ server() { # install, let others in, upgrade under load, back up, lose everythin
   client_machine
   machine log1 1
   download log1 "$old"/*.deb
-  follow log1 "$page" "Debian and Ubuntu"
+  follow log1 "$install" "Install on Debian or Ubuntu"
   own_java
-  follow log1 "$page" "Let others in"
+  follow log1 "$install" "With TLS and authentication"
   admit_client log1 /root/mlog-secure
   on log1 cp /etc/mlog/mlog.conf /tmp/configuration
 
   write log1:9094 1
   download log1 "$new"/*.deb
-  follow log1 "$page" "Upgrade"
+  follow log1 "$upgrade" "Upgrade the Debian package"
   stop_writing
   all_there log1:9094
   on log1 sh -c 'cmp /etc/mlog/mlog.conf /tmp/configuration && dpkg -s mlog' | grep -Fx "Version: $(dpkg-deb -f "$new"/*.deb Version)"
 
-  follow log1 "$page" "Back up"
+  follow log1 "$backup" "Back up a broker"
   serves log1 10.94.0.1:9094
   echo later | client producer connect --addrs log1:9094 --topic later
-  follow log1 "$page" "Restore"
+  follow log1 "$backup" "Restore a broker"
   serves log1 10.94.0.1:9094
   all_there log1:9094
 
   [ -z "$(on log1 find /etc/mlog/ /var/lib/mlog/raft mlog-backup.tar.gz -type f -perm /077 -not -name 'log_inprogress*' -not -name 'raft-meta*')" ]
 
-  follow log1 "$page" "Uninstall"
+  follow log1 "$install" "Remove the package"
   on log1 sh -c '[ ! -e /usr/lib/mlog ] && [ ! -e /run/mlog.pid ] && cmp /etc/mlog/mlog.conf /tmp/configuration'
-  follow log1 "$page" "Debian and Ubuntu" $as_admin
+  follow log1 "$install" "Install on Debian or Ubuntu" $as_admin
   serves log1 10.94.0.1:9094
   all_there log1:9094
-  follow log1 "$page" "For good"
+  follow log1 "$install" "Remove the configuration and all data"
   on log1 sh -c '[ ! -e /etc/mlog ] && [ ! -e /var/lib/mlog ] && ! getent passwd mlog'
 }
 
@@ -109,24 +114,26 @@ cluster() { # three servers, upgraded one after the other under load
     machine log$n $n
     printf '#!/bin/sh\n' >"$layers/log$n/root/usr/bin/nice" # no ahead-of-time caches, which would take most of the time
     download log$n "$old"/*.deb
-    follow log$n "$page" "Debian and Ubuntu"
+    follow log$n "$install" "Install on Debian or Ubuntu"
     if [ $n = 1 ]; then
-      follow log1 "$page" "Let others in"
+      follow log1 "$install" "With TLS and authentication"
       admit_client log1 /root/mlog-secure
-      follow log1 "$page" "Make three servers a cluster"
+      follow log1 "$growing" "Prepare the configuration"
     else
       carry log1 /root/mlog-secure/log$n log$n
-      sed "s/log2/log$n/" "$page" >"$layers/page"
-      follow log$n "$layers/page" "Join a cluster"
+      sed "s/log2/log$n/" "$growing" >"$layers/page"
+      follow log$n "$layers/page" "Join each new server"
     fi
     serves log$n 127.0.0.1:9094
   done
   wait_for 60 "three brokers in service" three_in_service
-  follow log1 "$page" "Copy the topics from before" $as_admin
+  follow log1 "$growing" "Replicate the existing topics"
   write $brokers 3
   for n in 1 2 3; do
     download log$n "$new"/*.deb
-    follow log$n "$page" "A cluster, server by server"
+    sed "s/log2/log$n/" "$upgrade" >"$layers/page"
+    follow log1 "$layers/page" "Check that a broker is safe to stop"
+    follow log$n "$layers/page" "Upgrade the broker"
   done
   stop_writing
   all_there $brokers
@@ -138,20 +145,20 @@ tarball() { # tried by hand, made a service, upgraded under load
   client_machine
   machine log1 1
   download log1 "$old"/*.tar.gz
-  follow log1 "$page" "Any other Linux" &
+  follow log1 "$install" "Try the archive" &
   wait_for 60 "the unpacked files" on log1 sh -c 'ls mlog-*/bin/await-ready'
   on log1 sh -c 'mlog-*/bin/await-ready 60 127.0.0.1:9094'
   wait_for 300 "the cache that the first server makes" on log1 sh -c 'ls mlog-*/dist/mlog-*.aot'
   kill "$(java_of log1)"
   wait
 
-  follow log1 "$page" "As a service"
-  follow log1 "$page" "Or without security"
+  follow log1 "$install" "Install the archive as a service"
+  follow log1 "$install" "Without security"
   serves log1 10.94.0.1:9094
   own_java
   write log1:9094 1
   download log1 "$new"/*.tar.gz
-  follow log1 "$page" "Without the package"
+  follow log1 "$upgrade" "Upgrade an archive installation"
   stop_writing
   all_there log1:9094
 }
@@ -169,7 +176,8 @@ container() { # run, and upgraded under load
   container_machines 9094 9094
   printf '#!/bin/sh\necho "$@" >>/root/docker\n' >"$layers/server/root/usr/bin/docker"
   chmod +x "$layers/server/root/usr/bin/docker"
-  follow server "$page" "A container"
+  follow server "$containers" "Build the image"
+  follow server "$containers" "Run with TLS and authentication"
   local told=$layers/server/root/root/docker
   grep -qx 'build --tag mlog --file infra/Dockerfile .' "$told"
   grep -q 'run .*--publish 9094:9094 ' "$told"
@@ -183,7 +191,7 @@ container() { # run, and upgraded under load
   run_container
   admit_client inside /srv/mlog
   write log1:9094 1
-  follow server "$page" "A container's image"
+  follow server "$upgrade" "Upgrade a container"
   kill "$(java_of inside)"
   wait $container
   image "$new"
@@ -248,7 +256,7 @@ remove_container() {
 instructions() { sed -e ':joined' -e '/\\$/{N;s/\\\n//;b joined' -e '}' "$dockerfile" | sed -n "s/^$1 //p"; }
 
 image() { # FOLDER with the distribution
-  dockerfile=$(dirname -- "$page")/../infra/Dockerfile
+  dockerfile=$checkout/infra/Dockerfile
   if [ ! -e "$layers/inside/root/opt/mlog" ]; then
     instructions COPY | grep ^infra/ | while read -r from to; do # as from a checkout that only its owner may read
       install -D -m 600 "$(dirname -- "$dockerfile")/../$from" "$layers/inside/root$to"

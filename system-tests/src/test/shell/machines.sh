@@ -54,12 +54,16 @@ download() { # NAME FILE…: puts the files there, in place of earlier ones
   cp "$@" "$downloads"
 }
 
+commands() { # PAGE HEADING: prints the sh blocks between that heading and the next, including those in list items
+  awk -v heading="$2" '
+    /^#+ / { title = $0; sub(/^#+ /, "", title); here = title == heading }
+    /^ *```/ { typed = here && /^ *```sh/; next }
+    typed' "$1"
+}
+
 follow() { # NAME PAGE HEADING [VARIABLE=VALUE]: runs there what the page tells to type below that heading
   echo "== on $1: $3"
-  awk -v heading="$3" '
-    /^#+ / { title = $0; sub(/^#+ /, "", title); here = title == heading }
-    /^```/ { typed = here && /^```sh/; next }
-    typed' "$2" >"$layers/$1/root/tmp/typed"
+  commands "$2" "$3" >"$layers/$1/root/tmp/typed"
   [ -s "$layers/$1/root/tmp/typed" ] || { echo "$2 tells nothing to type below '$3'" >&2; return 1; }
   on "$1" env "${@:4}" bash -euxo pipefail /tmp/typed
 }

@@ -22,8 +22,8 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /**
- * Types what docs/getting-started/install.md tells, on machines without Java and Maven that exist
- * for as long as a scene: see {@code src/test/shell/installations.sh}.
+ * Runs the manual's commands for installation, upgrade and backup on temporary machines without
+ * Java and Maven: see {@code src/test/shell/installations.sh}.
  */
 @Tag("slow")
 @Timeout(3_000)
@@ -98,7 +98,7 @@ class InstallationsTest {
                                 .resolve("system-tests/src/test/shell/installations.sh")
                                 .toString(),
                         scene,
-                        Checkout.root().resolve("docs/getting-started/install.md").toString(),
+                        Checkout.root().toString(),
                         folder.resolve(TIMES.getFirst()).toString(),
                         folder.resolve(TIMES.getLast()).toString());
         Ran ran = Commands.run(LIMIT, installations.env("TMPDIR", folder.toString()));
