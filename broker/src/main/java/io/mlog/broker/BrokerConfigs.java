@@ -58,7 +58,7 @@ final class BrokerConfigs {
                             known.name(),
                             known.setting(),
                             known.type(),
-                            "The setting " + known.setting().name() + ".",
+                            "Kafka's name for the setting " + known.setting().name() + ".",
                             known::toKafka));
         }
         for (Setting<Long> each : KafkaBrokerConfigs.WITHOUT_EFFECT) {
@@ -118,17 +118,17 @@ final class BrokerConfigs {
 
     private List<ConfigEntry> fixed(int replicas) {
         return List.of(
-                fixed("broker.id", brokerId, ConfigEntry.Type.INT, "The number of this broker."),
+                fixed("broker.id", brokerId, ConfigEntry.Type.INT, "The ID of this broker."),
                 fixed(
                         "default.replication.factor",
                         replicas,
                         ConfigEntry.Type.INT,
-                        "Replicas of a topic that is created without a number: one on each of up to three brokers."),
+                        "Replication factor of a topic that is created without one: the number of brokers, up to 3."),
                 fixed(
                         "min.insync.replicas",
                         TopicConfigs.defaultMinIsr(replicas),
                         ConfigEntry.Type.INT,
-                        "A majority of the replicas of each topic; this is for the default number."),
+                        "Each topic defaults to a majority of its replicas; this value applies to the default replication factor."),
                 fixed(
                         "delete.topic.enable",
                         true,
@@ -157,7 +157,7 @@ final class BrokerConfigs {
                                         known.name(),
                                         known.toKafka(text),
                                         known.type(),
-                                        "The setting " + setting.name() + "."))
+                                        "Kafka's name for the setting " + setting.name() + "."))
                         .forEach(entries::add);
             }
         }
@@ -198,7 +198,7 @@ final class BrokerConfigs {
                     KafkaBrokerConfigs.find(name)
                             .map(known -> known.fromKafka(value))
                             .orElse(value);
-            var _ = setting.parse(text, "the change");
+            var _ = setting.parse(text, "the requested change");
             if (owner.equals(ConfigOwner.ALL_BROKERS)
                     || owner.equals(ConfigOwner.broker(brokerId))) {
                 live.check(setting, text);
@@ -219,10 +219,10 @@ final class BrokerConfigs {
                         || fixed(1).stream().anyMatch(each -> each.name().equals(name));
         return new MlogException(
                 ErrorCode.INVALID_REQUEST,
-                "%s; what can be changed while a broker runs is %s"
+                "%s; these settings can be changed while a broker runs: %s"
                         .formatted(
                                 known
-                                        ? "'" + name + "' stays as the broker was started"
+                                        ? "'" + name + "' can only be set when the broker starts"
                                         : "there is no setting '" + name + "'",
                                 ChangeableSettings.all().stream()
                                         .map(Setting::name)

@@ -251,7 +251,7 @@ record BrokerRegistration(
         if (!start.services().hasMetadata(quorumNode)
                 && ((returns && !foundsAgain) || start.directory().holdsPartitions())) {
             throw new IOException(
-                    "%s belongs to cluster %s but its metadata log in raft is gone: restore that directory, or give another --data-dir, with which the node comes back as one that lost its disk; nothing was changed"
+                    "%s belongs to cluster %s, but the metadata log in its raft directory is missing: restore that directory, or use an empty --data-dir to rejoin as a broker that lost its disk; nothing was changed"
                             .formatted(start.directory().root(), cluster.id()));
         }
         return quorumNode;
@@ -287,7 +287,8 @@ record BrokerRegistration(
         Optional<BrokerImage> self = registeredSelf(start, log);
         if (self.isEmpty()) {
             done(registered); // Throws the reason of the failure.
-            throw new IllegalStateException("registration gave " + registered + " and no broker");
+            throw new IllegalStateException(
+                    "registration gave " + registered + " instead of a broker");
         }
         long index =
                 registered instanceof CommandResult.Done done ? done.index() : log.appliedIndex();
@@ -349,11 +350,11 @@ record BrokerRegistration(
                     throw new IOException(
                             e.getCause() instanceof MlogException refusal
                                     ? refusal.code() + ": " + refusal.reason()
-                                    : "the start failed: " + e.getCause(),
+                                    : "startup failed: " + e.getCause(),
                             e);
                 }
                 String waiting =
-                        "waiting for the cluster's metadata: %s; nodes that are there: %s"
+                        "waiting for the cluster metadata: %s; known nodes: %s"
                                 .formatted(
                                         refusal.reason(),
                                         clusterMembers.members().stream()
@@ -384,7 +385,7 @@ record BrokerRegistration(
                 new RemovalCheck(nodeId, clusterId, clusterMembers, start.peers()).toldBy();
         if (told.isPresent()) {
             throw new IOException(
-                    "node %s was taken out of cluster %s (%s says so): %s cannot take part again; give an empty --data-dir to come as a new node"
+                    "node %s was decommissioned from cluster %s (reported by %s), so %s cannot be used again; use an empty --data-dir to join as a new node"
                             .formatted(nodeId, clusterId, told.get(), start.directory().root()));
         }
     }

@@ -175,7 +175,9 @@ public final class BrokerServer implements AutoCloseable {
             LOG.error("{}", lost.getMessage());
             Runtime.getRuntime().halt(EX_IOERR);
         }
-        LOG.error("this broker cannot go on and ends at once; nothing acknowledged is lost", why);
+        LOG.error(
+                "this broker is exiting because of a fatal error; no acknowledged records are lost",
+                why);
         Runtime.getRuntime().halt(EX_SOFTWARE);
     }
 
@@ -247,7 +249,8 @@ public final class BrokerServer implements AutoCloseable {
     private HttpSite.Services siteServices() {
         RunningBroker broker = running.get();
         if (broker == null) {
-            throw new IllegalStateException("the site was asked before the broker was ready");
+            throw new IllegalStateException(
+                    "an HTTP page was requested before the broker was ready");
         }
         return broker.siteServices();
     }

@@ -160,7 +160,7 @@ final class BrokerStart {
         } catch (InterruptedException e) {
             start.closing.all();
             Thread.currentThread().interrupt();
-            throw new IOException("the start was interrupted", e);
+            throw new IOException("startup was interrupted", e);
         } catch (IOException | RuntimeException e) {
             start.closing.all();
             throw e;

@@ -104,7 +104,7 @@ final class ClusterParticipation {
     private void left() {
         if (left.compareAndSet(false, true)) {
             LOG.info(
-                    "node {} has left cluster {}: this process ends, and its data directory cannot take part again",
+                    "node {} was decommissioned from cluster {}: the process is exiting, and its data directory cannot be used again",
                     registration.quorum().self().nodeId(),
                     registration.log().image().clusterId());
             whenLeft.run();

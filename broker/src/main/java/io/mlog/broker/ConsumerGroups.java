@@ -161,7 +161,7 @@ final class ConsumerGroups implements MetricSource, AutoCloseable {
         GroupUsage usage = usage();
         samples.gauge(
                 "mlog_group_coordinator",
-                "1 once this broker has started a coordinator of consumer groups.",
+                "1 if this broker has started a group coordinator.",
                 coordinator.isPresent() ? 1 : 0);
         samples.gauge(
                 "mlog_groups", "Consumer groups that this broker coordinates.", usage.groups());
@@ -171,7 +171,7 @@ final class ConsumerGroups implements MetricSource, AutoCloseable {
                 usage.unloadedGroups());
         samples.gauge(
                 "mlog_group_memory_ratio",
-                "Memory of the fullest partition of __consumer_offsets that this broker leads, divided by its limit; new groups are rejected at 1.",
+                "Memory usage of the fullest __consumer_offsets partition that this broker leads, as a fraction of its limit.",
                 usage.fullness());
     }
 

@@ -129,13 +129,13 @@ public final class DiskPartitionStore implements PartitionStore {
         try {
             Path aside = directory.setAside(unknown);
             LOG.warn(
-                    "no topic has the id {} of {}: its directory is put aside as {}",
+                    "topic ID {} of {} is not in the metadata: the directory was moved to {}",
                     unknown.topicId(),
                     unknown.topicPartition(),
                     aside);
         } catch (IOException e) {
             LOG.warn(
-                    "no topic has the id {} of {}, and its directory cannot be put aside: {}",
+                    "topic ID {} of {} is not in the metadata, and the directory cannot be moved away: {}",
                     unknown.topicId(),
                     unknown.topicPartition(),
                     e.toString());
@@ -162,10 +162,10 @@ public final class DiskPartitionStore implements PartitionStore {
     private void deleteMoved(TopicPartition name, PartitionLog log) {
         try {
             directory.deleteLog(log);
-            LOG.info("{} has moved to other brokers and is deleted here", name);
+            LOG.info("{} was reassigned to other brokers; the local replica is deleted", name);
         } catch (IOException e) {
             LOG.warn(
-                    "{} has moved to other brokers, and its records cannot be removed here: {}",
+                    "{} was reassigned to other brokers, but the local replica cannot be deleted: {}",
                     name,
                     e.toString());
         }
@@ -194,8 +194,7 @@ public final class DiskPartitionStore implements PartitionStore {
         long end = found == null ? 0 : found.log.logEndOffset();
         if (end < promised) {
             LOG.warn(
-                    "{} ends at offset {} here, but had everything below {} before: it does not"
-                            + " count as in sync",
+                    "the log of {} ends at offset {}, but previously held all records below offset {}: this replica does not count as in sync",
                     name,
                     end,
                     promised);

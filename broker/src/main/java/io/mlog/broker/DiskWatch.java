@@ -65,7 +65,10 @@ final class DiskWatch {
     void suspect(Exception first) {
         try {
             directory.tryWriting();
-            LOG.debug("only this cannot be written in {}: {}", directory.root(), first.toString());
+            LOG.debug(
+                    "a write failed in {}, but the disk is still writable: {}",
+                    directory.root(),
+                    first.toString());
         } catch (NoSpaceException full) {
             LOG.debug("{}", full.getMessage());
         } catch (IOException refused) {
@@ -77,7 +80,7 @@ final class DiskWatch {
 
     private StorageLostException lost(IOException refused) {
         return new StorageLostException(
-                "the disk of data directory %s takes no writes any more (%s): this broker ends, so that others can lead; repair the disk, then start it again"
+                "the disk of data directory %s is no longer writable (%s): this broker is exiting so that other brokers can take over; repair the disk, then restart the broker"
                         .formatted(directory.root().toAbsolutePath(), FileFailure.reason(refused)),
                 refused);
     }

@@ -12,7 +12,7 @@ record FileCacheMetrics(FileCache cache) implements MetricSource {
         samples.gauge("mlog_file_cache_open_files", "Segment files that are open.", stats.open());
         samples.gauge(
                 "mlog_file_cache_limit_files",
-                "Most segment files that may be open; follows from ulimit -n.",
+                "Maximum number of open segment files, derived from ulimit -n.",
                 stats.limit());
         samples.counter(
                 "mlog_file_cache_opens_total", "Segment files opened.", (double) stats.opens());
@@ -22,11 +22,11 @@ record FileCacheMetrics(FileCache cache) implements MetricSource {
                 (double) stats.evictions());
         samples.counter(
                 "mlog_file_cache_eviction_fsyncs_total",
-                "Fsyncs of segment files that had unflushed writes when they were to be closed.",
+                "Fsyncs of segment files that had unflushed writes when they were evicted.",
                 (double) stats.evictionSyncs());
         samples.counter(
                 "mlog_file_cache_shortages_total",
-                "Attempts to open a file that found no file descriptor.",
+                "Attempts to open a file that failed because no file descriptor was available.",
                 (double) stats.shortages());
     }
 }

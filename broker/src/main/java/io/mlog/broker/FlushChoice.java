@@ -53,7 +53,7 @@ final class FlushChoice {
                     "--flush-method filesystem would lose records in %s: %s. Use auto or files"
                             .formatted(directory, whyNot.get()));
         }
-        LOG.debug("each partition is flushed by itself: {}", whyNot.get());
+        LOG.debug("each partition is fsynced separately: {}", whyNot.get());
         return new GroupFlusher(FILE_THREADS, meter, fatal);
     }
 }

@@ -75,11 +75,14 @@ final class GroupLagMetrics implements MetricSource {
             };
             samples.gauge(
                     "mlog_group_lag_records",
-                    "Committed records that the group has not committed as read, as of the last time that this page was asked for.",
+                    "Consumer lag of the group in the partition, in offsets, as of the previous scrape.",
                     (double) lag.records,
                     labels);
             samples.gauge(
-                    "mlog_group_lag_seconds", "Age of the first of them.", lag.seconds, labels);
+                    "mlog_group_lag_seconds",
+                    "Age of the first record after the group's committed offset.",
+                    lag.seconds,
+                    labels);
         }
         if (coordinates.getAsBoolean() && searching.compareAndSet(false, true)) {
             search().whenComplete((lags, failure) -> {

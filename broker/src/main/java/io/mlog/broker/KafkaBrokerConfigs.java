@@ -69,7 +69,7 @@ final class KafkaBrokerConfigs {
             List.of(
                     withoutEffect(
                             "leader.replication.throttled.rate",
-                            "Has no effect: follower.replication.throttled.rate limits how fast a broker copies partitions that it is being added to."),
+                            "Has no effect: follower.replication.throttled.rate limits how fast a broker replicates partitions that are reassigned to it."),
                     withoutEffect(
                             "replica.alter.log.dirs.io.max.bytes.per.second",
                             "Has no effect: a broker has one data directory."));
@@ -100,7 +100,7 @@ final class KafkaBrokerConfigs {
         String fromKafka(String text) {
             if (text.equals(unlimited) && !text.isEmpty()) {
                 throw new ConfigRefusedException(
-                        "%s '%s' is refused: for no limit take %s"
+                        "%s '%s' is invalid: use %s for no limit"
                                 .formatted(name, text, kafkasUnlimited));
             }
             return text.equals(kafkasUnlimited) ? unlimited : text;

@@ -19,11 +19,11 @@ final class KafkaMetrics implements MetricSource {
     public void collect(Samples samples) {
         samples.counter(
                 "mlog_follower_read_bytes",
-                "Bytes of records that Kafka clients have read from a copy that does not lead.",
+                "Record bytes that Kafka clients fetched from follower replicas on this broker.",
                 (double) api.followerReadBytes());
         samples.gauge(
                 "mlog_fetch_sessions",
-                "Kafka consumers that fetch in a session.",
+                "Active fetch sessions of Kafka consumers.",
                 api.fetchSessions());
         samples.gauge(
                 "mlog_fetch_session_partitions",
@@ -31,7 +31,7 @@ final class KafkaMetrics implements MetricSource {
                 api.fetchSessionPartitions());
         samples.counter(
                 "mlog_fetch_session_evictions",
-                "Fetch sessions that had to make room for others.",
+                "Fetch sessions evicted to make room for new ones.",
                 (double) api.fetchSessionEvictions());
     }
 }

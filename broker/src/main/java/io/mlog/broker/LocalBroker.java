@@ -148,7 +148,7 @@ final class LocalBroker implements BrokerService {
                 ConfigEntry.Source.TOPIC,
                 false,
                 ConfigEntry.Type.STRING,
-                "Has no effect: mlog has no config of this name, and keeps it for others.");
+                "Has no effect: mlog does not know this config, and stores it only for other tools.");
     }
 
     private List<ConfigEntry.Fallback> fallbacks(ResolvedConfig holds, TopicImage topic) {

@@ -6,6 +6,7 @@ import io.mlog.broker.flush.RunningWrites;
 import io.mlog.broker.partition.HostedPartitions;
 import io.mlog.broker.partition.Partition;
 import io.mlog.model.MlogException;
+import io.mlog.model.Plural;
 import io.mlog.model.TopicPartition;
 import io.mlog.storage.DataDirectory;
 import java.io.IOException;
@@ -129,9 +130,9 @@ final class LogMaintenance implements AutoCloseable {
         }
         if (segments > 0) {
             LOG.info(
-                    "retention has deleted {} segments of {} partitions: {}",
-                    segments,
-                    concerned.size(),
+                    "retention deleted {} from {}: {}",
+                    Plural.of(segments, "segment"),
+                    Plural.of(concerned.size(), "partition"),
                     concerned.stream().sorted().limit(NAMED).toList());
         }
     }
@@ -140,17 +141,22 @@ final class LogMaintenance implements AutoCloseable {
         try {
             directory.diskSpace().measure();
         } catch (IOException failure) {
-            LOG.error("the space of {} cannot be read: {}", directory.root(), failure.toString());
+            LOG.error(
+                    "cannot read the free disk space of {}: {}",
+                    directory.root(),
+                    failure.toString());
         }
         boolean full = directory.diskSpace().full();
         if (full != diskFull) {
             diskFull = full;
             if (full) {
                 LOG.error(
-                        "the disk of {} is full: produce is refused, all else goes on",
+                        "the disk of {} is full: produce requests are rejected; other requests are still served",
                         directory.root());
             } else {
-                LOG.info("the disk of {} has space again: produce is accepted", directory.root());
+                LOG.info(
+                        "the disk of {} has free space again: produce requests are accepted",
+                        directory.root());
             }
         }
     }
@@ -185,7 +191,7 @@ final class LogMaintenance implements AutoCloseable {
             try {
                 scrubbed.next().log().scrub(SCRUB_BYTES);
             } catch (MlogException offline) {
-                LOG.debug("not scrubbed: {}", offline.reason());
+                LOG.debug("scrubbing skipped: {}", offline.reason());
             }
         }
     }

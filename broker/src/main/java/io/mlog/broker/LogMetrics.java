@@ -20,9 +20,7 @@ final class LogMetrics implements MetricSource {
     @Override
     public void collect(Samples samples) {
         samples.counter(
-                "mlog_flushes",
-                "Rounds of flushes, over all partitions.",
-                (double) flushes.flushes());
+                "mlog_flushes", "Flush rounds, across all partitions.", (double) flushes.flushes());
         samples.counter(
                 "mlog_flushed_records", "Records made durable.", (double) flushes.flushedRecords());
         samples.counter("mlog_flush_seconds", "Time spent in flushes.", flushes.flushNanos() / 1e9);
@@ -34,29 +32,32 @@ final class LogMetrics implements MetricSource {
             };
             samples.gauge(
                     "mlog_log_start_offset",
-                    "First offset still readable.",
+                    "Log start offset: the first readable offset.",
                     (double) status.logStartOffset(),
                     labels);
             samples.gauge(
                     "mlog_high_watermark",
-                    "First offset not yet committed.",
+                    "High watermark: the first offset that is not yet committed.",
                     (double) status.highWatermark(),
                     labels);
             samples.gauge(
                     "mlog_log_end_offset",
-                    "Offset the next record will get.",
+                    "Log end offset: the offset of the next record.",
                     (double) status.logEndOffset(),
                     labels);
             samples.gauge(
                     "mlog_log_size_bytes",
-                    "Bytes of the partition's segments.",
+                    "Total size of the partition's segments.",
                     (double) status.sizeBytes(),
                     labels);
             samples.gauge(
-                    "mlog_log_segments", "Segments of the partition.", status.segments(), labels);
+                    "mlog_log_segments",
+                    "Number of segments in the partition.",
+                    status.segments(),
+                    labels);
             samples.gauge(
                     "mlog_log_online",
-                    "1 while the partition is served, 0 once it is offline.",
+                    "1 if the replica is online, 0 if it is offline.",
                     status.online() ? 1 : 0,
                     labels);
             status.stability()
@@ -77,7 +78,7 @@ final class LogMetrics implements MetricSource {
                         .reduce(0, Math::max);
         samples.gauge(
                 "mlog_last_stable_offset_lag_records",
-                "Offsets below the high watermark that transactions hold back; only for partitions that have seen one.",
+                "High watermark minus last stable offset; only for partitions that have had a transaction.",
                 (double) (highWatermark - stability.lastStableOffset()),
                 labels);
         samples.gauge(

@@ -34,7 +34,7 @@ final class MemoryReport implements MetricSource {
                 problems.add(
                         new Health.Problem(
                                 Health.Kind.MEMORY_LIMIT,
-                                "the memory for %s is at %d %% of its limit, and new state is rejected near 100 %%: %s"
+                                "the memory for %s is at %d%% of its limit, and new state is rejected near 100%%: %s"
                                         .formatted(
                                                 kind.description(),
                                                 Math.round(100 * ratio),
@@ -68,13 +68,13 @@ final class MemoryReport implements MetricSource {
                     kind.label());
             samples.gauge(
                     "mlog_memory_limit_bytes",
-                    "The share of the memory budget for that kind.",
+                    "Share of the memory budget, by kind.",
                     (double) limitBytes(kind),
                     "kind",
                     kind.label());
             samples.gauge(
                     "mlog_memory_usage_ratio",
-                    "How close that kind is to its limit; near 1, new state is rejected and work waits.",
+                    "Memory usage as a fraction of the limit, by kind; near 1, new state is rejected and work waits.",
                     ratio(kind),
                     "kind",
                     kind.label());

@@ -35,7 +35,7 @@ record MetadataLoss(
         if (cause instanceof MlogException refusal && refusal.code() == ErrorCode.STORAGE_ERROR) {
             fatal.accept(
                     new StorageLostException(
-                            "this broker cannot follow the cluster's metadata in %s any more and ends, so that others can lead: %s"
+                            "this broker can no longer use its metadata log in %s, and is exiting so that other brokers can take over: %s"
                                     .formatted(directory.toAbsolutePath(), refusal.reason()),
                             refusal));
         }

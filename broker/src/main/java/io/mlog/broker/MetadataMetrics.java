@@ -58,29 +58,32 @@ final class MetadataMetrics implements MetricSource {
         QuorumLeadership now = leadership.get();
         samples.gauge(
                 "mlog_metadata_leader",
-                "1 while this node leads the metadata.",
+                "1 if this broker is the controller.",
                 now.leading() ? 1 : 0);
         samples.gauge(
                 "mlog_metadata_term",
-                "Number of the present leadership of the metadata.",
+                "Current Raft term of the metadata quorum.",
                 (double) now.term());
         samples.gauge(
                 "mlog_metadata_applied_index",
-                "Last change of the metadata that this broker has acted on.",
+                "Index of the last metadata log entry that this broker has applied.",
                 (double) image.appliedIndex());
         samples.gauge(
                 "mlog_metadata_level",
-                "Generation of the rules by which the cluster decides; rises when every broker knows a newer one.",
+                "Metadata version of the cluster; it increases when every broker supports a newer one.",
                 image.level());
         samples.counter(
                 "mlog_elections",
-                "Leaders elected for partitions of the cluster, as this broker has seen them.",
+                "Partition leader elections in the cluster that this broker has observed.",
                 (double) elections.get());
         samples.gauge(
                 "mlog_brokers_in_service",
-                "Brokers that are neither fenced nor stopping.",
+                "Brokers that are neither fenced nor shutting down.",
                 (double) image.brokers().values().stream().filter(BrokerImage::active).count());
-        samples.gauge("mlog_brokers_registered", "Brokers of the cluster.", image.brokers().size());
+        samples.gauge(
+                "mlog_brokers_registered",
+                "Brokers registered in the cluster.",
+                image.brokers().size());
         int leaderless = 0;
         int moving = 0;
         for (TopicImage topic : image.topicsByName().values()) {
@@ -91,11 +94,11 @@ final class MetadataMetrics implements MetricSource {
         }
         samples.gauge(
                 "mlog_leaderless_partitions",
-                "Partitions of the cluster that nobody leads.",
+                "Partitions in the cluster that have no leader.",
                 leaderless);
         samples.gauge(
                 "mlog_reassigning_partitions",
-                "Partitions of the cluster whose replicas are moving.",
+                "Partitions in the cluster that are being reassigned.",
                 moving);
     }
 }

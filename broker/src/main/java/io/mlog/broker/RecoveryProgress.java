@@ -1,6 +1,7 @@
 package io.mlog.broker;
 
 import io.mlog.broker.http.Readiness;
+import io.mlog.model.Plural;
 import io.mlog.storage.OpenProgress;
 import io.mlog.storage.OpenedLog;
 import io.mlog.storage.recovery.RecoveryReport;
@@ -25,9 +26,9 @@ final class RecoveryProgress implements OpenProgress {
                 LOG.debug("{} of {}: {} is open: {}", done, total, ready.partition(), report);
                 if (report.cutBytes() > 0) {
                     LOG.warn(
-                            "{}: the last {} bytes of the log were not whole and are cut: {}",
+                            "{}: truncated {} of incomplete data at the end of the log: {}",
                             ready.partition().topicPartition(),
-                            report.cutBytes(),
+                            Plural.of(report.cutBytes(), "byte"),
                             report.cutReason());
                 }
             }
@@ -38,6 +39,7 @@ final class RecoveryProgress implements OpenProgress {
                             failed.reason());
         }
         readiness.become(
-                Readiness.Phase.STARTING, "recovered " + done + " of " + total + " partitions");
+                Readiness.Phase.STARTING,
+                "recovered " + done + " of " + Plural.of(total, "partition"));
     }
 }

@@ -13,6 +13,7 @@ import io.mlog.core.metadata.image.MetadataImage;
 import io.mlog.core.metadata.image.PartitionImage;
 import io.mlog.core.metadata.image.TopicImage;
 import io.mlog.core.replication.DiskTrust.Verdict;
+import io.mlog.model.Plural;
 import io.mlog.model.TopicPartition;
 import io.mlog.services.Health;
 import io.mlog.services.Health.Kind;
@@ -81,7 +82,7 @@ final class SelfCheck implements MetricSource {
             problems.add(
                     new Problem(
                             Kind.CUT_OFF,
-                            "nothing is written here, since nothing was heard of the cluster's metadata for some seconds"));
+                            "writes are rejected because this broker has lost contact with the controller"));
         }
         boolean serves = descriptors(problems);
         serves &= replicas(problems);
@@ -113,13 +114,13 @@ final class SelfCheck implements MetricSource {
             problems.add(
                     new Problem(
                             Kind.DISK_STALLED,
-                            "the disk of %s does not come to the end of its writes: nothing is written here"
+                            "writes to the disk of %s are stalled: this broker cannot store records"
                                     .formatted(directory.root())));
         } else if (directory.diskSpace().full()) {
             problems.add(
                     new Problem(
                             Kind.DISK_FULL,
-                            "the disk of %s is full: no records are taken here; delete topics or records, lower their retention, or add space"
+                            "the disk of %s is full, so produce requests are rejected: delete topics or records, lower their retention, or add space"
                                     .formatted(directory.root())));
         }
     }
@@ -155,10 +156,11 @@ final class SelfCheck implements MetricSource {
         problems.add(
                 new Problem(
                         Kind.OFFLINE_REPLICAS,
-                        "%d of %d replicas here cannot be used: %s; the first, since %s"
+                        "%d of %s on this broker %s offline: %s; cause for the first: %s"
                                 .formatted(
                                         offline.size(),
-                                        all,
+                                        Plural.of(all, "replica"),
+                                        offline.size() == 1 ? "is" : "are",
                                         names(offline.keySet()),
                                         offline.firstEntry().getValue())));
         return offline.size() < all;
@@ -175,14 +177,14 @@ final class SelfCheck implements MetricSource {
             problems.add(
                     new Problem(
                             Kind.LEADERLESS_PARTITIONS,
-                            "nobody leads %s, so nobody reads or writes there"
+                            "no leader for %s: reads and writes fail"
                                     .formatted(names(leaderless))));
         }
         if (!tooFew.isEmpty()) {
             problems.add(
                     new Problem(
                             Kind.TOO_FEW_IN_SYNC,
-                            "acks=all is refused for want of in-sync replicas of %s"
+                            "acks=all is rejected because there are too few in-sync replicas for %s"
                                     .formatted(names(tooFew))));
         }
         return problems;
@@ -219,20 +221,24 @@ final class SelfCheck implements MetricSource {
         DiskSpace.Capacity capacity = directory.diskSpace().capacity();
         samples.gauge(
                 "mlog_disk_size_bytes",
-                "Size of the disk with the data directory.",
+                "Size of the file system that holds the data directory.",
                 (double) capacity.totalBytes());
         samples.gauge(
                 "mlog_disk_free_bytes",
-                "Bytes of that disk that can still be written.",
+                "Free space on the file system that holds the data directory.",
                 (double) capacity.usableBytes());
         samples.gauge(
-                "mlog_build_info", "1; the label names the build.", 1, "version", Version.VERSION);
+                "mlog_build_info",
+                "Always 1; the version label identifies the build.",
+                1,
+                "version",
+                Version.VERSION);
         Set<Kind> present = EnumSet.noneOf(Kind.class);
         health().problems().forEach(each -> present.add(each.kind()));
         for (Kind kind : Kind.values()) {
             samples.gauge(
                     "mlog_problem",
-                    "1 while something of that kind is wrong with this broker; /ready says what.",
+                    "1 while this broker has a problem of that kind; /ready describes the problem.",
                     present.contains(kind) ? 1 : 0,
                     "kind",
                     kind.name().toLowerCase(Locale.ROOT));

@@ -113,7 +113,7 @@ final class StandBack implements AutoCloseable {
     }
 
     private static String waitsForNothing() {
-        return "the disk of this broker has not ended a write for more than %d ms, so another one may lead by now: ask the others for the leader"
+        return "a disk write on this broker has been stalled for more than %d ms, so the leader may have changed: refresh the metadata from another broker"
                 .formatted(DiskTrust.PATIENCE_MS);
     }
 
@@ -121,16 +121,16 @@ final class StandBack implements AutoCloseable {
         switch (now) {
             case SOUND ->
                     LOG.info(
-                            "the disk of {} takes writes again: this broker takes part again",
+                            "the disk of {} accepts writes again: this broker is returning to service",
                             directory.root());
             case FULL ->
                     LOG.warn(
-                            "the disk of {} has been full for {} ms: others lead, where they are enough",
+                            "the disk of {} has been full for {} ms: leadership moves to other brokers where enough replicas are in sync",
                             directory.root(),
                             DiskTrust.PATIENCE_MS);
             case STALLED ->
                     LOG.error(
-                            "the disk of {} has not ended a write for {} ms: others lead, where there are any",
+                            "a write to the disk of {} has been stalled for {} ms: leadership moves to other brokers where possible",
                             directory.root(),
                             DiskTrust.PATIENCE_MS);
         }
@@ -141,7 +141,7 @@ final class StandBack implements AutoCloseable {
         if (transfer.isDone() && quorum.quorumLeadership().leading()) {
             MetadataHeir.find(log, quorum)
                     .ifPresent(heir -> {
-                        LOG.warn("{} is to lead the metadata", heir.nodeId());
+                        LOG.warn("transferring the controller role to {}", heir.nodeId());
                         transfer = quorum.transferLeadership(heir);
                     });
         }

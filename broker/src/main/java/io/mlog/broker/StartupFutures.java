@@ -14,12 +14,12 @@ final class StartupFutures {
             return future.get();
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
-            throw new IOException("the start was interrupted", e);
+            throw new IOException("startup was interrupted", e);
         } catch (ExecutionException e) {
             if (e.getCause() instanceof MlogException refusal) {
                 throw new IOException(refusal.code() + ": " + refusal.reason(), refusal);
             }
-            throw new IOException("the start failed: " + e.getCause(), e);
+            throw new IOException("startup failed: " + e.getCause(), e);
         }
     }
 }

@@ -66,7 +66,7 @@ final class StoredConfigs implements ConfigService {
         if (!owner.equals(ConfigOwner.broker(brokerId))) {
             throw new MlogException(
                     ErrorCode.INVALID_REQUEST,
-                    "this is broker %d; ask broker '%s' itself for its configuration"
+                    "this is broker %d; send the request for the configuration of broker '%s' to that broker"
                             .formatted(brokerId, owner.name()));
         }
         return brokers.inForce(

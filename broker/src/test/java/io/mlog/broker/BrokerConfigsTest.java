@@ -142,9 +142,25 @@ class BrokerConfigsTest {
 
         refused(configs, "retention-ms", "-2", ErrorCode.INVALID_CONFIG, "'-2'", "from -1");
         refused(configs, "max-message-bytes", "9000000", ErrorCode.INVALID_CONFIG, "2000000");
-        refused(configs, "rpc-port", "1", ErrorCode.INVALID_REQUEST, "stays as", "retention-ms");
-        refused(configs, "log.dirs", "/x", ErrorCode.INVALID_REQUEST, "stays as");
-        refused(configs, "min.insync.replicas", "1", ErrorCode.INVALID_REQUEST, "stays as");
+        refused(
+                configs,
+                "rpc-port",
+                "1",
+                ErrorCode.INVALID_REQUEST,
+                "can only be set when the broker starts",
+                "retention-ms");
+        refused(
+                configs,
+                "log.dirs",
+                "/x",
+                ErrorCode.INVALID_REQUEST,
+                "can only be set when the broker starts");
+        refused(
+                configs,
+                "min.insync.replicas",
+                "1",
+                ErrorCode.INVALID_REQUEST,
+                "can only be set when the broker starts");
         refused(configs, "num.io.threads", "8", ErrorCode.INVALID_REQUEST, "no setting 'num.io");
     }
 

@@ -132,7 +132,7 @@ class BrokerServerTest {
 
             assertThat(bug.get(10, TimeUnit.SECONDS))
                     .isInstanceOf(StorageLostException.class)
-                    .hasMessageContaining("/srv/mlog takes no writes any more");
+                    .hasMessageContaining("/srv/mlog is no longer writable");
         }
     }
 

@@ -51,7 +51,7 @@ class DiskWatchTest {
                 .isInstanceOf(StorageLostException.class)
                 .extracting(Throwable::getMessage)
                 .asString()
-                .contains("/srv/mlog takes no writes any more", "the disk is gone", "repair");
+                .contains("/srv/mlog is no longer writable", "the disk is gone", "repair");
     }
 
     @Test

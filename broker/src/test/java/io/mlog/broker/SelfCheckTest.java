@@ -107,7 +107,7 @@ class SelfCheckTest {
     void thatItIsCutOffIsTold() {
         records.cutOff(From.METADATA, _ -> true, "ask the others");
 
-        assertThat(only(Kind.CUT_OFF)).contains("nothing is written here");
+        assertThat(only(Kind.CUT_OFF)).contains("writes are rejected");
     }
 
     @Test
@@ -121,7 +121,7 @@ class SelfCheckTest {
 
         assertThat(only(Kind.OFFLINE_REPLICAS))
                 .isEqualTo(
-                        "1 of 1 replicas here cannot be used: orders-0; the first, since its file is damaged");
+                        "1 of 1 replica on this broker is offline: orders-0; cause for the first: its file is damaged");
         assertThat(check.health().serves()).isFalse();
     }
 
@@ -136,8 +136,8 @@ class SelfCheckTest {
         assertThat(check.health().problems())
                 .extracting(Problem::sentence)
                 .containsExactly(
-                        "nobody leads orders-1, so nobody reads or writes there",
-                        "acks=all is refused for want of in-sync replicas of orders-2");
+                        "no leader for orders-1: reads and writes fail",
+                        "acks=all is rejected because there are too few in-sync replicas for orders-2");
         assertThat(metrics())
                 .contains(
                         "mlog_problem{kind=\"leaderless_partitions\"} 1.0",

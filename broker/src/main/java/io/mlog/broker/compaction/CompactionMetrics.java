@@ -21,11 +21,11 @@ public final class CompactionMetrics implements MetricSource {
         CompactionStats.Figures figures = compactor.figures();
         samples.counter(
                 "mlog_cleaner_runs",
-                "Compactions of a partition, those that were cut short, too.",
+                "Partition compactions, including those that did not complete.",
                 (double) figures.runs());
         samples.counter(
                 "mlog_cleaner_failed_runs",
-                "Compactions that did not get to their end.",
+                "Partition compactions that did not complete.",
                 (double) figures.failedRuns());
         samples.counter(
                 "mlog_cleaner_read_bytes",
@@ -38,11 +38,11 @@ public final class CompactionMetrics implements MetricSource {
         samples.counter("mlog_cleaner_seconds", "Time spent in compaction.", figures.nanos() / 1e9);
         samples.gauge(
                 "mlog_cleaner_last_run_seconds",
-                "How long the last compaction took.",
+                "Duration of the last compaction.",
                 figures.lastNanos() / 1e9);
         samples.gauge(
                 "mlog_cleaner_seconds_since_last_run",
-                "Time since the last compaction ended, -1 when there was none.",
+                "Time since the last compaction ended; -1 if none has run.",
                 figures.runs() == 0 ? -1 : (System.nanoTime() - figures.lastEndNanos()) / 1e9);
         partitions(samples);
     }
@@ -58,11 +58,11 @@ public final class CompactionMetrics implements MetricSource {
         }
         samples.gauge(
                 "mlog_cleaner_uncleanable_partitions",
-                "Partitions that cannot be compacted; the log and mlog topic describe say why.",
+                "Partitions that cannot be compacted; the broker's log and mlog topic describe give the reason.",
                 uncleanable);
         samples.gauge(
                 "mlog_cleaner_max_dirty_ratio",
-                "Largest share of bytes not compacted yet, of all partitions.",
+                "Highest dirty ratio (fraction of bytes not yet compacted) of any partition.",
                 dirtiest);
     }
 }

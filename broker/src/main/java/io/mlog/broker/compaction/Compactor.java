@@ -3,6 +3,7 @@ package io.mlog.broker.compaction;
 import io.mlog.broker.partition.HostedPartitions;
 import io.mlog.broker.partition.Partition;
 import io.mlog.model.MlogException;
+import io.mlog.model.Plural;
 import io.mlog.model.TopicPartition;
 import io.mlog.services.MemoryBudget;
 import io.mlog.services.MemoryKind;
@@ -159,17 +160,17 @@ public final class Compactor implements AutoCloseable {
         boolean done = report.end() == CompactionReport.End.DONE;
         if (done) {
             LOG.info(
-                    "{} is compacted up to offset {}: {} of {} bytes are left, {} keys, in {} ms",
+                    "compacted {} up to offset {}: {} of {} bytes remain, {}, in {} ms",
                     partition.name(),
                     partition.log().cleanedOffset(),
                     partition.log().sizeBytes(),
                     bytesBefore,
-                    report.keys(),
+                    Plural.of(report.keys(), "key"),
                     (now - begun) / 1_000_000);
             rememberOffsets();
         } else {
             LOG.warn(
-                    "{} is not compacted to its end: {} ({})",
+                    "the compaction of {} did not complete: {} ({})",
                     partition.name(),
                     report.reason(),
                     report.end());

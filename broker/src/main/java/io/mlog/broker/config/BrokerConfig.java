@@ -96,7 +96,7 @@ public record BrokerConfig(
         if (quoted.filter(Files::isDirectory).isPresent()) {
             Path meant = values.of(Settings.DATA_DIR);
             throw new ConfigRefusedException(
-                    "data-dir %s means %s, but there is also a directory %s with the quotes in its name, as earlier builds made it: move its content to %s, or remove it"
+                    "data-dir %s is read as %s, but a directory %s with the quotes in its name also exists, as created by mlog 0.1.0: move its contents to %s, or remove it"
                             .formatted(quoted.get(), meant, quoted.get().toAbsolutePath(), meant));
         }
     }
@@ -108,7 +108,7 @@ public record BrokerConfig(
                         || HostPort.isEveryAddress(node.raftAddress().host());
         if (everywhere && !node.peers().isEmpty() && node.advertisedHost().isEmpty()) {
             throw new ConfigRefusedException(
-                    "bind-addr %s and raft-addr %s listen everywhere, which tells the peers %s no address of this node: set advertise-addr to the host that they reach it by"
+                    "bind-addr %s and raft-addr %s are wildcard addresses, which the peers %s cannot connect to: set advertise-addr to the host name or IP address of this broker"
                             .formatted(node.gossipAddress(), node.raftAddress(), node.peers()));
         }
     }
@@ -125,7 +125,7 @@ public record BrokerConfig(
     private static void requireOwnPort(HostPort clients, HostPort raft) {
         if (clients.port() != 0 && clients.equals(raft)) {
             throw new ConfigRefusedException(
-                    "rpc-port %d and raft-addr %s are the same port: choose two"
+                    "rpc-port %d and raft-addr %s use the same port: choose different ports"
                             .formatted(clients.port(), raft));
         }
     }

@@ -41,7 +41,7 @@ public final class ConfigFile {
         try {
             if (Files.size(file) > LARGEST_BYTES) {
                 throw new ConfigRefusedException(
-                        "the configuration file %s has %d bytes; it may have %d"
+                        "the configuration file %s has %d bytes; the maximum is %d"
                                 .formatted(file, Files.size(file), LARGEST_BYTES));
             }
             return parse(

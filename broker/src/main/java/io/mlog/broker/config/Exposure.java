@@ -41,7 +41,7 @@ public record Exposure(
         }
         if (clients && !allShowCertificates(security)) {
             if (security.login() == Demand.OFF) {
-                missing.add("logins");
+                missing.add("authentication");
             } else if (security.login() == Demand.OPTIONAL) {
                 optional.add("login=optional");
             }
@@ -64,11 +64,11 @@ public record Exposure(
                     lack()
                             +
 """
-. Make them, with the names of your machines for a,b,c:
+. To secure the cluster, run these commands with your host names instead of a,b,c:
   mlog security init --dir DIR --hosts a,b,c
   mlog server --config DIR/a/mlog.conf
   export MLOG_CLIENT_CONFIG=DIR/clients/admin/client.conf
-Or let everybody in who reaches this machine: --insecure, or MLOG_INSECURE=true.\
+To allow unrestricted access to anyone who can reach this machine, use --insecure or MLOG_INSECURE=true.\
 """);
         }
     }
@@ -78,12 +78,12 @@ Or let everybody in who reaches this machine: --insecure, or MLOG_INSECURE=true.
         if (!missing.isEmpty()) {
             return Optional.of(
                     lack()
-                            + ": let only trusted networks reach it, or add them with 'mlog security init' (docs/operations/securing-a-running-cluster.md)");
+                            + ": restrict access to trusted networks, or secure the cluster with 'mlog security init' (docs/operations/securing-a-running-cluster.md)");
         }
         return optional.isEmpty()
                 ? Optional.empty()
                 : Optional.of(
-                        "%s is open to other machines with %s: set it to required once all nodes and clients have changed over"
+                        "%s is open to other machines with %s: change optional to required once all brokers and clients have been migrated"
                                 .formatted(address, listed(optional)));
     }
 

@@ -44,7 +44,7 @@ public final class FlagWords {
             } else if (i + 1 < words.size()) {
                 text = words.get(++i);
             } else {
-                throw new ConfigRefusedException(flag + " needs a value after it");
+                throw new ConfigRefusedException(flag + " requires a value");
             }
             if (isConfig) {
                 configFile = Optional.of(text);
@@ -68,7 +68,7 @@ public final class FlagWords {
     private static Setting<?> known(String flag) {
         if (!flag.startsWith("--")) {
             throw new ConfigRefusedException(
-                    "'" + flag + "' is no flag: flags begin with --, see --help");
+                    "'" + flag + "' is not a flag: flags begin with --, see --help");
         }
         return Settings.named(flag.substring(2))
                 .orElseThrow(() -> new ConfigRefusedException(unknown(flag)));

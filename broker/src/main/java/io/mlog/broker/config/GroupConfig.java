@@ -31,12 +31,12 @@ public record GroupConfig(
         Settings.OFFSETS_RETENTION_MINUTES.check((long) offsetsRetentionMinutes);
         if (minSessionTimeoutMs > maxSessionTimeoutMs) {
             throw new ConfigRefusedException(
-                    "group-min-session-timeout-ms %d is above group-max-session-timeout-ms %d: no member could join"
+                    "group-min-session-timeout-ms %d is greater than group-max-session-timeout-ms %d: no member could join a group"
                             .formatted(minSessionTimeoutMs, maxSessionTimeoutMs));
         }
         if (offsetsRetentionMinutes == 0) {
             throw new ConfigRefusedException(
-                    "offsets-retention-minutes 0 would forget offsets at once: set -1 to keep them, or 1 and more");
+                    "offsets-retention-minutes 0 would delete committed offsets immediately: use -1 to keep them, or a value of at least 1");
         }
     }
 

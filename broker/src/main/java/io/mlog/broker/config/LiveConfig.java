@@ -82,7 +82,7 @@ public final class LiveConfig {
                 try {
                     result = result.with(setting.get(), value.getValue(), source);
                 } catch (ConfigRefusedException refused) {
-                    LOG.error("a stored setting has no effect here: {}", refused.getMessage());
+                    LOG.error("this broker ignores a dynamic setting: {}", refused.getMessage());
                 }
             }
         }

@@ -1,6 +1,7 @@
 package io.mlog.broker.config;
 
 import io.mlog.model.HostPort;
+import io.mlog.model.Plural;
 import java.util.List;
 import java.util.Optional;
 
@@ -43,8 +44,11 @@ public record NodeConfig(
         long named = peers.stream().distinct().count();
         if (named < bootstrapExpect - 1) {
             throw new ConfigRefusedException(
-                    "bootstrap-expect is %d, but peer has only %d different addresses: name all %d nodes in peer (this node's own address is optional)"
-                            .formatted(bootstrapExpect, named, bootstrapExpect));
+                    "bootstrap-expect is %d, but peer has only %s: list all %d nodes in peer (this node's own address is optional)"
+                            .formatted(
+                                    bootstrapExpect,
+                                    Plural.of(named, "distinct address", "distinct addresses"),
+                                    bootstrapExpect));
         }
     }
 

@@ -85,13 +85,13 @@ public record SecurityConfig(
         Optional<OAuth> oauth = oauth(values);
         refuseIf(
                 login != Demand.OFF && values.find(Settings.CLUSTER_KEY).isEmpty(),
-                "login needs cluster-key, with which brokers log in at each other: 'mlog security init' makes one, and so does 'openssl rand -base64 32'");
+                "login requires cluster-key, which brokers use to authenticate to each other: generate one with 'mlog security init' or 'openssl rand -base64 32'");
         refuseIf(
                 login == Demand.OFF && (acls != Acls.OFF || first.isPresent() || oauth.isPresent()),
                 "acls, bootstrap-user and oauth-keys have no effect while login is off: set login to required or optional");
         refuseIf(
                 acls == Acls.ON && superUsers.isEmpty(),
-                "acls=on would leave nobody who can add an ACL: set bootstrap-user or super-users");
+                "with acls=on, no user would be allowed to add an ACL: set bootstrap-user or super-users");
         return new SecurityConfig(
                 tls(values),
                 login,
@@ -114,7 +114,7 @@ public record SecurityConfig(
         Demand clients = values.of(SecuritySettings.TLS_CLIENT_CERTIFICATES);
         refuseIf(
                 clients == Demand.REQUIRED && ca.isEmpty(),
-                "tls-client-certificates=required needs tls-ca, the authority that signs them");
+                "tls-client-certificates=required needs tls-ca, the CA that signs the client certificates");
         if (certificate.isPresent() && key.isPresent()) {
             return Optional.of(
                     new TlsConfig(
@@ -131,7 +131,7 @@ public record SecurityConfig(
                         || (required
                                 && values.sourceOf(SecuritySettings.TLS)
                                         != SettingValues.Source.DEFAULT),
-                "TLS needs both tls-certificate and tls-key: 'mlog security init' makes them");
+                "TLS needs both tls-certificate and tls-key: generate them with 'mlog security init'");
         return Optional.empty();
     }
 
@@ -139,7 +139,7 @@ public record SecurityConfig(
         Optional<String> path = values.find(setting);
         refuseIf(
                 path.filter(text -> text.contains("-----BEGIN")).isPresent(),
-                setting.name() + " is the path of a PEM file, not its content");
+                setting.name() + " must be the path of a PEM file, not its contents");
         return path.map(text -> values.fileOf(setting, text));
     }
 
@@ -166,10 +166,10 @@ public record SecurityConfig(
         }
         refuseIf(
                 given.size() < 3,
-                "oauth-keys, oauth-issuer and oauth-audience belong together: without all three, tokens for other services would pass");
+                "oauth-keys, oauth-issuer and oauth-audience must be set together: otherwise tokens issued for other services would be accepted");
         refuseIf(
                 given.get(0).matches("(?i)http://(?!(localhost|127\\.0\\.0\\.1)(:\\d+)?/).*"),
-                "oauth-keys over http could be replaced on their way: use https, or a file");
+                "oauth-keys must not be an http URL, because the keys could be replaced in transit: use https or a file");
         return Optional.of(new OAuth(given.get(0), given.get(1), given.get(2)));
     }
 

@@ -16,31 +16,33 @@ public final class SecuritySettings {
     public static final Setting<String> TLS_CERTIFICATE =
             file(
                     "tls-certificate",
-                    "This broker's certificate, followed by those that sign it; turns TLS on. Like the next two it is read again when it changes.");
+                    "The broker's certificate, followed by any intermediate certificates. Enables TLS. The file is reloaded when it changes.");
     public static final Setting<String> TLS_KEY =
-            file("tls-key", "The certificate's private key, in PKCS#8 without a password.");
+            file(
+                    "tls-key",
+                    "The private key of tls-certificate, in unencrypted PKCS#8 format. The file is reloaded when it changes.");
     public static final Setting<String> TLS_CA =
             file(
                     "tls-ca",
-                    "The authorities that sign the certificates of other brokers and of clients. Without it brokers trust what Java trusts, and clients' certificates are not asked for.");
+                    "CA certificates used to verify other brokers and clients. If unset, brokers use Java's default trust store and do not request client certificates. The file is reloaded when it changes.");
     public static final Setting<Tls> TLS =
             choice(
                     "tls",
                     Tls.REQUIRED,
                     Tls.class,
-                    "With a certificate: whether plain connections are served beside TLS (optional) or refused (required).");
+                    "Applies when tls-certificate is set. required: reject plaintext connections; optional: accept both TLS and plaintext.");
     public static final Setting<Demand> TLS_CLIENT_CERTIFICATES =
             choice(
                     "tls-client-certificates",
                     Demand.OPTIONAL,
                     Demand.class,
-                    "Whether clients may, or must, show a certificate that tls-ca has signed. It logs them in under its subject.");
+                    "Whether clients may (optional) or must (required) present a certificate signed by tls-ca. The certificate's subject becomes the client's principal.");
     public static final Setting<Demand> LOGIN =
             choice(
                     "login",
                     Demand.OFF,
                     Demand.class,
-                    "Whether clients may, or must, log in. Needs cluster-key, with which brokers log in at each other.");
+                    "Whether clients may (optional) or must (required) authenticate. Requires cluster-key, which brokers use to authenticate to each other.");
     public static final Setting<Long> LOGIN_LIFETIME_MS =
             number(
                     "login-lifetime-ms",
@@ -48,48 +50,53 @@ public final class SecuritySettings {
                     0,
                     Integer.MAX_VALUE,
                     "ms",
-                    "Time within which a connection logs in again; 0 never, or when its token ends.");
+                    "Time within which a connection must re-authenticate. With 0, re-authentication is required only when an OAuth token expires.");
     public static final Setting<Boolean> PLAIN_WITHOUT_TLS =
             flag(
                     "plain-without-tls",
                     false,
-                    "Take passwords (PLAIN) and tokens (OAUTHBEARER) on plain connections, where others can read them.");
+                    "Accept passwords (PLAIN) and tokens (OAUTHBEARER) on plaintext connections, where they can be intercepted.");
     public static final Setting<String> BOOTSTRAP_USER =
             text(
                     "bootstrap-user",
                     "[^:\\p{Cc}]{1,255}:.+",
-                    "a name, a colon and the path of a file with the password",
+                    "a user name, a colon and the path of a password file",
                     "NAME:FILE",
-                    "The first user, created at a start while the cluster has none; a super user.");
+                    "The first user, created at startup if the cluster has no users. This user is a super user.");
     public static final Setting<String> OAUTH_KEYS =
             text(
                     "oauth-keys",
                     "\\P{Cc}+",
                     "the path of a file or an https URL",
                     "FILE|URL",
-                    "The key set (JWKS) that signs tokens; turns OAUTHBEARER on.");
+                    "The JSON Web Key Set (JWKS) used to verify tokens. Enables OAUTHBEARER.");
     public static final Setting<String> OAUTH_ISSUER =
-            text("oauth-issuer", "\\P{Cc}+", "a text", "TEXT", "What a token must have as iss.");
+            text(
+                    "oauth-issuer",
+                    "\\P{Cc}+",
+                    "any text",
+                    "TEXT",
+                    "Required value of a token's iss claim.");
     public static final Setting<String> OAUTH_AUDIENCE =
             text(
                     "oauth-audience",
                     "\\P{Cc}+",
-                    "a text",
+                    "any text",
                     "TEXT",
-                    "What a token must have among its aud.");
+                    "Value that a token's aud claim must contain.");
     public static final Setting<Acls> ACLS =
             choice(
                     "acls",
                     Acls.OFF,
                     Acls.class,
-                    "on: clients may do only what an ACL allows; trial: what would be refused is logged, and done.");
+                    "Authorization mode. on: deny operations that no ACL allows; trial: log such operations, but allow them; off: allow everything.");
     public static final Setting<String> SUPER_USERS =
             text(
                     "super-users",
                     "(?!.*,\\s*User:)User:[^;]+(;\\s*User:[^;]+)*;?",
                     "principals such as User:admin, separated by semicolons",
                     "User:NAME;...",
-                    "Those who may do everything, whatever the ACLs say.");
+                    "Principals that are allowed every operation, regardless of ACLs.");
     public static final Setting<Secret> METRICS_TOKEN =
             new Setting<>(
                     "metrics-token",
@@ -98,24 +105,24 @@ public final class SecuritySettings {
                             "16 to 256 visible characters",
                             "TOKEN"),
                     Optional.empty(),
-                    "The bearer token with which Prometheus reads /metrics.");
+                    "Bearer token that grants access to /metrics and /safe-to-stop.");
     public static final Setting<List<String>> HTTP_HOSTS =
             new Setting<>(
                     "http-hosts",
                     new ValueKind.Repeated<>(new ValueKind.Host()),
                     Optional.empty(),
-                    "Names under which browsers reach this broker, besides IP addresses, localhost and the advertised ones.");
+                    "Host names accepted in HTTP requests, in addition to IP addresses, localhost and the advertised names.");
     public static final Setting<NodeConfig.Sealing> SEALING =
             choice(
                     "sealing",
                     NodeConfig.Sealing.REQUIRED,
                     NodeConfig.Sealing.class,
-                    "With a cluster-key: whether gossip and Raft go on in clear with nodes that have none yet (optional), or those are refused (required).");
+                    "Encryption of gossip and Raft when cluster-key is set. required: reject nodes that have no key; optional: use plaintext with those nodes.");
     public static final Setting<Boolean> INSECURE =
             flag(
                     "insecure",
                     false,
-                    "Let a new cluster listen beyond loopback without TLS, logins and cluster key.");
+                    "Allow a new cluster to listen on non-loopback addresses without TLS, authentication and a cluster key.");
 
     static final List<Setting<?>> ALL =
             List.of(

@@ -54,7 +54,7 @@ public record Setting<T>(
 
     private ConfigRefusedException refused(String text, String origin, String why) {
         return new ConfigRefusedException(
-                "%s %s (from %s) is refused: %s"
+                "%s %s (from %s) is invalid: %s"
                         .formatted(
                                 name,
                                 kind.isSecret() ? "(secret)" : "'" + text + "'",

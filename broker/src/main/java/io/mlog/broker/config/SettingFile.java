@@ -31,11 +31,12 @@ public record SettingFile(String setting, Path path) {
                     .toString()
                     .replaceAll("\\A\\x{FEFF}|[\\r\\n]+\\z", "");
         } catch (CharacterCodingException e) {
-            throw refused("is not text in UTF-8: save it so, and certificates and keys as PEM");
+            throw refused(
+                    "is not UTF-8 text: save it as UTF-8, and use PEM format for certificates and keys");
         } catch (NoSuchFileException e) {
             throw refused("does not exist");
         } catch (AccessDeniedException e) {
-            throw refused("may not be read by the user that runs this broker");
+            throw refused("is not readable by the user that runs this broker");
         } catch (IOException e) {
             throw refused("cannot be read: " + e.getMessage());
         }

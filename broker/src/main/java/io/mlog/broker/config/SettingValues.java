@@ -79,8 +79,8 @@ public final class SettingValues {
     SettingValues with(Setting<?> setting, String text, Source source) {
         String origin =
                 source == Source.THIS_BROKER
-                        ? "the change for this broker"
-                        : "the change for all brokers";
+                        ? "the dynamic setting for this broker"
+                        : "the dynamic setting for all brokers";
         var _ = setting.parse(text, origin);
         Map<String, Given> changed = new LinkedHashMap<>(given);
         changed.put(setting.name(), given(setting, text, source, origin));
@@ -183,7 +183,7 @@ public final class SettingValues {
             Given value = given.get(setting.name());
             if (value != null && setting.kind().isSecret() && value.isQuoted()) {
                 warnings.add(
-                        "%s (from %s) is in quotes, and they count as a part of it: every node must have them, or none"
+                        "%s (from %s) is in quotes, which are part of the value: use the quotes on every broker or on none"
                                 .formatted(setting.name(), value.origin()));
             }
         }

@@ -32,20 +32,19 @@ public final class Settings {
             address(
                     "bind-addr",
                     "127.0.0.1:9092",
-                    "Gossip address; its host is also the one the client port listens on.");
+                    "Address to listen on for gossip. The client port listens on the same host.");
     public static final Setting<String> ADVERTISE_ADDR =
             new Setting<>(
                     "advertise-addr",
                     new ValueKind.Host(),
                     Optional.empty(),
-                    "The host that others reach this node by, such as node1 in Docker.");
+                    "Host name or IP address that other brokers use to reach this broker, such as node1 in Docker.");
     public static final Setting<HostPort> ADVERTISE_CLIENT_ADDR =
             new Setting<>(
                     "advertise-client-addr",
                     new ValueKind.Address(true),
                     Optional.empty(),
-                    "What clients are told to connect to; else advertise-addr with rpc-port, else"
-                            + " the address a client used itself.");
+                    "Address advertised to clients. Defaults to advertise-addr with rpc-port or, without advertise-addr, to the address that the client connected to.");
     public static final Setting<Long> RPC_PORT =
             number(
                     "rpc-port",
@@ -53,15 +52,18 @@ public final class Settings {
                     0,
                     65535,
                     "",
-                    "The one client port: JSON RPC, Kafka and HTTP. 0 takes a free one.");
+                    "Client port, for the Kafka protocol, JSON RPC and HTTP. 0 picks a free port.");
     public static final Setting<HostPort> RAFT_ADDR =
-            address("raft-addr", "127.0.0.1:9093", "Address of the Raft transport.");
+            address(
+                    "raft-addr",
+                    "127.0.0.1:9093",
+                    "Address to listen on for Raft, which replicates the metadata log.");
     public static final Setting<Path> DATA_DIR =
             new Setting<>(
                     "data-dir",
                     new ValueKind.Directory(),
                     Optional.of("/tmp/mlog"),
-                    "Where everything is stored; owned by one broker at a time.");
+                    "Directory for all of the broker's data. Only one broker can use it at a time.");
     public static final Setting<String> NODE_ID =
             new Setting<>(
                     "node-id",
@@ -71,13 +73,12 @@ public final class Settings {
                                     + " digit",
                             "NAME"),
                     Optional.of("node-1"),
-                    "Unique, stable name of this node.");
+                    "Name of this node. It must be unique in the cluster and must not change.");
     public static final Setting<Boolean> BOOTSTRAP =
             flag(
                     "bootstrap",
                     false,
-                    "Found a new cluster. Implied when there is no peer and the data directory is"
-                            + " empty.");
+                    "Bootstrap a new cluster. Implied when peer is not set and the data directory is empty.");
     public static final Setting<Long> BOOTSTRAP_EXPECT =
             number(
                     "bootstrap-expect",
@@ -85,14 +86,13 @@ public final class Settings {
                     0,
                     1000,
                     "",
-                    "Bootstrap one cluster when this many nodes, all named in peer, confirm that they have none. Overrides bootstrap; 0 is off.");
+                    "Bootstrap a cluster once this many nodes, all listed in peer, confirm that they do not belong to one. Overrides bootstrap; 0 disables it.");
     public static final Setting<List<HostPort>> PEER =
             new Setting<>(
                     "peer",
                     new ValueKind.Repeated<>(new ValueKind.Address(false)),
                     Optional.empty(),
-                    "Gossip address of a member to join by; repeatable. The node's own among them is"
-                            + " ignored.");
+                    "Gossip address of a node to contact when joining the cluster; repeatable. The node's own address is ignored.");
     public static final Setting<String> RACK =
             new Setting<>(
                     "rack",
@@ -102,8 +102,7 @@ public final class Settings {
                                     + " letter or digit",
                             "NAME"),
                     Optional.empty(),
-                    "Where this node stands: replicas of a partition are spread over racks, and"
-                            + " clients of the same rack read from it.");
+                    "Rack of this broker. The replicas of a partition are spread across racks, and consumers with the same client.rack can fetch from this broker.");
     public static final Setting<List<Secret>> CLUSTER_KEY =
             new Setting<>(
                     "cluster-key",
@@ -113,25 +112,19 @@ public final class Settings {
                                     "22 to 256 visible characters without a comma",
                                     "KEY")),
                     Optional.empty(),
-                    "Secret that the nodes of a cluster share; it seals gossip and Raft. Of several"
-                            + " the first seals and all open, so that a key can be replaced node by"
-                            + " node. Better in the environment or a file: everyone on the machine"
-                            + " sees flags.");
+                    "Secret shared by all brokers; it encrypts gossip and Raft. If several keys are given, the first encrypts and all are accepted for decryption, which allows rolling key rotation. Set it in the environment or a file, because other users of the machine can see flags.");
     public static final Setting<Durability> FLUSH =
             choice(
                     "flush",
                     Durability.GROUP,
                     Durability.class,
-                    "group: fsync before acks=all is acknowledged; os: leave it to the operating"
-                            + " system, which survives the death of the process only.");
+                    "When an acks=all write is acknowledged. group: after an fsync; os: after the write to the page cache, which survives a process crash but not a power failure.");
     public static final Setting<FlushMethod> FLUSH_METHOD =
             choice(
                     "flush-method",
                     FlushMethod.AUTO,
                     FlushMethod.class,
-                    "How flush=group brings records to disk. files: an fsync for each partition;"
-                            + " filesystem: one sync for all of them, where that can be relied on;"
-                            + " auto: filesystem there, and files elsewhere.");
+                    "How flush=group syncs records to disk. files: one fsync per partition; filesystem: one sync of the file system for all partitions; auto: filesystem where it is reliable, otherwise files.");
     public static final Setting<Long> FLUSH_INTERVAL_MS =
             number(
                     "flush-interval-ms",
@@ -139,7 +132,7 @@ public final class Settings {
                     10,
                     DAY_MS,
                     "ms",
-                    "Longest time between fsyncs with flush=os.");
+                    "Maximum time between fsyncs with flush=os.");
     public static final Setting<Long> SEGMENT_BYTES =
             number(
                     "segment-bytes",
@@ -147,7 +140,7 @@ public final class Settings {
                     1 * KIB,
                     Integer.MAX_VALUE,
                     "bytes",
-                    "Size at which a segment is closed (topic config segment.bytes).");
+                    "Size at which a new segment is rolled (topic config segment.bytes).");
     public static final Setting<Long> SEGMENT_MS =
             number(
                     "segment-ms",
@@ -155,7 +148,7 @@ public final class Settings {
                     1,
                     NO_LIMIT,
                     "ms",
-                    "Age at which a segment is closed (topic config segment.ms).");
+                    "Age at which a new segment is rolled (topic config segment.ms).");
     public static final Setting<Long> RETENTION_MS =
             number(
                     "retention-ms",
@@ -163,7 +156,7 @@ public final class Settings {
                     -1,
                     NO_LIMIT,
                     "ms",
-                    "Age at which records are deleted; -1 keeps them (topic config retention.ms).");
+                    "Age at which records are deleted; -1 for no limit (topic config retention.ms).");
     public static final Setting<Long> RETENTION_BYTES =
             number(
                     "retention-bytes",
@@ -171,8 +164,7 @@ public final class Settings {
                     -1,
                     NO_LIMIT,
                     "bytes",
-                    "Size of a partition beyond which its oldest segments are deleted; -1 keeps"
-                            + " them (topic config retention.bytes).");
+                    "Partition size above which the oldest segments are deleted; -1 for no limit (topic config retention.bytes).");
     public static final Setting<Long> RETENTION_CHECK_INTERVAL_MS =
             number(
                     "retention-check-interval-ms",
@@ -180,7 +172,7 @@ public final class Settings {
                     10,
                     DAY_MS,
                     "ms",
-                    "Time between two looks for segments to delete.");
+                    "Interval between checks for segments to delete.");
     public static final Setting<Long> COMPACTION_CHECK_INTERVAL_MS =
             number(
                     "compaction-check-interval-ms",
@@ -188,7 +180,7 @@ public final class Settings {
                     10,
                     DAY_MS,
                     "ms",
-                    "Time between two looks for partitions to compact.");
+                    "Interval between checks for partitions to compact.");
     public static final Setting<Long> COMPACTION_MEMORY_BYTES =
             number(
                     "compaction-memory-bytes",
@@ -196,10 +188,7 @@ public final class Settings {
                     64 * KIB,
                     2 * GIB,
                     "bytes",
-                    "Memory for the keys of the partition that is being compacted, 24 bytes and a"
-                            + " quarter more for each; a partition with more is compacted in"
-                            + " several rounds. Taken only while something is compacted, and"
-                            + " capped at a 25th of the memory budget.");
+                    "Memory for the key map of the partition being compacted, 30 bytes per key. A partition with more keys is compacted in several rounds. Allocated only during compaction, and capped at 4 percent of the memory budget.");
     public static final Setting<Long> COMPACTION_BYTES_PER_SECOND =
             number(
                     "compaction-bytes-per-second",
@@ -207,7 +196,7 @@ public final class Settings {
                     0,
                     NO_LIMIT,
                     "bytes per second",
-                    "How fast compaction reads and writes, both counted; 0 as fast as it can.");
+                    "Limit on the combined read and write throughput of compaction; 0 for no limit.");
     public static final Setting<Long> INDEX_INTERVAL_BYTES =
             number(
                     "index-interval-bytes",
@@ -215,7 +204,7 @@ public final class Settings {
                     256,
                     64 * MIB,
                     "bytes",
-                    "Bytes of log for each entry of the sparse offset index.");
+                    "Bytes of log between entries of the offset index (topic config index.interval.bytes).");
     public static final Setting<Long> MAX_MESSAGE_BYTES =
             number(
                     "max-message-bytes",
@@ -223,7 +212,7 @@ public final class Settings {
                     64,
                     LARGEST_FRAME_BYTES - KIB,
                     "bytes",
-                    "Largest record batch, as it is stored (topic config max.message.bytes).");
+                    "Maximum size of a record batch, after compression (topic config max.message.bytes).");
     public static final Setting<Long> DISK_RESERVE_BYTES =
             number(
                     "disk-reserve-bytes",
@@ -231,8 +220,7 @@ public final class Settings {
                     0,
                     1024 * GIB,
                     "bytes",
-                    "Free space at which producing is refused, so that metadata and consumer"
-                            + " groups can still be written.");
+                    "Free disk space below which produce requests are rejected. The reserve keeps the metadata log and consumer groups writable.");
     public static final Setting<Long> RECOVERY_THREADS =
             number(
                     "recovery-threads",
@@ -240,18 +228,17 @@ public final class Settings {
                     0,
                     256,
                     "",
-                    "Partitions recovered at the same time; 0 takes one for each processor.");
+                    "Number of partitions recovered in parallel at startup; 0 uses one thread per CPU.");
     public static final Setting<Boolean> AUTO_CREATE_TOPICS =
             flag(
                     "auto-create-topics",
                     true,
-                    "Create a topic when a client first writes to it or asks for it.");
+                    "Create a topic when a client first produces to it or requests its metadata.");
     public static final Setting<Boolean> KEEP_UNKNOWN_CONFIGS =
             flag(
                     "keep-unknown-configs",
                     true,
-                    "Take topic configs that mlog does not have from Kafka's clients: they are kept"
-                            + " and shown, without effect. false: refuse them by name.");
+                    "Accept unknown topic configs from Kafka clients. They are stored and displayed, but have no effect. If false, they are rejected.");
     public static final Setting<Long> DEFAULT_PARTITIONS =
             number(
                     "default-partitions",
@@ -259,7 +246,7 @@ public final class Settings {
                     1,
                     10_000,
                     "",
-                    "Partitions of a topic that is created without a number.");
+                    "Default number of partitions for a new topic.");
     public static final Setting<Long> PRODUCER_ID_EXPIRATION_MS =
             number(
                     "producer-id-expiration-ms",
@@ -267,7 +254,7 @@ public final class Settings {
                     1000,
                     NO_LIMIT,
                     "ms",
-                    "Time after which an idle producer's sequence numbers are forgotten.");
+                    "Time after which the sequence numbers of an idle producer expire.");
     public static final Setting<Long> TRANSACTION_MAX_TIMEOUT_MS =
             number(
                     "transaction-max-timeout-ms",
@@ -275,7 +262,7 @@ public final class Settings {
                     1,
                     Integer.MAX_VALUE,
                     "ms",
-                    "Longest transaction.timeout.ms of a producer: for so long it can hold readers back.");
+                    "Maximum transaction.timeout.ms that a producer may request. An open transaction can block read_committed consumers for this long.");
     public static final Setting<Long> TRANSACTIONAL_ID_EXPIRATION_MS =
             number(
                     "transactional-id-expiration-ms",
@@ -283,7 +270,7 @@ public final class Settings {
                     1000,
                     Integer.MAX_VALUE,
                     "ms",
-                    "Time after which an idle transactional id is forgotten.");
+                    "Time after which an idle transactional id expires.");
     public static final Setting<Long> EVENT_LOOPS =
             number(
                     "event-loops",
@@ -291,7 +278,7 @@ public final class Settings {
                     0,
                     256,
                     "",
-                    "Threads that serve connections; 0 takes one for each processor, 8 at most.");
+                    "Number of network threads; 0 uses one per CPU, up to 8.");
     public static final Setting<Long> MAX_FRAME_BYTES =
             number(
                     "max-frame-bytes",
@@ -299,7 +286,7 @@ public final class Settings {
                     4 * KIB,
                     LARGEST_FRAME_BYTES,
                     "bytes",
-                    "Largest request; a longer one is refused before memory is taken for it.");
+                    "Maximum size of a request. A larger request is rejected before memory is allocated for it.");
     public static final Setting<Long> MAX_CONNECTIONS =
             number(
                     "max-connections",
@@ -307,7 +294,7 @@ public final class Settings {
                     1,
                     1_000_000,
                     "",
-                    "Connections served at the same time; further ones are closed. A low ulimit -n, or a heap below 256 MiB, lowers this limit.");
+                    "Maximum number of open connections; further connections are closed. A low ulimit -n, or a heap below 256 MiB, lowers this limit.");
     public static final Setting<Long> CONNECTIONS_MAX_IDLE_MS =
             number(
                     "connections-max-idle-ms",
@@ -315,7 +302,7 @@ public final class Settings {
                     100,
                     30 * DAY_MS,
                     "ms",
-                    "Time without a request after which a connection is closed.");
+                    "Time after which an idle connection is closed.");
     public static final Setting<Long> CONNECTION_MAX_REQUESTS =
             number(
                     "connection-max-requests",
@@ -323,7 +310,7 @@ public final class Settings {
                     1,
                     100_000,
                     "",
-                    "Unanswered requests of one connection; beyond it the connection is not read.");
+                    "Maximum number of in-flight requests per connection. At the limit, the broker stops reading from the connection.");
     public static final Setting<Long> CONNECTION_MAX_RESPONSE_BYTES =
             number(
                     "connection-max-response-bytes",
@@ -331,7 +318,7 @@ public final class Settings {
                     64 * KIB,
                     GIB,
                     "bytes",
-                    "Answers that one connection may leave unread before it is not read either.");
+                    "Maximum size of unread responses per connection. At the limit, the broker stops reading from the connection.");
     public static final Setting<Long> CONNECTION_STALL_MS =
             number(
                     "connection-stall-ms",
@@ -339,7 +326,7 @@ public final class Settings {
                     100,
                     DAY_MS,
                     "ms",
-                    "Time after which a peer that reads none of its answers is dropped.");
+                    "Time after which a client that reads none of its responses is disconnected.");
     public static final Setting<Long> FETCH_MAX_BYTES =
             number(
                     "fetch-max-bytes",
@@ -347,7 +334,7 @@ public final class Settings {
                     KIB,
                     LARGEST_FRAME_BYTES,
                     "bytes",
-                    "Most record bytes in one answer to a fetch, whatever the client asks for.");
+                    "Maximum record bytes in a fetch response, even if the client requests more.");
     public static final Setting<Long> FETCH_MAX_WAIT_MS =
             number(
                     "fetch-max-wait-ms",
@@ -355,7 +342,7 @@ public final class Settings {
                     0,
                     DAY_MS,
                     "ms",
-                    "Longest time a fetch may wait for records, whatever the client asks for.");
+                    "Maximum time that a fetch waits for records, even if the client requests more.");
     public static final Setting<Long> REPLICATION_BATCH_SIZE =
             number(
                     "replication-batch-size",
@@ -363,7 +350,7 @@ public final class Settings {
                     1,
                     10_000_000,
                     "records",
-                    "Most records of one partition in one answer to a follower.");
+                    "Maximum number of records per partition in a fetch response to a follower.");
     public static final Setting<Long> ISR_LAG_THRESHOLD =
             number(
                     "isr-lag-threshold",
@@ -371,7 +358,7 @@ public final class Settings {
                     0,
                     NO_LIMIT,
                     "records",
-                    "Records that a follower may be behind and still count as current …");
+                    "Number of records by which a follower may lag and still count as caught up.");
     public static final Setting<Long> ISR_LAG_TIME =
             number(
                     "isr-lag-time",
@@ -379,8 +366,7 @@ public final class Settings {
                     1000,
                     DAY_MS,
                     "ms",
-                    "… and how long it may be behind further than that before it leaves the in-sync"
-                            + " replicas.");
+                    "Time for which a follower may lag by more than isr-lag-threshold before it is removed from the ISR.");
     public static final Setting<Long> ELECTION_WAIT =
             number(
                     "election-wait-ms",
@@ -388,8 +374,7 @@ public final class Settings {
                     0,
                     DAY_MS,
                     "ms",
-                    "After the death of all: how long a partition waits for the rest of its last in-sync"
-                            + " replicas before the longest log that is there leads.");
+                    "After all in-sync replicas of a partition have failed, how long the controller waits for all of them to return. It then elects the available one with the longest log.");
     public static final Setting<Long> REASSIGNMENT_BYTES_PER_SECOND =
             number(
                     "reassignment-bytes-per-second",
@@ -397,8 +382,7 @@ public final class Settings {
                     0,
                     NO_LIMIT,
                     "bytes per second",
-                    "How fast this broker copies partitions that it is being added to, all of them"
-                            + " together; 0 as fast as it can.");
+                    "Limit on the total throughput at which this broker replicates partitions that are being reassigned to it; 0 for no limit.");
     public static final Setting<Long> GROUP_MIN_SESSION_TIMEOUT_MS =
             number(
                     "group-min-session-timeout-ms",
@@ -406,7 +390,7 @@ public final class Settings {
                     1,
                     DAY_MS,
                     "ms",
-                    "Shortest session.timeout.ms that members of classic consumer groups may want …");
+                    "Minimum session.timeout.ms for members of classic consumer groups.");
     public static final Setting<Long> GROUP_MAX_SESSION_TIMEOUT_MS =
             number(
                     "group-max-session-timeout-ms",
@@ -414,7 +398,7 @@ public final class Settings {
                     1,
                     DAY_MS,
                     "ms",
-                    "… and the longest.");
+                    "Maximum session.timeout.ms for members of classic consumer groups.");
     public static final Setting<Long> GROUP_INITIAL_REBALANCE_DELAY_MS =
             number(
                     "group-initial-rebalance-delay-ms",
@@ -422,8 +406,7 @@ public final class Settings {
                     0,
                     600_000,
                     "ms",
-                    "How long an empty classic group waits for more members before it assigns"
-                            + " partitions.");
+                    "How long an empty classic group waits for more members before its first rebalance.");
     public static final Setting<Long> GROUP_CONSUMER_HEARTBEAT_INTERVAL_MS =
             number(
                     "group-consumer-heartbeat-interval-ms",
@@ -431,8 +414,7 @@ public final class Settings {
                     100,
                     15_000,
                     "ms",
-                    "How often members of groups with group.protocol=consumer or streams report, and"
-                            + " so learn of their partitions.");
+                    "Heartbeat interval for members of groups with group.protocol=consumer or streams. Members receive their assignments in heartbeat responses.");
     public static final Setting<Long> OFFSETS_REPLICAS =
             number(
                     "offsets-replicas",
@@ -440,7 +422,7 @@ public final class Settings {
                     1,
                     100,
                     "",
-                    "Copies of consumer groups, their offsets and the state of transactions; as many as there are brokers while those are fewer.");
+                    "Replication factor of __consumer_offsets and __transaction_state. Fewer replicas are used while the cluster has fewer brokers.");
     public static final Setting<Long> OFFSETS_RETENTION_MINUTES =
             number(
                     "offsets-retention-minutes",
@@ -448,27 +430,26 @@ public final class Settings {
                     -1,
                     Integer.MAX_VALUE - 1L,
                     "minutes",
-                    "How long the offsets of a group without members are kept; -1 as long as the"
-                            + " group.");
+                    "How long the committed offsets of an empty group are kept; -1 keeps them until the group is deleted.");
     public static final Setting<LogLevel> LOG_LEVEL =
             choice(
                     "log-level",
                     LogLevel.INFO,
                     LogLevel.class,
-                    "How much the broker logs; libraries are capped at warn.");
+                    "Log level of the broker. Libraries log only warnings and errors.");
     public static final Setting<ConsoleMode> CONSOLE =
             choice(
                     "console",
                     ConsoleMode.AUTO,
                     ConsoleMode.class,
-                    "The pages for browsers: with commands, only to read, or none. auto is full on loopback and after a login, else read.");
+                    "Web console mode. full: view and change; read: view only; off: disabled; auto: full on loopback and for authenticated users, otherwise read.");
 
     public static final Setting<LogFormat> LOG_FORMAT =
             choice(
                     "log-format",
                     LogFormat.TEXT,
                     LogFormat.class,
-                    "text for people, json for machines; one line for each event.");
+                    "Format of the broker's log: plain text, or one JSON object per line.");
 
     private static final List<Setting<?>> GENERAL =
             List.of(

@@ -159,7 +159,7 @@ public sealed interface ValueKind<T> {
         static void requireReachable(String host) {
             if (HostPort.isEveryAddress(host)) {
                 throw new WrongValueException(
-                        "to whoever connects, %s is their own machine: give the name or address that others reach this node by, and set bind-addr to listen everywhere"
+                        "%s is a wildcard address, which clients and other brokers cannot connect to: use this broker's host name or IP address, and use bind-addr to listen on all interfaces"
                                 .formatted(host));
             }
         }
@@ -215,7 +215,7 @@ public sealed interface ValueKind<T> {
         @Override
         public Secret parse(String text) {
             if (!form.matcher(text).matches()) {
-                throw new IllegalArgumentException("a secret of another form");
+                throw new IllegalArgumentException("the secret has an invalid format");
             }
             return new Secret(text);
         }
@@ -256,11 +256,10 @@ public sealed interface ValueKind<T> {
             }
             if (COMMENTED.matcher(text).matches()) {
                 throw new WrongValueException(
-                        "the comment would be a part of the name: give it a line of its own");
+                        "the comment would become part of the path: move it to a separate line");
             }
             if (FOR_A_SHELL.matcher(text).matches()) {
-                throw new WrongValueException(
-                        "~ and $ mean something to a shell only, and none has read this: write the path out");
+                throw new WrongValueException("~ and $ are not expanded here: use the full path");
             }
             try {
                 return Path.of(text);
@@ -303,7 +302,7 @@ public sealed interface ValueKind<T> {
 
         @Override
         public String allowed() {
-            return one.allowed() + "; several are separated by commas";
+            return one.allowed() + "; separate multiple values with commas";
         }
 
         @Override

@@ -73,7 +73,7 @@ final class Variables {
         if (setting.isPresent()) {
             return isServiceAddress(setting.get(), text)
                     ? Optional.of(
-                            "the environment variable %s is '%s', which Kubernetes sets for a service of that name: ignored; enableServiceLinks: false in the pod keeps it away"
+                            "ignoring the environment variable %s='%s', which Kubernetes sets for a service of that name; set enableServiceLinks: false in the pod to prevent this"
                                     .formatted(variable, text))
                     : Optional.empty();
         }
@@ -81,7 +81,10 @@ final class Variables {
                 SERVICE_NAME.matcher(variable).matches() || SERVICE_ADDRESS.matcher(text).matches();
         return ofService
                 ? Optional.empty()
-                : Optional.of("the environment variable " + variable + " is no setting: ignored");
+                : Optional.of(
+                        "the environment variable "
+                                + variable
+                                + " is not a setting and is ignored");
     }
 
     /** Nobody writes a port like this: a value of the pod's own would have replaced it. */

@@ -211,7 +211,7 @@ public final class DiskFlusher implements Flusher {
         }
         quick = false;
         if (!taken && round.size() > 1) {
-            LOG.debug("a sync of the disk takes long: each partition is flushed by itself");
+            LOG.debug("the file system sync is slow: each partition is fsynced separately");
             taken = true;
             round.giveTo(files);
         }

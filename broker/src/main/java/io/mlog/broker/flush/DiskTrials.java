@@ -128,7 +128,7 @@ final class DiskTrials {
             return true;
         } catch (IOException e) {
             LOG.warn(
-                    "something did not reach the disk; the files say whose it was: {}",
+                    "the file system sync failed; fsyncing each file to find the affected partitions: {}",
                     e.toString());
             failedSyncs++;
             return false;

@@ -58,7 +58,7 @@ public final class FlushMeter {
         long last = toldNanos.get();
         if (now - last >= TELL_AGAIN_NANOS && toldNanos.compareAndSet(last, now)) {
             LOG.warn(
-                    "the disk is slow: a flush took {} ms, and acks=all waits for those",
+                    "the disk is slow: a flush took {} ms, which delays acks=all requests",
                     tookNanos / 1_000_000);
         }
     }

@@ -181,7 +181,7 @@ public final class Groups implements GroupService {
             return CompletableFuture.failedFuture(
                     new MlogException(
                             ErrorCode.COORDINATOR_NOT_AVAILABLE,
-                            "group '%s' belongs to %s-%d, which nobody leads at present: its in-sync replicas %s are not in service"
+                            "group '%s' is stored in %s-%d, which has no leader: its in-sync replicas %s are offline"
                                     .formatted(
                                             group,
                                             InternalTopics.CONSUMER_OFFSETS,
@@ -311,7 +311,7 @@ public final class Groups implements GroupService {
     private static MlogException cutOff(String group) {
         return new MlogException(
                 ErrorCode.COORDINATOR_NOT_AVAILABLE,
-                "this broker cannot find out whether it still coordinates group '%s', since it does not reach the cluster's metadata: ask another one, or again"
+                "this broker cannot reach the controller to confirm that it still coordinates group '%s': retry, or try another broker"
                         .formatted(group));
     }
 

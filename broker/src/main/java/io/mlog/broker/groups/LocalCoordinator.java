@@ -243,7 +243,7 @@ public final class LocalCoordinator implements AutoCloseable {
         GroupCoordination begun = factory.start(logs);
         coordination = begun;
         LOG.info(
-                "the coordinator of consumer groups is started, in {} ms",
+                "started the group coordinator in {} ms",
                 TimeUnit.NANOSECONDS.toMillis(System.nanoTime() - begunNanos));
         return begun;
     }
@@ -297,7 +297,8 @@ public final class LocalCoordinator implements AutoCloseable {
         turns.shutdown();
         try {
             if (!turns.awaitTermination(LAST_TURN_MS, TimeUnit.MILLISECONDS)) {
-                LOG.warn("the coordinator of consumer groups is still busy and is left behind");
+                LOG.warn(
+                        "the group coordinator is still busy; shutdown continues without waiting for it");
                 return;
             }
         } catch (InterruptedException e) {

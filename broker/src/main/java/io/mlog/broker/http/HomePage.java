@@ -5,6 +5,7 @@ import static io.mlog.broker.http.Html.escaped;
 import io.mlog.core.metadata.image.MetadataImage;
 import io.mlog.core.metadata.image.PartitionImage;
 import io.mlog.core.metadata.image.TopicImage;
+import io.mlog.model.Plural;
 import io.mlog.model.TopicPartition;
 import io.mlog.services.Caller;
 import io.mlog.services.PartitionStatus;
@@ -23,11 +24,11 @@ final class HomePage {
     private static final String FRAME =
             """
             <h1>mlog</h1>
-            <p>This port speaks mlog's JSON RPC, the Apache Kafka protocol and HTTP.
+            <p>This port serves the Apache Kafka protocol, mlog's JSON RPC and HTTP.
             Cluster <b>%s</b>, broker <b>%d</b>.</p>
             <pre>
-            echo hello | bin/producer connect --addrs %s --topic greetings
-            bin/consumer connect --addrs %s --topic greetings --id me --from-beginning
+            echo hello | mlog produce greetings -b %s
+            mlog consume greetings -b %s --from-beginning
             kcat -b %s -t greetings -C -e
             </pre>
             <p><a href="/health">health</a> · <a href="/ready">ready</a> · <a href="/metrics">metrics</a></p>
@@ -51,7 +52,7 @@ final class HomePage {
     private static String topics(HttpSite.Services services, Caller caller) {
         List<TopicImage> topics = sorted(services.topics().metadata(), caller);
         if (topics.isEmpty()) {
-            return "<p>None yet: the first record that is produced to a name creates it.</p>";
+            return "<p>No topics yet.</p>";
         }
         StringBuilder rows = new StringBuilder();
         int left = MOST_ROWS;
@@ -62,11 +63,11 @@ final class HomePage {
                 }
             }
         }
-        return "<table><tr><th>topic</th><th class=n>partition</th><th class=n>first offset</th>"
+        return "<table><tr><th>topic</th><th class=n>partition</th><th class=n>log start offset</th>"
                 + "<th class=n>high watermark</th><th class=n>bytes</th><th>state</th></tr>"
                 + rows
                 + "</table>"
-                + (left < 0 ? "<p>… and " + -left + " more partitions</p>" : "");
+                + (left < 0 ? "<p>… and " + Plural.of(-left, "more partition") + "</p>" : "");
     }
 
     private static List<TopicImage> sorted(MetadataImage image, Caller caller) {
@@ -88,6 +89,6 @@ final class HomePage {
                         status.map(s -> "%,d".formatted(s.highWatermark())).orElse("–"),
                         status.map(s -> "%,d".formatted(s.sizeBytes())).orElse("–"),
                         status.map(s -> s.problem().isEmpty() ? "online" : escaped(s.problem()))
-                                .orElse("not here"));
+                                .orElse("not on this broker"));
     }
 }

@@ -95,10 +95,10 @@ public final class HttpHandler extends SimpleChannelInboundHandler<FullHttpReque
     private CompletableFuture<HttpAnswer> answer(
             ChannelHandlerContext context, FullHttpRequest request) {
         if (request.decoderResult().cause() instanceof TooLongHttpContentException) {
-            return HttpAnswer.text(503, "too many large requests are under way; try again").now();
+            return HttpAnswer.text(503, "too many large requests are in progress; try again").now();
         }
         if (!request.decoderResult().isSuccess()) {
-            return HttpAnswer.text(400, "this is not an HTTP request that can be read").now();
+            return HttpAnswer.text(400, "malformed HTTP request").now();
         }
         try {
             return CompletableFuture.completedFuture(
@@ -114,7 +114,7 @@ public final class HttpHandler extends SimpleChannelInboundHandler<FullHttpReque
             return HttpAnswer.text(503, busy.reason()).with("retry-after", "1");
         }
         LOG.error("an HTTP request failed", bug);
-        return HttpAnswer.text(500, "the broker failed at this request; its log has the details");
+        return HttpAnswer.text(500, "internal error; see the broker's log for details");
     }
 
     private void send(ChannelHandlerContext context, FullHttpRequest request, HttpAnswer answer) {

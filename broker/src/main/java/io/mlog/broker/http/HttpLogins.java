@@ -25,7 +25,7 @@ import java.util.regex.Pattern;
 final class HttpLogins {
     private static final long DEFAULT_LIFETIME_MS = 12 * 3_600_000;
     private static final String NEEDS_TLS =
-            "A password is taken only over HTTPS, unless the broker has plain-without-tls.";
+            "Passwords are accepted only over HTTPS, unless plain-without-tls is set on the broker.";
 
     /** A path of this site; {@code //host} and {@code /\host} lead elsewhere. */
     private static final Pattern OWN_PATH = Pattern.compile("/(?![/\\\\])[!-~]*");
@@ -128,12 +128,12 @@ final class HttpLogins {
             return HttpAnswer.redirect("/login?next=" + URLEncoder.encode(question.uri(), UTF_8));
         }
         if (!takesSecrets(question)) {
-            return HttpAnswer.text(401, "log in first. " + NEEDS_TLS);
+            return HttpAnswer.text(401, "authentication required. " + NEEDS_TLS);
         }
         HttpAnswer refusal =
                 HttpAnswer.text(
                         401,
-                        "log in first: by a user with the right password or a certificate; for /metrics also by the metrics-token");
+                        "authentication required: use a valid user name and password, or a client certificate; /metrics also accepts the metrics-token");
         // A page's request would make the browser ask for a password that no logout ends.
         return question.headers().contains("referer")
                         || question.headers().contains("sec-fetch-site")
@@ -167,7 +167,7 @@ final class HttpLogins {
                                         question,
                                         HttpAnswer.redirect(next),
                                         sessions.begin(user, holds))
-                                : form(403, next, "The user or the password is wrong."));
+                                : form(403, next, "Incorrect user name or password."));
     }
 
     HttpAnswer logOut(HttpQuestion question) {

@@ -76,7 +76,7 @@ public final class HttpSite {
         if (!route.takes(question.method())) {
             return HttpAnswer.text(
                             405,
-                            "%s is not served here; use %s"
+                            "%s is not allowed for this path; use %s"
                                     .formatted(question.method(), route.methods))
                     .with("allow", route.methods)
                     .now();
@@ -249,6 +249,7 @@ public final class HttpSite {
     }
 
     private static HttpAnswer noPage(HttpQuestion question) {
-        return HttpAnswer.text(404, "there is no page " + question.path() + "; there are " + PAGES);
+        return HttpAnswer.text(
+                404, "there is no page " + question.path() + "; available pages: " + PAGES);
     }
 }

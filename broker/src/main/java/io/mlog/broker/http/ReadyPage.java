@@ -19,8 +19,8 @@ final class ReadyPage {
                         .anyMatch(each -> each.kind() == Health.Kind.OTHER_CLUSTER);
         String reason =
                 otherCluster
-                        ? "another cluster contacts this broker"
-                        : "nothing can be read or written here";
+                        ? "a node of another cluster is contacting this broker"
+                        : "this broker cannot serve reads or writes";
         lines.add(health.serves() ? "ready" : "not ready: " + reason);
         lines.addAll(health.sentences());
         return HttpAnswer.text(health.serves() ? 200 : 503, String.join("\n", lines));

@@ -3,6 +3,7 @@ package io.mlog.broker.http;
 import io.mlog.core.metadata.ShutdownImpact;
 import io.mlog.core.metadata.image.BrokerImage;
 import io.mlog.core.metadata.image.MetadataImage;
+import io.mlog.model.Plural;
 import io.mlog.model.TopicPartition;
 import io.mlog.services.BrokerService;
 import java.util.ArrayList;
@@ -32,19 +33,23 @@ public final class SafeToStop {
         long left = voters.stream().filter(voter -> countsWithout(voter, image, broker)).count();
         if (left <= voters.size() / 2) {
             missing.add(
-                    "the metadata would have %d of %d voters left, which is no majority: no topic could be changed and no leader elected"
-                            .formatted(left, voters.size()));
+                    "the metadata quorum would have %d of %s left, which is not a majority: topic changes and leader elections would stop"
+                            .formatted(left, Plural.of(voters.size(), "voter")));
         }
         ShutdownImpact impact = ShutdownImpact.of(image, broker.brokerId());
         if (!impact.leaderless().isEmpty()) {
             missing.add(
-                    "%d partitions would have no leader: %s"
-                            .formatted(impact.leaderless().size(), names(impact.leaderless())));
+                    "%s would have no leader: %s"
+                            .formatted(
+                                    Plural.of(impact.leaderless().size(), "partition"),
+                                    names(impact.leaderless())));
         }
         if (!impact.underMinIsr().isEmpty()) {
             missing.add(
-                    "%d partitions would refuse acks=all for want of in-sync replicas: %s"
-                            .formatted(impact.underMinIsr().size(), names(impact.underMinIsr())));
+                    "%s would have too few in-sync replicas for acks=all: %s"
+                            .formatted(
+                                    Plural.of(impact.underMinIsr().size(), "partition"),
+                                    names(impact.underMinIsr())));
         }
         return missing;
     }

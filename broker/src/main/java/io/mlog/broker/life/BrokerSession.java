@@ -116,7 +116,7 @@ public final class BrokerSession implements AutoCloseable {
         if (self.bootEpoch() > identity.bootEpoch()) {
             fatal.accept(
                     new IllegalStateException(
-                            "another process has registered as node %s (boot epoch %d after %d of this one): two processes cannot be one broker"
+                            "another process has registered as node %s (its boot epoch is %d, this process has %d): each broker needs a unique node-id"
                                     .formatted(
                                             self.nodeId(),
                                             self.bootEpoch(),
@@ -136,7 +136,7 @@ public final class BrokerSession implements AutoCloseable {
         if (known) {
             known = false;
             LOG.info(
-                    "broker {} was taken out of the cluster; it waits until the metadata quorum lets it go",
+                    "broker {} was decommissioned; waiting to be removed from the metadata quorum",
                     identity.brokerId());
             timer.after(RELEASE_MS, forgotten);
         }
@@ -158,12 +158,12 @@ public final class BrokerSession implements AutoCloseable {
         }
         if (lost) {
             LOG.warn(
-                    "this broker has heard nothing of the metadata for {} ms: it refuses to write until it does",
+                    "this broker has had no contact with the controller for {} ms: writes are rejected until contact is restored",
                     silentMs);
             records.cutOff(
                     From.METADATA,
                     _ -> true,
-                    "this broker is cut off from the cluster's metadata, so another one may lead by now: ask the others for the leader");
+                    "this broker has lost contact with the controller, so the leader may have changed: refresh the metadata from another broker");
         } else if (silentMs < sessionMs / 2) {
             rejoin();
         }
@@ -186,7 +186,9 @@ public final class BrokerSession implements AutoCloseable {
                         }
                         cutOff = false;
                     }
-                    LOG.info("this broker follows the metadata again, up to {}", index);
+                    LOG.info(
+                            "this broker is in contact with the controller again; metadata applied up to index {}",
+                            index);
                     records.rejoined(From.METADATA);
                 });
     }
@@ -217,7 +219,7 @@ public final class BrokerSession implements AutoCloseable {
             }
             case CommandResult.Refused refused ->
                     LOG.warn(
-                            "broker {} is not taken into service: {}",
+                            "broker {} cannot be unfenced: {}",
                             identity.brokerId(),
                             refused.message());
             case null -> LOG.debug("broker {} is not in service yet", identity.brokerId(), failure);

@@ -80,7 +80,7 @@ public final class ClusterDiscovery {
         if (identity.isPresent()) {
             if (config.bootstrap()) {
                 LOG.warn(
-                        "--bootstrap does nothing here: {} belongs to cluster {} already",
+                        "--bootstrap is ignored: {} already belongs to cluster {}",
                         directory.root(),
                         identity.get().clusterId());
             }
@@ -124,7 +124,7 @@ public final class ClusterDiscovery {
                     if (BootstrapRule.isConfirmation(state)) {
                         confirmed = config.bootstrapExpect();
                     }
-                    String waiting = "looking for the cluster of its peers: " + reason;
+                    String waiting = "waiting to join a cluster: " + reason;
                     readiness.become(Readiness.Phase.STARTING, waiting);
                     if (System.nanoTime() - loggedNanos
                             > TimeUnit.MILLISECONDS.toNanos(SAY_EVERY_MS)) {
@@ -155,10 +155,10 @@ public final class ClusterDiscovery {
     }
 
     private String learn() throws InterruptedException {
-        String waiting = "looking for the cluster of its peers " + config.peers();
+        String waiting = "waiting to join a cluster through the peers " + config.peers();
         readiness.become(Readiness.Phase.STARTING, waiting);
         while (!clusterMembers.await(() -> knownCluster().isPresent(), SAY_EVERY_MS)) {
-            LOG.info("{}: none of them is in one yet, or none answers", waiting);
+            LOG.info("{}: no peer has responded, or none belongs to a cluster yet", waiting);
         }
         return knownCluster().orElseThrow().clusterId();
     }
@@ -180,7 +180,7 @@ public final class ClusterDiscovery {
             List<Member> rivals = clusterMembers.rivals();
             if (!rivals.isEmpty()) {
                 throw new IOException(
-                        "node id '%s' is taken: a process with another data directory is alive under it at %s; stop it, or give this one another --node-id"
+                        "node id '%s' is already used by a running process with another data directory at %s: stop that process, or use another --node-id"
                                 .formatted(config.nodeId(), rivals.getFirst().gossipAddress()));
             }
         }

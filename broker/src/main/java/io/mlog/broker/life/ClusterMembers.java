@@ -65,7 +65,9 @@ public final class ClusterMembers implements Consumer<MembershipEvent>, AutoClos
                             try {
                                 joinBy(start.gossip(this));
                             } catch (IOException | RuntimeException e) {
-                                LOG.error("other nodes cannot join by this one: {}", e.toString());
+                                LOG.error(
+                                        "other nodes cannot join the cluster through this node: {}",
+                                        e.toString());
                             }
                         });
     }
@@ -97,21 +99,18 @@ public final class ClusterMembers implements Consumer<MembershipEvent>, AutoClos
         Member member = event.member();
         switch (event) {
             case MembershipEvent.Joined joined ->
-                    LOG.info("node {} is there, at {}", member.nodeId(), member.gossipAddress());
+                    LOG.info("discovered node {} at {}", member.nodeId(), member.gossipAddress());
             case MembershipEvent.Updated(Member before, Member after) -> {
                 if (before.bootEpoch() != after.bootEpoch()) {
-                    LOG.info(
-                            "node {} was started again, at {}",
-                            after.nodeId(),
-                            after.gossipAddress());
+                    LOG.info("node {} restarted at {}", after.nodeId(), after.gossipAddress());
                 }
             }
             case MembershipEvent.Suspected suspected ->
-                    LOG.debug("a connection to node {} broke", member.nodeId());
+                    LOG.debug("lost a connection to node {}", member.nodeId());
             case MembershipEvent.Left left ->
                     LOG.info("node {} has left ({})", member.nodeId(), member.state());
             case MembershipEvent.Failed failed ->
-                    LOG.warn("node {} does not answer anybody", member.nodeId());
+                    LOG.warn("node {} is unreachable", member.nodeId());
         }
         synchronized (this) {
             notifyAll();
@@ -206,7 +205,7 @@ public final class ClusterMembers implements Consumer<MembershipEvent>, AutoClos
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
         } catch (ExecutionException | TimeoutException e) {
-            LOG.debug("goodbye was not said", e);
+            LOG.debug("could not announce the shutdown to the other nodes", e);
         }
     }
 

@@ -5,6 +5,7 @@ import io.mlog.core.metadata.command.MetadataCommand;
 import io.mlog.core.metadata.command.MetadataLog;
 import io.mlog.core.metadata.quorum.MetadataQuorum;
 import io.mlog.model.PeerId;
+import io.mlog.model.Plural;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutionException;
@@ -74,7 +75,7 @@ public final class ControlledShutdown {
                                 deadlineMs - monotonicMs.getAsLong());
                 left = Math.min(left(result), ledWithOtherReplicas());
             } catch (ExecutionException | TimeoutException e) {
-                LOG.debug("the leaderships of this broker are not moved yet", e);
+                LOG.debug("partition leadership has not been transferred yet", e);
             }
             if (left > 0) {
                 TimeUnit.MILLISECONDS.sleep(ASK_AGAIN_MS); // there is no event when an ISR grows
@@ -82,8 +83,8 @@ public final class ControlledShutdown {
         }
         if (left > 0) {
             LOG.warn(
-                    "this broker stops while it leads{}: their other replicas are not in sync",
-                    left == Integer.MAX_VALUE ? "" : " " + left + " partitions");
+                    "this broker is stopping while it still leads {}: no other replica is in sync",
+                    left == Integer.MAX_VALUE ? "partitions" : Plural.of(left, "partition"));
         }
     }
 
@@ -106,7 +107,7 @@ public final class ControlledShutdown {
             case CommandResult.Done done ->
                     throw new IllegalStateException("a shutdown gave " + done.outcome());
             case CommandResult.Refused refused -> {
-                LOG.debug("this broker may stop at once: {}", refused.message());
+                LOG.debug("skipping the controlled shutdown: {}", refused.message());
                 yield 0; // another boot has replaced this one, or it is fenced: it leads nothing
             }
         };
@@ -119,10 +120,10 @@ public final class ControlledShutdown {
         }
         try {
             await(quorum.transferLeadership(heir.get()), patienceMs);
-            LOG.info("{} leads the metadata now", heir.get().nodeId());
+            LOG.info("{} is now the controller", heir.get().nodeId());
         } catch (ExecutionException | TimeoutException e) {
             LOG.warn(
-                    "the leadership of the metadata was not handed to {}: {}",
+                    "could not transfer the controller role to {}: {}",
                     heir.get().nodeId(),
                     e.toString());
         }

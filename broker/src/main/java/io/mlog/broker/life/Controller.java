@@ -115,7 +115,7 @@ public final class Controller implements QuorumListener, AutoCloseable {
                         ownTopicReplicas,
                         this::execute,
                         monotonicMs.getAsLong());
-        LOG.info("this node leads the metadata in term {}", term);
+        LOG.info("this broker is the controller in term {}", term);
         if (!looking) {
             looking = true;
             look();
@@ -214,7 +214,7 @@ public final class Controller implements QuorumListener, AutoCloseable {
 
     private void fence(WatchStep.Fence wanted) {
         LOG.warn(
-                "broker {} is fenced: {}; its partitions get other leaders",
+                "broker {} is fenced: {}; electing new leaders for its partitions",
                 wanted.brokerId(),
                 wanted.reason());
         log.submit(new MetadataCommand.FenceBroker(wanted.brokerId(), wanted.bootEpoch()))
@@ -222,7 +222,10 @@ public final class Controller implements QuorumListener, AutoCloseable {
                     if (failure != null) {
                         LOG.warn("broker {} is not fenced yet: {}", wanted.brokerId(), failure);
                     } else if (result instanceof CommandResult.Refused refused) {
-                        LOG.info("broker {} stays: {}", wanted.brokerId(), refused.message());
+                        LOG.info(
+                                "broker {} was not fenced: {}",
+                                wanted.brokerId(),
+                                refused.message());
                     } else {
                         execute(this::acquaint);
                     }

@@ -82,12 +82,12 @@ public final class LeadersQuorum {
     private MlogException notLeading(QuorumView own) {
         return new MlogException(
                 ErrorCode.NOT_CONTROLLER,
-                "%s does not lead the metadata quorum; %s"
+                "%s is not the controller; %s"
                         .formatted(
                                 quorum.self().nodeId(),
                                 own.leadership()
                                         .leader()
-                                        .map(peer -> peer.nodeId() + " does")
-                                        .orElse("nobody does at present, try again")));
+                                        .map(peer -> peer.nodeId() + " is the controller")
+                                        .orElse("there is currently no controller, try again")));
     }
 }

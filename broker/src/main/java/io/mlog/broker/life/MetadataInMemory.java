@@ -157,7 +157,7 @@ final class MetadataInMemory implements MetadataLog, MetadataQuorum, SharedMetad
                             ErrorCode.NOT_READY,
                             applying.isShutdown()
                                     ? "the metadata log is closed"
-                                    : "more than %d metadata commands wait"
+                                    : "more than %d metadata commands are pending"
                                             .formatted(MAX_WAITING)));
         }
     }
@@ -219,14 +219,17 @@ final class MetadataInMemory implements MetadataLog, MetadataQuorum, SharedMetad
     public CompletableFuture<Void> change(QuorumView present, QuorumChange change) {
         return change instanceof QuorumChange.AddListener added && view().isVoter(added.peer())
                 ? CompletableFuture.completedFuture(null)
-                : refused("the members of a cluster in memory are its registered brokers");
+                : refused(
+                        "the quorum of an in-memory cluster always consists of its registered brokers");
     }
 
     @Override
     public CompletableFuture<Void> transferLeadership(PeerId to) {
         return shared.handOver(this, to)
                 ? CompletableFuture.completedFuture(null)
-                : refused("%s does not lead, or %s is away".formatted(self.nodeId(), to.nodeId()));
+                : refused(
+                        "%s is not the controller, or %s is offline"
+                                .formatted(self.nodeId(), to.nodeId()));
     }
 
     private static CompletableFuture<Void> refused(String why) {

@@ -60,7 +60,8 @@ public final class PeerCalls {
         if (!free.tryAcquire()) {
             answer.completeExceptionally(
                     new MlogException(
-                            ErrorCode.NOT_READY, MOST + " calls to other brokers wait already"));
+                            ErrorCode.NOT_READY,
+                            MOST + " requests to other brokers are already pending"));
             return answer;
         }
         Thread.ofVirtual()
@@ -192,12 +193,12 @@ public final class PeerCalls {
             HostPort address, RpcRequest<?> request, IOException e) {
         return new MlogException(
                 ErrorCode.REQUEST_TIMED_OUT,
-                "%s was not answered by %s: %s"
+                "%s request to %s failed: %s"
                         .formatted(
                                 request.type(),
                                 address,
                                 e instanceof SocketTimeoutException
-                                        ? "no answer in time"
+                                        ? "timed out"
                                         : String.valueOf(e.getMessage())));
     }
 }

@@ -34,7 +34,7 @@ public final class RemoteCommittedOffsets implements RemoteOffsets {
             return CompletableFuture.failedFuture(
                     new MlogException(
                             ErrorCode.COORDINATOR_NOT_AVAILABLE,
-                            "group '%s' is coordinated by broker %d, which is not registered any more"
+                            "group '%s' is coordinated by broker %d, which is no longer registered"
                                     .formatted(group, coordinator)));
         }
         return calls.ask(

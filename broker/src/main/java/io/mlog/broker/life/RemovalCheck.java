@@ -55,7 +55,7 @@ public final class RemovalCheck {
             return cluster.clusterId().equals(clusterId)
                     && cluster.nodes().stream().noneMatch(node -> node.id().equals(nodeId));
         } catch (ExecutionException | TimeoutException e) {
-            LOG.debug("{} does not say who is in the cluster", member.nodeId(), e);
+            LOG.debug("could not get the list of cluster members from {}", member.nodeId(), e);
             return false;
         }
     }

@@ -49,7 +49,7 @@ final class SharedMetadata {
         String nodeId = node.self().nodeId();
         if (named(nodeId).isPresent()) {
             throw new IllegalStateException(
-                    "this cluster has a node %s already: close that one first".formatted(nodeId));
+                    "this cluster already has a node %s: close that node first".formatted(nodeId));
         }
         connected.add(node);
         lostNanos.remove(node.self());
@@ -102,7 +102,7 @@ final class SharedMetadata {
             Node from, MetadataCommand command, CommandAdmission admission) {
         if (!connected.contains(from)) {
             return new CommandResult.Refused(
-                    ErrorCode.NOT_READY, from.self().nodeId() + " is cut off from the metadata");
+                    ErrorCode.NOT_READY, from.self().nodeId() + " is isolated from the controller");
         }
         MetadataImage before = machine.image();
         long index = before.appliedIndex() + 1;

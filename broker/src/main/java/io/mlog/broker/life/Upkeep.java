@@ -14,6 +14,7 @@ import io.mlog.core.metadata.command.MetadataLog;
 import io.mlog.core.metadata.image.MetadataImage;
 import io.mlog.core.metadata.image.MetadataLevel;
 import io.mlog.core.metadata.image.MetadataLimits;
+import io.mlog.model.Plural;
 import io.mlog.model.TopicPartition;
 import java.util.EnumSet;
 import java.util.List;
@@ -102,7 +103,7 @@ final class Upkeep {
         int known = MetadataLevel.knownToAll(image.brokers().values());
         if (!image.clusterId().isEmpty() && known > image.level()) {
             LOG.info(
-                    "every broker knows level {} of the metadata: the cluster leaves level {}",
+                    "all brokers support metadata version {}: upgrading the cluster from version {}",
                     known,
                     image.level());
             submit(Duty.LEVEL, new RaiseLevel(known));
@@ -113,8 +114,8 @@ final class Upkeep {
         List<TopicPartition> over = wait.over(awaiting.of(image), nowMs);
         if (!over.isEmpty() && !underWay.contains(Duty.LONGEST_LOG)) {
             LOG.warn(
-                    "{} partitions get the longest log that is there, since others of their last in-sync sets have not come back: {}",
-                    over.size(),
+                    "electing the replica with the longest available log for {}, because some members of the last ISR did not return within election-wait-ms: {}",
+                    Plural.of(over.size(), "partition"),
                     over.stream().limit(10).toList());
             List<TopicPartition> next =
                     over.stream().limit(MetadataLimits.CHANGES_AT_ONCE).toList();
@@ -126,7 +127,7 @@ final class Upkeep {
         List<Reassignment> missing = copies.due(image, nowMs);
         if (!missing.isEmpty()) {
             LOG.info(
-                    "the brokers' own topics get more copies: {}",
+                    "adding replicas to internal topic partitions: {}",
                     missing.stream().map(Reassignment::partition).toList());
             submit(Duty.COPIES, new ReassignPartitions(missing));
         }
@@ -143,9 +144,9 @@ final class Upkeep {
     private void answered(Duty duty, @Nullable CommandResult result, @Nullable Throwable failure) {
         underWay.remove(duty);
         if (failure != null) {
-            LOG.debug("{} is tried again: {}", duty, failure.toString());
+            LOG.debug("controller task {} will be retried: {}", duty, failure.toString());
         } else if (result instanceof CommandResult.Refused refused) {
-            LOG.info("{} is tried again: {}", duty, refused.message());
+            LOG.info("controller task {} will be retried: {}", duty, refused.message());
         }
     }
 }

@@ -25,12 +25,12 @@ public final class RequestMetrics implements MetricSource {
             String[] labels = {"language", kind.language, "kind", kind.kind};
             samples.histogram(
                     "mlog_request_seconds",
-                    "Time from a request's last byte to the hand-over of its answer.",
+                    "Request latency, from receiving the last byte of a request to queuing its response.",
                     each.histogram(),
                     labels);
             samples.counter(
                     "mlog_request_errors",
-                    "Requests that were answered by an error.",
+                    "Requests that returned an error.",
                     (double) each.failures(),
                     labels);
         });

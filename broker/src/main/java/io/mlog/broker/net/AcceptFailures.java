@@ -31,7 +31,7 @@ final class AcceptFailures extends ChannelInboundHandlerAdapter {
             told = true;
             toldNanos = now;
             LOG.error(
-                    "new connections wait unanswered: {}",
+                    "cannot accept new connections: {}",
                     FileDescriptors.want(failure).orElseGet(failure::toString));
         }
     }

@@ -87,7 +87,8 @@ public final class Certificates implements MetricSource {
             return ((JdkSslContext) client.trustManager(new OwnCertificateTrust(files)).build())
                     .context();
         } catch (GeneralSecurityException | IOException e) {
-            throw new IllegalStateException("the files in use make no context: " + files, e);
+            throw new IllegalStateException(
+                    "cannot create a TLS context from the current files: " + files, e);
         }
     }
 
@@ -111,7 +112,7 @@ public final class Certificates implements MetricSource {
         } catch (ConfigRefusedException e) {
             if (!problem.equals(e.getMessage())) {
                 problem = String.valueOf(e.getMessage());
-                LOG.warn("{}; the certificates that were read before stay in use", problem);
+                LOG.warn("{}; the previously loaded certificates remain in use", problem);
             }
         }
         warnOfExpiry();
@@ -175,7 +176,7 @@ public final class Certificates implements MetricSource {
                     if (end.isBefore(now.plus(WARN_BEFORE))) {
                         nextWarning = now.plus(WARN_AGAIN);
                         LOG.warn(
-                                "{} {} at {}: replace the file, which needs no restart",
+                                "{} {} at {}: replace the file; no restart is needed",
                                 setting,
                                 end.isBefore(now) ? "has expired" : "expires",
                                 end);
@@ -189,7 +190,7 @@ public final class Certificates implements MetricSource {
                 .forEach((setting, end) ->
                         samples.gauge(
                                 "mlog_tls_expiry_timestamp_seconds",
-                                "When the certificates of a setting expire, in seconds since 1970.",
+                                "Expiry time of the certificates, by setting, in seconds since the Unix epoch.",
                                 (double) end.getEpochSecond(),
                                 "setting",
                                 setting));

@@ -138,7 +138,7 @@ final class Connection extends ChannelInboundHandlerAdapter {
 
     /** Closes because of an internal error. */
     void fail(String what, Throwable cause) {
-        LOG.error("connection of {} is closed: {}", peer(), what, cause);
+        LOG.error("closed the connection from {}: {}", peer(), what, cause);
         close(CloseReason.FAILED);
     }
 
@@ -167,7 +167,7 @@ final class Connection extends ChannelInboundHandlerAdapter {
                             .tooManyConnections(context.limits().maxConnections()));
             return;
         }
-        LOG.debug("connection of {} begins", channel.remoteAddress());
+        LOG.debug("connection from {} opened", channel.remoteAddress());
         startedNanos = context.nanoTime().getAsLong();
         lastByteNanos = startedNanos;
         lastSentNanos = startedNanos;
@@ -188,7 +188,7 @@ final class Connection extends ChannelInboundHandlerAdapter {
     public void channelInactive(ChannelHandlerContext ctx) {
         if (admitted) {
             context.connections().remove(this);
-            LOG.debug("connection of {} ends ({})", channel.remoteAddress(), protocol);
+            LOG.debug("connection from {} closed ({})", channel.remoteAddress(), protocol);
         }
         if (protocol != null) {
             context.metrics().open(protocol).decrement();
@@ -207,10 +207,10 @@ final class Connection extends ChannelInboundHandlerAdapter {
      */
     void failed(Throwable cause) {
         if (cause instanceof IOException) {
-            LOG.debug("connection of {}: {}", peer(), cause.toString());
+            LOG.debug("connection from {}: {}", peer(), cause.toString());
             channel.close();
         } else {
-            fail("it met a bug", cause);
+            fail("internal error", cause);
         }
     }
 
@@ -238,22 +238,24 @@ final class Connection extends ChannelInboundHandlerAdapter {
                     CloseReason.NOT_READING,
                     "has read nothing for "
                             + elapsedMs(lastSentNanos, now)
-                            + " ms while its answers wait (connection.stall.ms)");
+                            + " ms while responses are pending (connection-stall-ms)");
         } else if (unsent
                 && phase.holdsScarceMemory()
                 && elapsedMs(lastSentNanos, now) >= UNREAD_UNDER_PRESSURE_MS) {
             closeFor(
                     CloseReason.NOT_READING,
-                    "has read nothing for %d ms while the memory for unread responses is short (MLOG_HEAP)"
+                    "has read nothing for %d ms while the memory for unread responses is low (MLOG_HEAP)"
                             .formatted(elapsedMs(lastSentNanos, now)));
         } else if (owesRequest() && elapsedMs(startedNanos, now) >= limits.firstFrameMs()) {
             closeFor(
                     CloseReason.NO_REQUEST,
-                    "has sent no whole request in " + elapsedMs(startedNanos, now) + " ms");
+                    "did not send a complete request within "
+                            + elapsedMs(startedNanos, now)
+                            + " ms");
         } else if (phase.owesLogin() && elapsedMs(startedNanos, now) >= limits.firstFrameMs()) {
             closeFor(
                     CloseReason.NO_REQUEST,
-                    "has not logged in within " + elapsedMs(startedNanos, now) + " ms");
+                    "did not authenticate within " + elapsedMs(startedNanos, now) + " ms");
         } else if (quietMs >= phase.quietLimitMs(limits) && !phase.isWaiting()) {
             closeQuiet(quietMs);
         } else {
@@ -269,9 +271,9 @@ final class Connection extends ChannelInboundHandlerAdapter {
         if (phase.isInsideRequest()) {
             closeFor(
                     CloseReason.HALF_REQUEST,
-                    "has sent half a request and then nothing for " + quietMs + " ms");
+                    "sent part of a request and then nothing for " + quietMs + " ms");
         } else {
-            LOG.debug("connection of {} was idle for {} ms and is closed", peer(), quietMs);
+            LOG.debug("closed the connection from {} after {} ms of inactivity", peer(), quietMs);
             close(CloseReason.IDLE);
         }
     }

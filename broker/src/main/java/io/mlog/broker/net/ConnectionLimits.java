@@ -91,7 +91,7 @@ public record ConnectionLimits(
 
     private static void positive(String name, long value) {
         if (value < 1) {
-            throw new IllegalArgumentException(name + " is " + value + ", not 1 or more");
+            throw new IllegalArgumentException(name + " is " + value + ", but must be at least 1");
         }
     }
 }

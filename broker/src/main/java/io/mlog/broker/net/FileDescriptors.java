@@ -1,5 +1,6 @@
 package io.mlog.broker.net;
 
+import io.mlog.model.Plural;
 import io.mlog.storage.file.NoDescriptorException;
 import io.mlog.storage.file.ProcessDescriptors;
 import java.util.Optional;
@@ -50,18 +51,19 @@ public record FileDescriptors(int limit, int inUse) {
 
     /** Why a connection is closed while {@code open} others are served, for the operator. */
     String tooManyConnections(int open) {
+        String connections = Plural.of(open, "connection is", "connections are");
         return open != forConnections(Integer.MAX_VALUE)
-                ? open
-                        + " connections are open already, the limit of max-connections or of MLOG_HEAP"
-                : "%d connections are open already, and connections have no file descriptor left of the %d that this process may have: raise ulimit -n or LimitNOFILE"
-                        .formatted(open, limit);
+                ? connections
+                        + " already open, which is the limit set by max-connections or MLOG_HEAP"
+                : "%s already open, and no more of this process's %d file descriptors are available for connections: raise ulimit -n or LimitNOFILE"
+                        .formatted(connections, limit);
     }
 
     /** A sentence for the operator when the failure is a lack of descriptors; else empty. */
     public static Optional<String> want(Throwable failure) {
         return NoDescriptorException.isCauseOf(failure)
                 ? Optional.of(
-                        "this process has no file descriptor left of the %d that it may have: raise that limit, ulimit -n in a shell or LimitNOFILE of a service"
+                        "this process has reached its limit of %d file descriptors: raise ulimit -n, or LimitNOFILE for a systemd service"
                                 .formatted(OF_PROCESS.limit))
                 : Optional.empty();
     }

@@ -63,7 +63,7 @@ final class FirstBytes {
             return method(in);
         }
         if (first >= Frame.LENGTH_CEILING >>> 24) {
-            return new Refused("these bytes begin no language of this port");
+            return new Refused("unrecognized protocol");
         }
         return frame(in, maxFrameBytes);
     }
@@ -78,7 +78,7 @@ final class FirstBytes {
                 possible = true;
             }
         }
-        return possible ? UNDECIDED : new Refused("these bytes begin no language of this port");
+        return possible ? UNDECIDED : new Refused("unrecognized protocol");
     }
 
     private static boolean agrees(ByteBuf in, byte[] method) {
@@ -98,7 +98,10 @@ final class FirstBytes {
         int length = in.getInt(in.readerIndex());
         if (length < 1 || length > maxFrameBytes) {
             return new Refused(
-                    "frame length " + length + " is not 1 to max-frame-bytes " + maxFrameBytes);
+                    "frame length "
+                            + length
+                            + " is not between 1 and max-frame-bytes "
+                            + maxFrameBytes);
         }
         if (in.readableBytes() == Frame.LENGTH_BYTES) {
             return UNDECIDED;

@@ -260,7 +260,10 @@ final class FrameAssembler {
                 || length >= Frame.LENGTH_CEILING
                 || (length > maxFrameBytes && !keepsBeginnings)) {
             throw new BadFrameException(
-                    "frame length " + length + " is not 1 to max-frame-bytes " + maxFrameBytes);
+                    "frame length "
+                            + length
+                            + " is not between 1 and max-frame-bytes "
+                            + maxFrameBytes);
         }
         return length;
     }

@@ -343,12 +343,12 @@ final class FramedConnection extends ChannelInboundHandlerAdapter implements Con
 
     private String tooLong(int bytes) {
         if (login.isStranger()) {
-            return "the request has %d bytes, and %d are taken before a login: %s"
+            return "the request has %d bytes, but the limit before authentication is %d: %s"
                     .formatted(bytes, maxFrameBytes(), login.refusal("long request").orElse(""));
         }
         return "the request has "
                 + bytes
-                + " bytes, and max-frame-bytes is "
+                + " bytes, but max-frame-bytes is "
                 + connection.context().limits().maxFrameBytes();
     }
 

@@ -112,7 +112,7 @@ final class JsonSession implements ProtocolSession {
     }
 
     private void refuse(ByteBuffer beginning, ErrorCode code, String why) {
-        connection.complain("a request is refused: " + why);
+        connection.complain("request rejected: " + why);
         Pending pending = new Pending(0);
         inFlight.add(pending);
         byte[] bytes = new byte[beginning.remaining()];
@@ -275,7 +275,7 @@ final class JsonSession implements ProtocolSession {
         private void answer() {
             synchronized (this) {
                 if (answered) {
-                    throw new IllegalStateException("a second answer to one request");
+                    throw new IllegalStateException("a second response to one request");
                 }
                 answered = true;
                 cancel = null;

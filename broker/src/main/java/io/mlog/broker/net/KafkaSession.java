@@ -74,7 +74,7 @@ final class KafkaSession implements ProtocolSession {
                         peer,
                         reply -> {
                             if (reply instanceof KafkaReply.Send) {
-                                connection.complain(reply.api() + " is refused: " + why);
+                                connection.complain(reply.api() + " request rejected: " + why);
                             }
                             place.accept(reply);
                         });
@@ -209,7 +209,7 @@ final class KafkaSession implements ProtocolSession {
             if (reply != null) {
                 release(ready);
                 throw new IllegalStateException(
-                        "a second answer to one " + ready.api() + " request");
+                        "a second response to one " + ready.api() + " request");
             }
             readyBytes.addAndGet(bytesInMemory(ready));
             reply = ready;

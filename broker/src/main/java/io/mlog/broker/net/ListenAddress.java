@@ -19,7 +19,7 @@ public record ListenAddress(HostPort address, String flag) {
     BindException refused(Throwable cause) {
         BindException refused =
                 new BindException(
-                        "%s %d: cannot listen on %s (%s); stop what uses it or choose another port, such as make run ARGS='%s PORT'"
+                        "%s %d: cannot listen on %s (%s); stop the process that uses the port, or choose another port with 'mlog server %s PORT'"
                                 .formatted(flag, address.port(), address, why(cause), flag));
         refused.initCause(cause);
         return refused;

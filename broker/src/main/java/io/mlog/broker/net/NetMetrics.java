@@ -43,15 +43,15 @@ final class NetMetrics implements MetricSource {
         samples.counter(
                 "mlog_network_out_bytes", "Bytes sent to clients.", (double) bytesOut.sum());
         samples.counter(
-                "mlog_connections_accepted", "Connections that came in.", (double) accepted.sum());
+                "mlog_connections_accepted", "Connections accepted.", (double) accepted.sum());
         samples.gauge(
                 "mlog_partial_frame_bytes",
-                "Memory held for requests that have not come in whole.",
+                "Memory held for partially received requests.",
                 (double) budget.heldBytes());
         for (Protocol protocol : Protocol.values()) {
             samples.gauge(
                     "mlog_connections",
-                    "Open connections by the language they speak.",
+                    "Open connections, by protocol.",
                     (double) open(protocol).sum(),
                     "language",
                     protocol.label());

@@ -173,7 +173,7 @@ public final class PeerConnection {
             return; // the connection is not needed any more
         }
         if (resolved.isUnresolved()) {
-            lost(of, Failure.BROKEN, "no host is known by the name " + address.host());
+            lost(of, Failure.BROKEN, "unknown host " + address.host());
             return;
         }
         lines.bootstrap()

@@ -97,15 +97,15 @@ public final class PeerConnections implements MetricSource, AutoCloseable {
     public void collect(Samples samples) {
         samples.counter(
                 "mlog_peer_in_bytes",
-                "Bytes received on connections that this broker made to others.",
+                "Bytes received on connections that this broker opened to other brokers.",
                 (double) bytesIn.sum());
         samples.counter(
                 "mlog_peer_out_bytes",
-                "Bytes sent on connections that this broker made to others.",
+                "Bytes sent on connections that this broker opened to other brokers.",
                 (double) bytesOut.sum());
         samples.gauge(
                 "mlog_peer_partial_frame_bytes",
-                "Memory held for answers of others that have not come in whole.",
+                "Memory held for partially received responses from other brokers.",
                 (double) heldBytes());
     }
 

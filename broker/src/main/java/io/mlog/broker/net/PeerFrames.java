@@ -36,7 +36,7 @@ final class PeerFrames extends ChannelInboundHandlerAdapter {
     private @Nullable PeerLogin login;
 
     private boolean retrying;
-    private String ending = "the other end has closed the connection";
+    private String ending = "the remote broker closed the connection";
     private PeerConnection.Failure failure = PeerConnection.Failure.BROKEN;
 
     PeerFrames(PeerConnection line, int attempt, PeerConnections lines, Channel channel) {
@@ -72,7 +72,10 @@ final class PeerFrames extends ChannelInboundHandlerAdapter {
         } else if (security.doesWithoutTls(line.address(), handshake.cause())) {
             line.connectWithoutTls();
         } else {
-            line.lost(attempt, failure, "no TLS: " + PeerSecurity.reason(handshake.cause()));
+            line.lost(
+                    attempt,
+                    failure,
+                    "TLS handshake failed: " + PeerSecurity.reason(handshake.cause()));
         }
     }
 
@@ -145,7 +148,7 @@ final class PeerFrames extends ChannelInboundHandlerAdapter {
         if (cause instanceof IOException || cause instanceof DecoderException) {
             ending = cause.toString();
         } else {
-            LOG.error("a connection to a peer met a bug", cause);
+            LOG.error("internal error on a connection to another broker", cause);
             ending = cause.toString();
         }
         ctx.close();

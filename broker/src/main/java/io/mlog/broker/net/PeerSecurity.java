@@ -59,12 +59,12 @@ public final class PeerSecurity {
 
         complaints.warn(
                 peer + " tls",
-                "no TLS with the broker at %s: %s"
+                "TLS handshake with the broker at %s failed: %s"
                         .formatted(
                                 peer,
                                 hasNone
-                                        ? "it has no certificate; set tls=optional here until it has"
-                                        : "%s; its certificate must name %s and be signed by our tls-ca"
+                                        ? "that broker has no certificate; set tls=optional on this broker until it has one"
+                                        : "%s; its certificate must be valid for %s and be signed by a CA in this broker's tls-ca"
                                                 .formatted(reason(failure), peer.host())));
         return false;
     }
@@ -92,14 +92,15 @@ public final class PeerSecurity {
      */
     public void doWithoutLogin() {
         if (config.login() == Demand.REQUIRED) {
-            throw new MlogException(ErrorCode.SASL_AUTHENTICATION_FAILED, "it has login=off");
+            throw new MlogException(
+                    ErrorCode.SASL_AUTHENTICATION_FAILED, "that broker has login=off");
         }
     }
 
     /** Tells the operator, and returns the line. */
     public String loginFailed(HostPort peer, RuntimeException why) {
         String line =
-                "no login at the broker at %s: %s; it must have logins, and its first cluster-key must be one of ours"
+                "authentication to the broker at %s failed: %s; that broker must have login enabled, and its first cluster-key must be one of this broker's keys"
                         .formatted(peer, why.getMessage());
         complaints.warn(peer + " login", line);
         return line;

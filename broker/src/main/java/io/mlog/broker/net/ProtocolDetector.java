@@ -82,7 +82,7 @@ final class ProtocolDetector extends ChannelInboundHandlerAdapter {
         bytes.release();
         connection.closeFor(
                 CloseReason.UNKNOWN_LANGUAGE,
-                why + " (first bytes 0x" + hex + "; spoken here are JSON RPC, Kafka and HTTP)");
+                why + " (first bytes 0x" + hex + "; this port supports JSON RPC, Kafka and HTTP)");
     }
 
     private void enter(ChannelHandlerContext ctx, Protocol protocol, ByteBuf bytes) {
@@ -124,7 +124,7 @@ final class ProtocolDetector extends ChannelInboundHandlerAdapter {
                 .context()
                 .complain(
                         connection.peer(),
-                        "begins TLS, which this port does not speak; use a plain connection");
+                        "started a TLS handshake, but TLS is not enabled on this port; use a plaintext connection");
         ctx.pipeline().replace(this, "tls-refusal", new TlsRefusal(connection));
     }
 

@@ -57,11 +57,11 @@ record TlsFiles(List<X509Certificate> chain, PrivateKey key, List<X509Certificat
                                         .generateCertificate(new ByteArrayInputStream(der)));
             }
         } catch (GeneralSecurityException | IllegalArgumentException e) {
-            throw file.refused("has a damaged certificate: " + e.getMessage());
+            throw file.refused("contains an invalid certificate: " + e.getMessage());
         }
         if (found.isEmpty()) {
             throw file.refused(
-                    "has no certificate in PEM, which begins with -----BEGIN CERTIFICATE-----");
+                    "contains no PEM certificate (expected -----BEGIN CERTIFICATE-----)");
         }
         return found;
     }
@@ -74,7 +74,7 @@ record TlsFiles(List<X509Certificate> chain, PrivateKey key, List<X509Certificat
             List<byte[]> keys = blocks(file.read(), "PRIVATE KEY");
             if (keys.isEmpty()) {
                 throw file.refused(
-                        "has no key that begins with -----BEGIN PRIVATE KEY-----; 'openssl pkcs8 -topk8 -nocrypt -in FILE' makes one of another form or with a password into that");
+                        "contains no unencrypted PKCS#8 key (expected -----BEGIN PRIVATE KEY-----); convert the key with 'openssl pkcs8 -topk8 -nocrypt -in FILE'");
             }
             PrivateKey key =
                     KeyFactory.getInstance(certificate.getPublicKey().getAlgorithm())

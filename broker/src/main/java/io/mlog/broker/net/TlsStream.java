@@ -108,7 +108,7 @@ final class TlsStream extends ChannelDuplexHandler {
             String why =
                     String.valueOf(failure.getMessage())
                             .replaceFirst("(?s)(record): \\p{XDigit}+.*", "$1");
-            connection.report(CloseReason.TLS_FAILED, "its TLS handshake failed: " + why);
+            connection.report(CloseReason.TLS_FAILED, "TLS handshake failed: " + why);
             connection
                     .context()
                     .security()

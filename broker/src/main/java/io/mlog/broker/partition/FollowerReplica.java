@@ -116,7 +116,7 @@ final class FollowerReplica implements Role {
         }
         damaged = false;
         LOG.warn(
-                "{} is damaged here: all of it is copied anew from broker {}",
+                "the local replica of {} is corrupt: rebuilding it from broker {}",
                 replica.name(),
                 leaderId());
         FollowerTruncation cut = FollowerTruncation.anew(replica.log().logStartOffset());
@@ -218,7 +218,7 @@ final class FollowerReplica implements Role {
     private @Nullable FollowerTruncation cutFor(ReplicaData data) {
         if (data.error() == ErrorCode.OFFSET_OUT_OF_RANGE && data.logStartOffset() >= 0) {
             LOG.info(
-                    "{} begins anew at offset {}, where its leader's log starts",
+                    "resetting the log of {} to offset {}, the leader's log start offset",
                     replica.name(),
                     data.logStartOffset());
             return FollowerTruncation.anew(data.logStartOffset(), replica.highWatermark().value());
@@ -233,7 +233,7 @@ final class FollowerReplica implements Role {
         OffsetAndEpoch leaderEnd = data.divergence().get();
         long offset = truncationPoint(leaderEnd);
         LOG.info(
-                "{} is cut from offset {} to {}: its leader's epoch {} ended at {}",
+                "truncating {} from offset {} to {}: on the leader, epoch {} ended at offset {}",
                 replica.name(),
                 replica.log().logEndOffset(),
                 offset,
@@ -261,7 +261,7 @@ final class FollowerReplica implements Role {
             return null;
         }
         LOG.info(
-                "{} begins anew at offset {}, with a batch within which its leader's log starts, at {}",
+                "resetting the log of {} to offset {}, the start of the batch that contains the leader's log start offset {}",
                 replica.name(),
                 begin.getAsLong(),
                 data.logStartOffset());
@@ -284,7 +284,7 @@ final class FollowerReplica implements Role {
             return;
         }
         if (run.isRefused()) {
-            LOG.warn("{} refuses what its leader sent: {}", replica.name(), run.problem());
+            LOG.warn("{} rejected records from its leader: {}", replica.name(), run.problem());
             pause();
         }
     }
@@ -386,7 +386,7 @@ final class FollowerReplica implements Role {
         if (replica.log().offlineReason().isPresent()) {
             replica.goneOffline(failure);
         } else {
-            LOG.warn("{} cannot follow for now: {}", replica.name(), failure.reason());
+            LOG.warn("replication of {} is paused: {}", replica.name(), failure.reason());
             pause();
         }
     }

@@ -70,7 +70,7 @@ record FollowerTruncation(
         String kept = kept(replica);
         replica.lostRecords().addAndGet(committedEnd - offset);
         LOG.error(
-                "{} has lost the committed records from offset {} to {}: its leader does not have them. They are cut here, too, and {}",
+                "{} has lost the committed records from offset {} to {}: the leader does not have them. They are truncated from this replica, and {}",
                 replica.name(),
                 offset,
                 committedEnd - 1,
@@ -79,12 +79,12 @@ record FollowerTruncation(
 
     private String kept(ReplicaState replica) {
         try {
-            return "kept in " + replica.log().keepCopyFrom(offset);
+            return "a copy is saved in " + replica.log().keepCopyFrom(offset);
         } catch (MlogException failure) {
             if (failure.code() != ErrorCode.CORRUPT_MESSAGE) {
                 throw failure;
             }
-            return "cannot be kept: " + failure.reason();
+            return "a copy cannot be saved: " + failure.reason();
         }
     }
 }

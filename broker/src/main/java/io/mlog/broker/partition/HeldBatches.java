@@ -95,7 +95,7 @@ final class HeldBatches {
                     write.done.accept(
                             again(
                                     mostBytes
-                                            + " bytes of records wait for the coordinators of their transactions"));
+                                            + " bytes of records are waiting for their transaction coordinators"));
         }
     }
 
@@ -107,9 +107,9 @@ final class HeldBatches {
             } else if (asked == MOST_QUESTIONS) {
                 write.done.accept(
                         again(
-                                "markers of producer "
+                                "transaction markers of producer "
                                         + line.producerId
-                                        + " keep overtaking its batch"));
+                                        + " repeatedly arrived before its batch was appended"));
             } else {
                 ask(line, write, guard, asked);
                 return;

@@ -135,11 +135,13 @@ public final class HostedPartitions {
         return othersHave.test(name)
                 ? new MlogException(
                         ErrorCode.NOT_LEADER,
-                        "this broker has no replica of " + name + ": ask its leader")
+                        "this broker has no replica of "
+                                + name
+                                + ": send the request to the leader")
                 : new MlogException(
                         ErrorCode.UNKNOWN_TOPIC_OR_PARTITION,
                         "this broker has no partition "
                                 + name
-                                + "; list topics to see what exists");
+                                + "; check the name with 'mlog topic list'");
     }
 }

@@ -9,6 +9,7 @@ import io.mlog.core.replication.LogComparison;
 import io.mlog.core.replication.PartitionView;
 import io.mlog.model.ErrorCode;
 import io.mlog.model.MlogException;
+import io.mlog.model.Plural;
 import io.mlog.records.BatchHeader;
 import io.mlog.records.BatchStamp;
 import io.mlog.services.ReplicaFetchPartition;
@@ -235,12 +236,12 @@ final class LeaderReplica implements Role {
                 enough ? ErrorCode.REQUEST_TIMED_OUT : ErrorCode.NOT_ENOUGH_REPLICAS_AFTER_APPEND,
                 "the records of "
                         + replica.name()
-                        + " are appended but not committed in time: high watermark "
+                        + " were appended but not committed before the timeout: high watermark "
                         + replica.highWatermark().value()
-                        + ", log end "
+                        + ", log end offset "
                         + replica.log().logEndOffset()
                         + (enough ? "" : "; " + tooFewReplicas())
-                        + "; they may still become committed");
+                        + "; they may still be committed");
     }
 
     // ---- producers
@@ -313,9 +314,9 @@ final class LeaderReplica implements Role {
             return new AppendOutcome.Refused(
                     ErrorCode.NOT_ENOUGH_REPLICAS_AFTER_APPEND,
                     ProduceWaiters.LIMIT
-                            + " requests already wait for "
+                            + " requests are already waiting for "
                             + replica.name()
-                            + " to be committed; the records are appended, retry later");
+                            + " to commit; the records were appended, retry later");
         }
         produces.add(appended.lastOffset() + 1, timeoutMs, whenCommitted);
         return appended;
@@ -323,8 +324,12 @@ final class LeaderReplica implements Role {
 
     private String tooFewReplicas() {
         PartitionView view = leadership.view();
-        return "%s has %d in-sync replicas %s, acks=all needs %d (min.insync.replicas)"
-                .formatted(replica.name(), view.isr().size(), view.isr(), view.minIsr());
+        return "%s has %s %s, but acks=all needs %d (min.insync.replicas)"
+                .formatted(
+                        replica.name(),
+                        Plural.of(view.isr().size(), "in-sync replica"),
+                        view.isr(),
+                        view.minIsr());
     }
 
     // ---- deleting records
@@ -345,7 +350,7 @@ final class LeaderReplica implements Role {
         if (deletions.full()) {
             throw new MlogException(
                     ErrorCode.REQUEST_TIMED_OUT,
-                    "%d requests already wait to delete records of %s; retry later"
+                    "%d requests are already waiting to delete records of %s; retry later"
                             .formatted(ProduceWaiters.LIMIT, replica.name()));
         }
         replica.log().advanceLogStart(deletable(offset));
@@ -371,7 +376,7 @@ final class LeaderReplica implements Role {
         if (offset < -1 || offset > end) {
             throw new MlogException(
                     ErrorCode.OFFSET_OUT_OF_RANGE,
-                    "records of %s can be deleted before offset 0 to %d (its high watermark), not %d"
+                    "the offset for deleting records of %s must be between 0 and the high watermark %d, but is %d"
                             .formatted(replica.name(), end, offset));
         }
         return offset == -1 ? end : offset;
@@ -388,7 +393,7 @@ final class LeaderReplica implements Role {
             }
             present.deletions.expire(
                     ErrorCode.REQUEST_TIMED_OUT,
-                    "log start offset %d of %s is not durable yet on brokers %s, so the deleted records can come back; repeat the request"
+                    "log start offset %d of %s is not yet durable on brokers %s, so the deleted records could reappear; repeat the request"
                             .formatted(start, replica.name(), missing));
         }
     }

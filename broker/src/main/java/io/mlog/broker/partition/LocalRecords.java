@@ -150,7 +150,9 @@ public final class LocalRecords implements RecordService {
                         index,
                         name,
                         ErrorCode.INVALID_RECORD,
-                        "a transactional batch for " + name + " came without a transactional id");
+                        "a transactional batch for "
+                                + name
+                                + " was sent without a transactional id");
                 return;
             }
             held.append(
@@ -179,7 +181,9 @@ public final class LocalRecords implements RecordService {
         switch (result) {
             case AppendOutcome.Unconfirmed _ ->
                     throw new IllegalStateException(
-                            "a batch for " + name + " was not held for its coordinator");
+                            "a batch for "
+                                    + name
+                                    + " was not verified with its transaction coordinator");
             case AppendOutcome.Refused refused -> refuse(refused, name, index, operation);
             case AppendOutcome.Appended appended -> {
                 PartitionProduced outcome = produced(name, appended);
@@ -348,7 +352,7 @@ public final class LocalRecords implements RecordService {
             result.completeExceptionally(
                     new MlogException(
                             ErrorCode.REQUEST_TIMED_OUT,
-                            "too many look-ups wait for the disk already; retry later"));
+                            "too many offset lookups are waiting for the disk; retry later"));
         }
         return result;
     }

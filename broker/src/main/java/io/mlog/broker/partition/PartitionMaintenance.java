@@ -214,7 +214,7 @@ public final class PartitionMaintenance implements FlushTarget {
         List<Damage> damages = replica.log().damages();
         return damages.isEmpty() || !notCompacted.isEmpty()
                 ? notCompacted
-                : "damaged, so that other replicas cannot follow beyond: " + damages.getFirst();
+                : "corrupt, so followers cannot replicate past this point: " + damages.getFirst();
     }
 
     /** Why the log is not compacted although it should be; empty when it can be. */
@@ -223,7 +223,7 @@ public final class PartitionMaintenance implements FlushTarget {
                 ? ""
                 : replica.log()
                         .uncleanable()
-                        .map(damage -> "not compacted any more: " + damage)
+                        .map(damage -> "compaction has stopped: " + damage)
                         .orElse("");
     }
 }

@@ -100,7 +100,7 @@ public final class PartitionWriter implements CoordinatorLog {
             if (!replica.settings().topic().delete()) {
                 throw new MlogException(
                         ErrorCode.POLICY_VIOLATION,
-                        "records of %s are only compacted: they can be deleted where cleanup.policy has 'delete'"
+                        "records of %s cannot be deleted because its cleanup.policy does not include 'delete'"
                                 .formatted(replica.name()));
             }
             start =
@@ -213,7 +213,7 @@ public final class PartitionWriter implements CoordinatorLog {
             case AppendOutcome.Unconfirmed unconfirmed ->
                     throw new MlogException(
                             ErrorCode.NOT_ENOUGH_REPLICAS,
-                            "a marker has overtaken the offsets of its producer in %s; retry"
+                            "a transaction marker of this producer was written to %s before its offsets; retry"
                                     .formatted(replica.name()));
         };
     }
@@ -221,7 +221,7 @@ public final class PartitionWriter implements CoordinatorLog {
     private AppendOutcome.Refused ledAnew(LeaderReplica leader, int asked) {
         return new AppendOutcome.Refused(
                 ErrorCode.NOT_LEADER,
-                "this broker leads %s in leader epoch %d, no longer in %d"
+                "this broker leads %s in leader epoch %d, not %d"
                         .formatted(replica.name(), leader.leaderEpoch(), asked));
     }
 

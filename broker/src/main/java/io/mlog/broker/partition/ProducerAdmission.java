@@ -96,7 +96,7 @@ final class ProducerAdmission {
                 ? null
                 : new AppendOutcome.Refused(
                         ErrorCode.INVALID_TXN_STATE,
-                        "%s: producer %d has an open transaction here and sent a batch that is not transactional; commit or abort first"
+                        "%s: producer %d has an open transaction in this partition but sent a non-transactional batch; commit or abort first"
                                 .formatted(replica.name(), producerId));
     }
 

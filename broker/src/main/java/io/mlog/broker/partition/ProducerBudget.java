@@ -181,7 +181,7 @@ public final class ProducerBudget {
         Map<String, Long> byTopic = new HashMap<>();
         accounts.forEach(account -> byTopic.merge(account.name.topic(), account.bytes, Long::sum));
         LOG.warn(
-                "{}. Producer state takes {} bytes on this broker, and the limit is {} bytes. Topic '{}' has the most: delete that topic if it is not needed, {}. Producers that are idle for {} minutes are evicted automatically.",
+                "{}. Producer state uses {} bytes on this broker, and the limit is {} bytes. Topic '{}' has the most: delete that topic if it is not needed, {}. Producers that are idle for {} minutes are evicted automatically.",
                 worst == Pressure.NONE
                         ? "New producers are rejected"
                         : "Producer state exceeded its share of memory, so the oldest producers that were replayed from the logs may be evicted",

@@ -37,8 +37,7 @@ public final class ReplicaMetrics implements MetricSource {
         String index = Integer.toString(name.partition());
         samples.gauge(
                 "mlog_leader_epoch",
-                "Number of the leadership, for partitions that this broker leads; it rises with"
-                        + " every election.",
+                "Leader epoch of each partition that this broker leads; it increases with every election.",
                 leader.leaderEpoch(),
                 "topic",
                 name.topic(),
@@ -46,7 +45,7 @@ public final class ReplicaMetrics implements MetricSource {
                 index);
         samples.gauge(
                 "mlog_isr_size",
-                "In-sync replicas, the leader included, of partitions that this broker leads.",
+                "ISR size, including the leader, of each partition that this broker leads.",
                 leader.inSync(),
                 "topic",
                 name.topic(),
@@ -61,12 +60,12 @@ public final class ReplicaMetrics implements MetricSource {
             };
             samples.gauge(
                     "mlog_replica_lag_records",
-                    "Records that the leader has and the follower was not seen to have.",
+                    "Number of records by which the follower lags behind the leader.",
                     (double) follower.lag(logEnd),
                     labels);
             samples.gauge(
                     "mlog_replica_lag_seconds",
-                    "Time since the follower was last seen to keep up.",
+                    "Time since the follower was last caught up.",
                     follower.sinceCurrentMs() / 1e3,
                     labels);
         }
@@ -92,16 +91,16 @@ public final class ReplicaMetrics implements MetricSource {
         void collect(Samples samples) {
             samples.counter(
                     "mlog_lost_records",
-                    "Committed records that no leader has any more and that were cut here; each loss is in the log, with the file that keeps them.",
+                    "Committed records truncated on this broker because the leader does not have them. The broker's log names the file with a saved copy.",
                     (double) lost);
             samples.gauge("mlog_led_partitions", "Partitions that this broker leads.", led);
             samples.gauge(
                     "mlog_under_replicated_partitions",
-                    "Partitions led here with fewer in-sync replicas than replicas.",
+                    "Partitions led by this broker whose ISR is smaller than the replication factor.",
                     underReplicated);
             samples.gauge(
                     "mlog_under_min_isr_partitions",
-                    "Partitions led here with too few in-sync replicas for acks=all.",
+                    "Partitions led by this broker whose ISR is smaller than min.insync.replicas.",
                     underMinIsr);
         }
     }

@@ -90,7 +90,7 @@ final class ReplicaReader implements FetchSource {
         if (!wanted.topicId().equals(TopicId.ZERO) && !wanted.topicId().equals(replica.topicId())) {
             return refused(
                     ErrorCode.UNKNOWN_TOPIC_ID,
-                    "the topic of %s has the id %s here, not %s"
+                    "the topic ID of %s on this broker is %s, not %s"
                             .formatted(replica.name(), replica.topicId(), wanted.topicId()));
         }
         int epoch = wanted.currentLeaderEpoch();
@@ -118,7 +118,7 @@ final class ReplicaReader implements FetchSource {
         }
         return refused(
                 wanted.offset() < start ? ErrorCode.NOT_LEADER : ErrorCode.OFFSET_NOT_AVAILABLE,
-                "this follower's copy of %s has offsets %d to %d, not %d; its leader may have it"
+                "this follower's replica of %s has offsets %d to %d, not %d; read from the leader"
                         .formatted(replica.name(), start, end, wanted.offset()));
     }
 
@@ -172,7 +172,7 @@ final class ReplicaReader implements FetchSource {
         if (told == HighWatermark.UNKNOWN) {
             throw new MlogException(
                     ErrorCode.OFFSET_NOT_AVAILABLE,
-                    "the high watermark of %s is not known yet in leader epoch %d: its in-sync replicas have not reached the end that the leader before left; retry"
+                    "the high watermark of %s is not known yet in leader epoch %d: the ISR has not replicated all records of the previous leader; retry"
                             .formatted(replica.name(), replica.role().leaderEpoch()));
         }
         return isolation == Isolation.READ_COMMITTED ? Math.min(told, replica.stableEnd()) : told;
@@ -230,7 +230,7 @@ final class ReplicaReader implements FetchSource {
         if (!leader.replicas().contains(who.brokerId())) {
             return refused(
                     ErrorCode.REPLICA_NOT_AVAILABLE,
-                    "broker %d is no replica of %s, those are %s"
+                    "broker %d is not a replica of %s; the replicas are %s"
                             .formatted(who.brokerId(), replica.name(), leader.replicas()));
         }
         return switch (leader.acknowledge(who, ask)) {
@@ -240,7 +240,7 @@ final class ReplicaReader implements FetchSource {
             case LogComparison.OutOfRange() ->
                     failed(
                             ErrorCode.OFFSET_OUT_OF_RANGE,
-                            "offset %d after leader epoch %d is not in the log of %s, which has %d to %d"
+                            "offset %d after leader epoch %d is not in the log of %s, which has offsets %d to %d"
                                     .formatted(
                                             ask.fetchOffset(),
                                             ask.lastFetchedEpoch(),
@@ -374,7 +374,7 @@ final class ReplicaReader implements FetchSource {
     private PartitionFetched outOfRange(long offset, long start, long end) {
         return failed(
                 ErrorCode.OFFSET_OUT_OF_RANGE,
-                "offset %d of %s is not in its log: %d to %d"
+                "offset %d of %s is out of range: the log has offsets %d to %d"
                         .formatted(offset, replica.name(), start, end));
     }
 
@@ -405,7 +405,7 @@ final class ReplicaReader implements FetchSource {
         boolean older = asked < role.leaderEpoch();
         return refused(
                 older ? ErrorCode.FENCED_LEADER_EPOCH : ErrorCode.UNKNOWN_LEADER_EPOCH,
-                "leader epoch %d of the request is %s than %d, the one of %s here"
+                "leader epoch %d of the request is %s than %d, the epoch of %s on this broker"
                         .formatted(
                                 asked,
                                 older ? "older" : "newer",

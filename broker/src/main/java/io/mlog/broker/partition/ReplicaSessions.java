@@ -116,15 +116,15 @@ public final class ReplicaSessions implements ReplicaService, MetricSource {
     public void collect(Samples samples) {
         samples.counter(
                 "mlog_replica_out_bytes",
-                "Bytes of records that followers have fetched from this broker.",
+                "Record bytes that followers fetched from this broker.",
                 (double) bytesOut.sum());
         samples.counter(
                 "mlog_replica_sessions",
-                "Fetch sessions that followers have begun with this broker.",
+                "Fetch sessions that followers opened with this broker.",
                 (double) begun.sum());
         samples.counter(
                 "mlog_replica_refused",
-                "Requests of followers that this broker has refused as a whole.",
+                "Follower fetch requests that this broker rejected entirely.",
                 (double) refused.sum());
     }
 }

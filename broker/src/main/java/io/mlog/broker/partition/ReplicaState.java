@@ -224,7 +224,7 @@ final class ReplicaState {
         boolean news = stopped == null;
         stop(failure.code(), failure.reason());
         if (news && role instanceof LeaderReplica leader) {
-            LOG.warn("{} cannot be led here any more: {}", name, failure.reason());
+            LOG.warn("this broker can no longer lead {}: {}", name, failure.reason());
             leader.resign();
         }
     }
@@ -255,11 +255,12 @@ final class ReplicaState {
         Role now = role;
         String who =
                 switch (now) {
-                    case LeaderReplica leader -> "broker " + context.self().brokerId() + " does";
-                    case FollowerReplica follower -> "broker " + follower.leaderId() + " does";
-                    case LeaderlessReplica leaderless -> "nobody does at present";
+                    case LeaderReplica leader ->
+                            "the leader is broker " + context.self().brokerId();
+                    case FollowerReplica follower -> "the leader is broker " + follower.leaderId();
+                    case LeaderlessReplica leaderless -> "there is no leader";
                 };
-        return "this broker does not lead %s, %s in leader epoch %d"
+        return "this broker is not the leader of %s: %s in leader epoch %d"
                 .formatted(name, who, now.leaderEpoch());
     }
 

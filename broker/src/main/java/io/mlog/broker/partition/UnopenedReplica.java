@@ -24,7 +24,7 @@ public record UnopenedReplica(
     }
 
     private String problem() {
-        return "the log of %s could not be opened here and is tried again: %s"
+        return "the log of %s could not be opened on this broker (will retry): %s"
                 .formatted(name, reason);
     }
 

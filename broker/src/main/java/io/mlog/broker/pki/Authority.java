@@ -71,7 +71,7 @@ public record Authority(Identity identity) {
     public static String checkHost(String host) {
         if (!isAddress(host) && (!NAME.matcher(host).matches() || host.matches("[0-9.]+"))) {
             throw new IllegalArgumentException(
-                    "a certificate cannot name '%s': give an IP address, or a name of letters, digits, '-' and '.'"
+                    "'%s' is not a valid host for a certificate: use an IP address, or a name of letters, digits, '-' and '.'"
                             .formatted(host));
         }
         return host;

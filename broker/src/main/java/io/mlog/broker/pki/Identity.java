@@ -44,7 +44,8 @@ public record Identity(PrivateKey key, X509Certificate certificate) {
                                             new ByteArrayInputStream(block(pem, CERTIFICATE))));
         } catch (GeneralSecurityException | IllegalArgumentException e) {
             throw new IOException(
-                    file + " does not hold a certificate and its key as mlog security writes them",
+                    file
+                            + " does not contain a certificate and its key in the format that mlog security writes",
                     e);
         }
     }

@@ -93,7 +93,8 @@ final class Keytool {
             keytool.execute(keytool.command(words, alias, validity));
             return keytool.take(alias);
         } catch (GeneralSecurityException e) {
-            throw new IOException("this Java cannot make certificates: " + e.getMessage(), e);
+            throw new IOException(
+                    "this Java runtime cannot create certificates: " + e.getMessage(), e);
         } finally {
             Files.deleteIfExists(keytool.store);
             Files.deleteIfExists(keytool.output);
@@ -126,16 +127,16 @@ final class Keytool {
         try {
             process.getOutputStream().close();
             if (!process.waitFor(LIMIT_SECONDS, TimeUnit.SECONDS)) {
-                throw new IOException("keytool did not end within " + LIMIT_SECONDS + " s");
+                throw new IOException("keytool did not finish within " + LIMIT_SECONDS + " s");
             }
             if (process.exitValue() != 0) {
                 throw new IOException(
-                        "keytool made no certificate: "
+                        "keytool failed to create a certificate: "
                                 + Files.readString(output, StandardCharsets.ISO_8859_1));
             }
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
-            throw new IOException("interrupted while keytool made a certificate", e);
+            throw new IOException("interrupted while keytool was creating a certificate", e);
         } finally {
             process.destroyForcibly();
         }

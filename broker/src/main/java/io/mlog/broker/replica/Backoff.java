@@ -16,7 +16,8 @@ public record Backoff(long firstMs, long mostMs) {
     public Backoff {
         if (firstMs < 1 || mostMs < firstMs) {
             throw new IllegalArgumentException(
-                    "waits of %d to %d ms are not 1 or more and rising".formatted(firstMs, mostMs));
+                    "invalid backoff of %d to %d ms: the first value must be at least 1 and must not exceed the second"
+                            .formatted(firstMs, mostMs));
         }
     }
 

@@ -71,7 +71,7 @@ final class KafkaReplicaLink implements ReplicaLink, PeerConnection.Peer {
             if (oldest == null || oldest.correlationId() != correlationId) {
                 giveUp(
                         FetchOutcome.Cause.MALFORMED,
-                        "it answers request %d and not the oldest, %s"
+                        "received a response to request %d, but the oldest pending request is %s"
                                 .formatted(
                                         correlationId,
                                         oldest == null ? "none" : oldest.correlationId()));
@@ -131,6 +131,6 @@ final class KafkaReplicaLink implements ReplicaLink, PeerConnection.Peer {
             return;
         }
         watching = false;
-        giveUp(FetchOutcome.Cause.SILENT, "nothing has come from it for " + silentMs + " ms");
+        giveUp(FetchOutcome.Cause.SILENT, "no response for " + silentMs + " ms");
     }
 }

@@ -64,7 +64,8 @@ final class PartitionFetchState {
     FetchPosition asked() {
         FetchPosition position = asked;
         if (state != State.ASKED || position == null) {
-            throw new IllegalStateException("no ask of " + partition.name() + " stands: " + state);
+            throw new IllegalStateException(
+                    "no fetch of " + partition.name() + " is pending: " + state);
         }
         return position;
     }

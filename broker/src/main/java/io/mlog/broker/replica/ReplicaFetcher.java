@@ -180,7 +180,7 @@ final class ReplicaFetcher {
     private void take(LeaderAnswer answer) {
         if (answer.error() != ErrorCode.NONE) {
             context.stats().refused(answer.error());
-            end("it refuses the request: " + answer.error());
+            end("the leader rejected the request: " + answer.error());
         } else if (session instanceof SessionState.Opening) {
             opened(answer);
         } else if (session instanceof SessionState.Open open
@@ -188,13 +188,17 @@ final class ReplicaFetcher {
             failures = 0;
             answer.entries().forEach(this::take);
         } else {
-            end("it answers for session " + answer.sessionId() + " in " + session);
+            end(
+                    "the leader responded for session "
+                            + answer.sessionId()
+                            + " instead of "
+                            + session);
         }
     }
 
     private void opened(LeaderAnswer answer) {
         if (answer.sessionId() == ReplicaFetchCommand.NO_SESSION) {
-            end("it gives no session");
+            end("the leader did not create a fetch session");
             return;
         }
         context.stats().opened();
@@ -230,7 +234,7 @@ final class ReplicaFetcher {
         }
         if (entry.error() != ErrorCode.NONE && entry.error() != ReplicaFetched.REPORT_LOG_START) {
             context.stats().refused(entry.error());
-            LOG.debug("{} answers {} for {}", leader, entry.error(), followed.partition().name());
+            LOG.debug("{} returned {} for {}", leader, entry.error(), followed.partition().name());
         }
     }
 
@@ -243,9 +247,9 @@ final class ReplicaFetcher {
         session = new SessionState.Paused();
         long pauseMs = context.limits().leaderPauses().delayMs(failures, context.random());
         if (failures == 1) {
-            LOG.info("fetching from {} fails: {}; next try in {} ms", leader, reason, pauseMs);
+            LOG.info("fetching from {} failed: {}; retrying in {} ms", leader, reason, pauseMs);
         } else {
-            LOG.debug("fetching from {} fails for the {}. time: {}", leader, failures, reason);
+            LOG.debug("fetching from {} failed (attempt {}): {}", leader, failures, reason);
         }
         int of = generation;
         context.timer().after(pauseMs, () -> link.execute(guarded(() -> pauseOver(of))));

@@ -52,25 +52,25 @@ public final class ReplicationStats implements MetricSource {
     public void collect(Samples samples) {
         samples.counter(
                 "mlog_replica_fetch_requests",
-                "Requests that this broker has sent to leaders as their follower.",
+                "Fetch requests that this broker sent as a follower.",
                 (double) requests.sum());
         samples.counter(
                 "mlog_replica_fetch_asks",
-                "Partitions asked for in those requests.",
+                "Partitions requested in this broker's follower fetch requests.",
                 (double) asks.sum());
         samples.counter(
                 "mlog_replica_fetch_sessions",
-                "Fetch sessions that this broker has begun as a follower.",
+                "Fetch sessions that this broker opened as a follower.",
                 (double) sessions.sum());
         samples.counter(
                 "mlog_replica_in_bytes",
-                "Bytes of records that this broker has fetched as a follower.",
+                "Record bytes that this broker fetched as a follower.",
                 (double) bytes.sum());
         for (FetchOutcome.Cause cause : FetchOutcome.Cause.values()) {
             LongAdder count = lost.get(cause);
             samples.counter(
                     "mlog_replica_fetch_lost",
-                    "Requests to leaders that were never answered, by cause.",
+                    "Follower fetch requests that received no response, by cause.",
                     count == null ? 0 : (double) count.sum(),
                     "cause",
                     cause.name().toLowerCase(Locale.ROOT));
@@ -78,7 +78,7 @@ public final class ReplicationStats implements MetricSource {
         errors.forEach((error, count) ->
                 samples.counter(
                         "mlog_replica_fetch_errors",
-                        "Asks and requests that leaders answered by an error.",
+                        "Errors that leaders returned for follower fetch requests or their partitions.",
                         (double) count.sum(),
                         "error",
                         error.name()));

@@ -41,7 +41,8 @@ public final class ReplicationThrottle {
     private static long checked(long bytesPerSecond) {
         if (bytesPerSecond < 1 && bytesPerSecond != UNLIMITED) {
             throw new IllegalArgumentException(
-                    bytesPerSecond + " bytes per second are not 1 or more, nor -1 for no limit");
+                    bytesPerSecond
+                            + " bytes per second is invalid: use at least 1, or -1 for no limit");
         }
         return bytesPerSecond;
     }

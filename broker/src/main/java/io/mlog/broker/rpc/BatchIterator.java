@@ -72,7 +72,7 @@ final class BatchIterator {
         if (size < BatchHeader.SIZE || size > left) {
             throw new MlogException(
                     ErrorCode.CORRUPT_MESSAGE,
-                    "a record batch of the log says it has %d bytes where %d to %d are possible"
+                    "a record batch in the log has an invalid size of %d bytes; expected %d to %d"
                             .formatted(size, BatchHeader.SIZE, left));
         }
         return (int) size;
@@ -98,8 +98,7 @@ final class BatchIterator {
         piece = next;
         pieceStart = batchStart;
         if (piece.limit() < bytes) {
-            throw new IOException(
-                    "%d bytes were read where %d are wanted".formatted(piece.limit(), bytes));
+            throw new IOException("read %d of %d expected bytes".formatted(piece.limit(), bytes));
         }
     }
 }

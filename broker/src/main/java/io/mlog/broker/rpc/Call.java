@@ -164,7 +164,7 @@ final class Call {
             LOG.error("a JSON request failed", cause);
             refuse(
                     ErrorCode.UNKNOWN_SERVER_ERROR,
-                    "the broker failed at this request (" + cause + "); its log has the details");
+                    "internal error (" + cause + "); see the broker's log for details");
         }
     }
 

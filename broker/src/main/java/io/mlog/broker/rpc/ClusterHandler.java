@@ -190,13 +190,13 @@ final class ClusterHandler {
     private static MlogException noLeaderOf(TopicPartition partition) {
         return new MlogException(
                 ErrorCode.LEADER_NOT_AVAILABLE,
-                partition + " has no leader at present; ask again shortly");
+                partition + " currently has no leader; try again shortly");
     }
 
     private static MlogException noRaftLeader() {
         return new MlogException(
                 ErrorCode.LEADER_NOT_AVAILABLE,
-                "the metadata quorum has no leader at present; ask again shortly");
+                "the cluster currently has no controller; try again shortly");
     }
 
     /** They may name topics, so others only learn that there are some. */
@@ -206,6 +206,7 @@ final class ClusterHandler {
                         || caller.may(
                                 Operation.DESCRIBE, ResourceType.CLUSTER, ResourceType.CLUSTER_NAME)
                 ? all
-                : List.of("something is wrong; to see what takes DESCRIBE on the cluster");
+                : List.of(
+                        "this broker reports problems; viewing them requires DESCRIBE on the cluster");
     }
 }

@@ -79,7 +79,7 @@ final class ConfigHandler {
                     if (value.isEmpty() && !known.contains(name)) {
                         throw new MlogException(
                                 ErrorCode.INVALID_REQUEST,
-                                "there is no '%s' that could be changed; mlog config lists what can be"
+                                "'%s' is not a setting that can be changed; 'mlog config' lists the settings"
                                         .formatted(name));
                     }
                 });
@@ -89,7 +89,7 @@ final class ConfigHandler {
         if (request.group().isPresent() && request.node().isPresent()) {
             throw new MlogException(
                     ErrorCode.INVALID_REQUEST,
-                    "both 'node' and 'group' are given: a group's configs hold on every node");
+                    "'node' and 'group' cannot be used together: a group's configs apply on every broker");
         }
         return request.group()
                 .map(ConfigOwner::group)
@@ -104,7 +104,7 @@ final class ConfigHandler {
                 .orElseThrow(() ->
                         new MlogException(
                                 ErrorCode.INVALID_REQUEST,
-                                "there is no node '%s'; there are %s"
+                                "there is no node '%s'; the nodes are %s"
                                         .formatted(
                                                 nodeId,
                                                 image.brokers().values().stream()

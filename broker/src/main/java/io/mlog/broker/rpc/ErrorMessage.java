@@ -9,6 +9,6 @@ final class ErrorMessage {
 
     /** The service's message, or the name of the code when there is none. */
     static String of(ErrorCode code, @Nullable String message) {
-        return message == null ? "refused as " + code : message;
+        return message == null ? "rejected with " + code : message;
     }
 }

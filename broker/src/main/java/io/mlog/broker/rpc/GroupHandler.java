@@ -159,7 +159,7 @@ final class GroupHandler {
         return found.orElseThrow(() ->
                 new MlogException(
                         ErrorCode.GROUP_ID_NOT_FOUND,
-                        "there is no group '%s': nobody is a member of it and nothing was committed under that name"
+                        "there is no group '%s': it has no members and no committed offsets"
                                 .formatted(group)));
     }
 

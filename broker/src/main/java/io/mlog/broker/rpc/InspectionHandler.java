@@ -112,7 +112,7 @@ final class InspectionHandler {
             } catch (RejectedExecutionException full) {
                 call.refuse(
                         ErrorCode.REQUEST_TIMED_OUT,
-                        "too many searches or look-ups wait at this broker already; retry later");
+                        "too many searches or lookups are pending on this broker; retry later");
             }
         };
     }

@@ -51,13 +51,13 @@ final class JsonBatchBuilder {
             if (!append(builder, records.get(i), nowMs)) {
                 throw new MlogException(
                         ErrorCode.RECORD_LIST_TOO_LARGE,
-                        "the first "
+                        "record "
                                 + (i + 1)
                                 + " of "
                                 + records.size()
-                                + " records are more than the "
+                                + " exceeds the batch size limit of "
                                 + maxBatchBytes
-                                + " bytes that one batch may have; send fewer at a time");
+                                + " bytes; send fewer or smaller records");
             }
         }
         ByteBuffer batch = builder.build();

@@ -79,7 +79,7 @@ public final class JsonRpc implements JsonService, MetricSource {
     public void collect(Samples samples) {
         samples.counter(
                 "mlog_follower_read_records",
-                "Records that clients of the JSON RPC have read from a copy that does not lead.",
+                "Records that JSON RPC clients fetched from follower replicas on this broker.",
                 (double) fetches.followerReads());
     }
 

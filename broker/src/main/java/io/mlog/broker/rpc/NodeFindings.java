@@ -7,6 +7,7 @@ import io.mlog.core.metadata.image.PartitionImage;
 import io.mlog.core.metadata.image.TopicImage;
 import io.mlog.core.producer.SavedProducer;
 import io.mlog.model.Operation;
+import io.mlog.model.Plural;
 import io.mlog.model.ResourceType;
 import io.mlog.protocol.Finding;
 import io.mlog.protocol.ListFindings;
@@ -74,7 +75,7 @@ final class NodeFindings {
                             "cluster",
                             services.broker().clusterId(),
                             0,
-                            "Nobody leads the metadata: no topic can be changed and no leader elected until most voters reach each other."));
+                            "The cluster has no controller: topic changes and leader elections are unavailable until a majority of the voters can reach each other."));
         }
         return new ListFindings.Response(
                 findings,
@@ -111,8 +112,8 @@ final class NodeFindings {
                     "NO_LEADER",
                     topic,
                     leaderless,
-                    "Nobody leads %s of %s, though their brokers are up: see mlog why topic %2$s."
-                            .formatted(partitions(leaderless), topic.name()));
+                    "No leader for %s of %s, although the brokers with the replicas are online: run mlog why topic %2$s."
+                            .formatted(Plural.of(leaderless, "partition"), topic.name()));
         }
         if (tooFew > 0) {
             add(
@@ -120,7 +121,7 @@ final class NodeFindings {
                     "TOO_FEW_REPLICAS",
                     topic,
                     tooFew,
-                    "%s has fewer replicas than its min.insync.replicas, so acks=all is refused."
+                    "The replication factor of %s is lower than its min.insync.replicas, so acks=all is rejected."
                             .formatted(topic.name()));
         }
         logs(topic, led);
@@ -176,7 +177,7 @@ final class NodeFindings {
                     "OPEN_TRANSACTION",
                     topic,
                     held,
-                    "A transaction has been open in %s for %d s, and readers of committed records see nothing behind it: mlog why topic %1$s names it."
+                    "A transaction has been open in %s for %d s and is blocking read_committed consumers: run mlog why topic %1$s to identify it."
                             .formatted(topic.name(), (nowMs - sinceMs) / 1000));
         }
     }
@@ -214,7 +215,7 @@ final class NodeFindings {
                                     "broker",
                                     node,
                                     0,
-                                    "%s says: %s."
+                                    "%s reports: %s."
                                             .formatted(
                                                     node,
                                                     inFull ? problem.sentence() : problem.kind())));
@@ -228,7 +229,7 @@ final class NodeFindings {
             return "has failed or was stopped";
         }
         if (broker.fenced()) {
-            return "is out of service";
+            return "is fenced";
         }
         return broker.shuttingDown() ? "is stopping" : "has not caught up";
     }
@@ -236,13 +237,13 @@ final class NodeFindings {
     private static String consequences(Effects effects) {
         StringJoiner text = new StringJoiner("; ", ": ", "").setEmptyValue("");
         if (effects.leaderless > 0) {
-            text.add(partitions(effects.leaderless) + " can be neither read nor written");
+            text.add(Plural.of(effects.leaderless, "partition") + " cannot be read or written");
         }
         if (effects.lacking > 0) {
-            text.add("a replica is missing in " + partitions(effects.lacking));
+            text.add("a replica is out of sync in " + Plural.of(effects.lacking, "partition"));
         }
         if (effects.refusing > 0) {
-            text.add("acks=all is refused in " + partitions(effects.refusing));
+            text.add("acks=all is rejected in " + Plural.of(effects.refusing, "partition"));
         }
         return text.toString();
     }
@@ -250,9 +251,5 @@ final class NodeFindings {
     private void add(
             String level, String cause, TopicImage topic, int partitions, String sentence) {
         findings.add(new Finding(level, cause, "topic", topic.name(), partitions, sentence));
-    }
-
-    private static String partitions(int count) {
-        return count + (count == 1 ? " partition" : " partitions");
     }
 }

@@ -33,7 +33,7 @@ public final class NotReadyRpc implements JsonService {
                     Call.of(accepted, exchange, stats, startedNanos)
                             .refuse(
                                     ErrorCode.NOT_READY,
-                                    "this broker does not serve requests yet: "
+                                    "this broker is not ready yet: "
                                             + progress.get()
                                             + "; try again shortly");
         }

@@ -2,6 +2,7 @@ package io.mlog.broker.rpc;
 
 import io.mlog.model.ErrorCode;
 import io.mlog.model.MlogException;
+import io.mlog.model.Plural;
 import io.mlog.model.TopicPartition;
 import io.mlog.protocol.CommitOffset;
 import io.mlog.protocol.FetchOffset;
@@ -130,8 +131,10 @@ final class OffsetHandler {
         if (!group.members().isEmpty()) {
             throw new MlogException(
                     ErrorCode.NON_EMPTY_GROUP,
-                    "group '%s' has %d members, who go on where they are: stop them first"
-                            .formatted(group.listing().group(), group.members().size()));
+                    "group '%s' has %s: stop all members before changing its offsets"
+                            .formatted(
+                                    group.listing().group(),
+                                    Plural.of(group.members().size(), "active member")));
         }
     }
 
@@ -170,7 +173,7 @@ final class OffsetHandler {
         if (consumerId.isEmpty()) {
             throw new MlogException(
                     ErrorCode.INVALID_GROUP_ID,
-                    "field 'consumerId' is empty: it names the consumer that offsets are kept for");
+                    "field 'consumerId' is empty: it must be the consumer ID under which offsets are committed");
         }
         return consumerId;
     }

@@ -9,6 +9,7 @@ import io.mlog.core.metadata.image.PartitionImage;
 import io.mlog.core.metadata.image.TopicImage;
 import io.mlog.model.ErrorCode;
 import io.mlog.model.MlogException;
+import io.mlog.model.Plural;
 import io.mlog.model.ResourceType;
 import io.mlog.model.TopicPartition;
 import io.mlog.protocol.ElectLeaders;
@@ -138,8 +139,11 @@ final class PlacementHandler {
         if (partition.getAsInt() >= count) {
             throw new MlogException(
                     ErrorCode.UNKNOWN_TOPIC_OR_PARTITION,
-                    "topic '%s' has %d partitions, there is no partition %d"
-                            .formatted(topic.name(), count, partition.getAsInt()));
+                    "topic '%s' has %s, so there is no partition %d"
+                            .formatted(
+                                    topic.name(),
+                                    Plural.of(count, "partition"),
+                                    partition.getAsInt()));
         }
         return List.of(partition.getAsInt());
     }
@@ -156,7 +160,7 @@ final class PlacementHandler {
     private static MlogException unknown(MetadataImage image, String node) {
         return new MlogException(
                 ErrorCode.INVALID_REPLICA_ASSIGNMENT,
-                "there is no node '%s'; there are %s"
+                "there is no node '%s'; the nodes are %s"
                         .formatted(
                                 node,
                                 image.brokers().values().stream()

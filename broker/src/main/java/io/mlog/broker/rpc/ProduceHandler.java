@@ -103,7 +103,7 @@ final class ProduceHandler {
         if (order.partition.orElse(0) >= partitions) {
             throw new MlogException(
                     ErrorCode.UNKNOWN_TOPIC_OR_PARTITION,
-                    "topic %s has partitions 0 to %d, there is no %d"
+                    "topic %s has partitions 0 to %d, so there is no partition %d"
                             .formatted(order.topic, partitions - 1, order.partition.getAsInt()));
         }
         TopicPartition partition =

@@ -19,7 +19,7 @@ final class RequestHandlers {
     void serve(RpcRequest<?> request, Call call) {
         BiConsumer<RpcRequest<?>, Call> handler = byRequest.get(request.getClass());
         if (handler == null) {
-            throw new IllegalStateException("nothing here serves " + request.type());
+            throw new IllegalStateException("no handler for " + request.type());
         }
         handler.accept(request, call);
     }

@@ -15,7 +15,7 @@ public record RpcLimits(int maxFetchBytes, int maxFetchWaitMs, int maxBatchBytes
     public RpcLimits {
         if (maxFetchBytes < 1 || maxFetchWaitMs < 0 || maxBatchBytes < 1 << 10) {
             throw new IllegalArgumentException(
-                    "no such limits: maxFetchBytes %d, maxFetchWaitMs %d, maxBatchBytes %d"
+                    "invalid limits: maxFetchBytes %d, maxFetchWaitMs %d, maxBatchBytes %d"
                             .formatted(maxFetchBytes, maxFetchWaitMs, maxBatchBytes));
         }
     }

@@ -93,7 +93,7 @@ final class SecurityHandler {
         if (given.size() > 1) {
             throw new MlogException(
                     ErrorCode.UNACCEPTABLE_CREDENTIAL,
-                    mechanism.saslName() + " has several credentials: give one");
+                    mechanism.saslName() + " has more than one credential: specify only one");
         }
         if (given.isEmpty()) {
             return new AccessEdit.RemoveCredential(request.user(), mechanism);

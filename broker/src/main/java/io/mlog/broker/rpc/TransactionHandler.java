@@ -167,7 +167,9 @@ final class TransactionHandler {
         MlogException none =
                 new MlogException(
                         ErrorCode.TRANSACTIONAL_ID_NOT_FOUND,
-                        "there is no transactional id '" + id + "', nor any other");
+                        "there is no transactional id '"
+                                + id
+                                + "': this cluster has not used transactions");
         return services.topics()
                 .caughtUp()
                 .thenCompose(image ->

@@ -139,7 +139,8 @@ public final class ConnectionLogin implements Login {
     public void begin(String mechanism) {
         requireLogins();
         if (state != Without.RESTING) {
-            throw new MlogException(ErrorCode.ILLEGAL_SASL_STATE, "a login is under way already");
+            throw new MlogException(
+                    ErrorCode.ILLEGAL_SASL_STATE, "authentication is already in progress");
         }
         Exchange exchange = logins.offeredTo(peer).get(mechanism);
         if (exchange == null) {
@@ -190,14 +191,14 @@ public final class ConnectionLogin implements Login {
             return chosen;
         }
         throw new MlogException(
-                ErrorCode.ILLEGAL_SASL_STATE, "no token is due: choose a mechanism first");
+                ErrorCode.ILLEGAL_SASL_STATE, "unexpected SASL token: select a mechanism first");
     }
 
     private void requireLogins() {
         if (security.config().login() == SecurityConfig.Demand.OFF) {
             throw new MlogException(
                     ErrorCode.ILLEGAL_SASL_STATE,
-                    "this port has no SASL: connect with security.protocol="
+                    "SASL is not enabled on this port: connect with security.protocol="
                             + (peer.tls() ? "SSL" : "PLAINTEXT"));
         }
     }

@@ -116,7 +116,7 @@ final class Logins implements AutoCloseable {
             Executor thread, Supplier<Exchange.Outcome> step, String host) {
         CompletableFuture<Exchange.Outcome> busy =
                 CompletableFuture.completedFuture(
-                        new Exchange.Undecided("too many logins wait for their check"));
+                        new Exchange.Undecided("too many authentication attempts are pending"));
         CompletableFuture<Exchange.Outcome> checked;
         try {
             checked =

@@ -111,11 +111,11 @@ public final class Security implements MetricSource, AutoCloseable {
     public void collect(Samples samples) {
         samples.counter(
                 "mlog_access_refusals",
-                "Logins and operations that were refused, or would be without acls=trial.",
+                "Failed authentications and denied operations, including those that acls=trial only logs.",
                 (double) audit.refusals());
         samples.counter(
                 "mlog_quota_pauses",
-                "Times that a connection was paused for its quota.",
+                "Times that a connection was throttled by a quota.",
                 (double) quotas.pauses());
     }
 

@@ -89,7 +89,7 @@ public final class StoredAccess implements SecurityService {
         SecurityConfig.FirstUser first = config.firstUser().get();
         String password = first.password().read();
         if (password.isEmpty() || password.lines().count() > 1) {
-            throw first.password().refused("must have one line, the password");
+            throw first.password().refused("must contain only the password, on one line");
         }
         List<AccessEdit> edits = new ArrayList<>();
         for (ScramMechanism mechanism : ScramMechanism.values()) {

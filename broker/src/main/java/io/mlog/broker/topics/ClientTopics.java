@@ -59,7 +59,7 @@ public final class ClientTopics implements TopicService {
     public CompletableFuture<TopicImage> create(NewTopic topic, boolean validateOnly) {
         return unlessInternal(
                 topic.name(),
-                "they create it when the first group or transaction needs it",
+                "it is created automatically when a group or transaction first needs it",
                 () ->
                         setting(
                                 topic.name(),
@@ -74,7 +74,7 @@ public final class ClientTopics implements TopicService {
                 ? topics.ensureExists(topic)
                 : unlessInternal(
                         topic,
-                        "they create it when the first group or transaction needs it",
+                        "it is created automatically when a group or transaction first needs it",
                         () -> topics.ensureExists(topic));
     }
 
@@ -83,7 +83,7 @@ public final class ClientTopics implements TopicService {
         return unlessInternal(
                 topic,
                 topic.equals(InternalTopics.CONSUMER_OFFSETS)
-                        ? "it cannot be deleted, delete groups instead"
+                        ? "it cannot be deleted; delete groups instead"
                         : "it cannot be deleted",
                 () -> topics.delete(topic));
     }
@@ -93,7 +93,7 @@ public final class ClientTopics implements TopicService {
             String topic, int total, List<List<Integer>> assignments, boolean validateOnly) {
         return unlessInternal(
                 topic,
-                "the number of its partitions says which of them a group or a transaction belongs to, and stays",
+                "its partition count cannot be changed, because groups and transactions are mapped to partitions by that count",
                 () -> topics.createPartitions(topic, total, assignments, validateOnly));
     }
 
@@ -116,7 +116,7 @@ public final class ClientTopics implements TopicService {
                                 () -> topics.alterConfigs(topic, changes, validateOnly));
         return harmless
                 ? alter.get()
-                : unlessInternal(topic, "its " + CLEANUP_POLICY + " stays as it is", alter);
+                : unlessInternal(topic, "its " + CLEANUP_POLICY + " cannot be changed", alter);
     }
 
     @Override
@@ -124,7 +124,7 @@ public final class ClientTopics implements TopicService {
             String topic, Map<String, String> configs, boolean validateOnly) {
         return unlessInternal(
                 topic,
-                "its configs cannot be replaced as a whole, change single ones",
+                "its configs cannot be replaced as a whole; change them individually",
                 () ->
                         setting(
                                 topic,

@@ -136,13 +136,13 @@ final class HostedPartitionDiff {
         try {
             Partition opened = store.open(topic, name.partition(), settings);
             if (hosted.add(opened)) {
-                LOG.info("{} could be opened now", name);
+                LOG.info("the log of {} was opened after a retry", name);
             }
             opened.apply(view);
         } catch (IOException failure) {
             String reason = FileFailure.reason(failure);
             if (hosted.add(new UnopenedReplica(name, topic.id(), view, reason))) {
-                LOG.error("{} cannot be opened here and is tried again: {}", name, reason);
+                LOG.error("the log of {} cannot be opened (will retry): {}", name, reason);
             }
         }
     }

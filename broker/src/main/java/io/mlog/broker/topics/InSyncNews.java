@@ -44,9 +44,9 @@ final class InSyncNews {
             }
         }
         news.left.forEach(
-                (broker, names) -> LOG.warn("broker {} is out of sync in {}", broker, some(names)));
+                (broker, names) -> LOG.warn("broker {} left the ISR of {}", broker, some(names)));
         news.joined.forEach(
-                (broker, names) -> LOG.info("broker {} is in sync in {}", broker, some(names)));
+                (broker, names) -> LOG.info("broker {} joined the ISR of {}", broker, some(names)));
     }
 
     private void compare(TopicPartition name, PartitionImage before, PartitionImage now) {

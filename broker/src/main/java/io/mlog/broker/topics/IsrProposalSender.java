@@ -9,6 +9,7 @@ import io.mlog.core.metadata.command.MetadataCommand.IsrChange;
 import io.mlog.core.metadata.command.MetadataLog;
 import io.mlog.core.replication.IsrMember;
 import io.mlog.core.replication.IsrProposal;
+import io.mlog.model.Plural;
 import io.mlog.model.TopicId;
 import io.mlog.model.TopicIdPartition;
 import io.mlog.model.TopicPartition;
@@ -50,18 +51,22 @@ public final class IsrProposalSender implements IsrProposals {
                             CommandResult.Outcome.PartitionResults(List<PartitionResult> each)) -> {
                 for (int i = 0; i < each.size(); i++) {
                     if (each.get(i) instanceof PartitionResult.Unchanged(var code, String why)) {
-                        LOG.debug("{} is refused: {}: {}", changes.get(i), code, why);
+                        LOG.debug("{} was rejected: {}: {}", changes.get(i), code, why);
                     }
                 }
             }
             case CommandResult.Done done ->
-                    LOG.error("ISR changes gave {}: a bug of ours", done.outcome());
+                    LOG.error(
+                            "internal error: unexpected result of ISR changes: {}", done.outcome());
             case CommandResult.Refused refused ->
-                    LOG.info("{} ISR changes are refused: {}", changes.size(), refused.message());
+                    LOG.info(
+                            "the controller rejected {}: {}",
+                            Plural.of(changes.size(), "ISR change"),
+                            refused.message());
             case null ->
                     LOG.info(
-                            "{} ISR changes could not be made: {}",
-                            changes.size(),
+                            "{} failed: {}",
+                            Plural.of(changes.size(), "ISR change"),
                             String.valueOf(failure));
         }
     }

@@ -13,6 +13,7 @@ import io.mlog.core.metadata.image.MetadataLevel;
 import io.mlog.core.metadata.image.PartitionImage;
 import io.mlog.core.metadata.image.TopicImage;
 import io.mlog.core.replication.IsrMember;
+import io.mlog.model.Plural;
 import io.mlog.model.TopicIdPartition;
 import io.mlog.storage.file.Damage;
 import io.mlog.storage.log.PartitionLog;
@@ -169,12 +170,18 @@ public final class LogReports {
     private void answered(
             List<LogReport> said, @Nullable CommandResult result, @Nullable Throwable failure) {
         if (failure != null) {
-            LOG.debug("{} logs are told again: {}", said.size(), failure.toString());
+            LOG.debug(
+                    "reporting the state of {} failed (will retry): {}",
+                    Plural.of(said.size(), "log"),
+                    failure.toString());
             timer.after(
                     AGAIN_MS, () -> said.forEach(each -> reports.addAgain(each.partition(), each)));
         } else if (result instanceof CommandResult.Refused refused) {
             // This broker is fenced, or of another boot: the image that says so comes next.
-            LOG.info("{} logs do not count: {}", said.size(), refused.message());
+            LOG.info(
+                    "the controller rejected the report on {}: {}",
+                    Plural.of(said.size(), "log"),
+                    refused.message());
         }
     }
 }

@@ -141,7 +141,7 @@ public final class MetadataPlacement implements PlacementService {
                         return each;
                     }
                     throw new IllegalStateException(
-                            "a command about partitions gave " + done.outcome());
+                            "unexpected result of a partition command: " + done.outcome());
                 });
     }
 
@@ -165,7 +165,7 @@ public final class MetadataPlacement implements PlacementService {
             return CompletableFuture.failedFuture(
                     new MlogException(
                             ErrorCode.REQUEST_TIMED_OUT,
-                            "too many requests wait to be planned already; retry later"));
+                            "too many reassignment or election requests are pending; retry later"));
         }
     }
 

@@ -102,7 +102,7 @@ public final class MetadataTopics implements TopicService {
                     if (image == null) {
                         throw new MlogException(
                                 ErrorCode.REQUEST_TIMED_OUT,
-                                "this broker has not acted on change %d of the metadata within %d ms; it has applied %d"
+                                "this broker did not apply metadata index %d within %d ms; it has applied index %d"
                                         .formatted(index, timeoutMs, log.appliedIndex()));
                     }
                     return image.appliedIndex();
@@ -259,7 +259,7 @@ public final class MetadataTopics implements TopicService {
             return CompletableFuture.failedFuture(
                     new MlogException(
                             ErrorCode.REQUEST_TIMED_OUT,
-                            "too many requests wait to be checked already; retry later"));
+                            "too many requests are waiting for validation; retry later"));
         }
     }
 
@@ -274,7 +274,7 @@ public final class MetadataTopics implements TopicService {
         if (done.outcome() instanceof CommandResult.Outcome.Topic(TopicImage topic)) {
             return topic;
         }
-        throw new IllegalStateException("a command about a topic gave " + done.outcome());
+        throw new IllegalStateException("unexpected result of a topic command: " + done.outcome());
     }
 
     /**
@@ -289,7 +289,7 @@ public final class MetadataTopics implements TopicService {
             if (each.topicId().equals(topic.id()) && each.view().replicas().size() == 1) {
                 throw new MlogException(
                         ErrorCode.STORAGE_ERROR,
-                        "topic '%s' is there, but %s cannot be used yet: %s; it can be as soon as that has passed"
+                        "topic '%s' exists, but %s cannot be used yet: %s; it becomes available once this is resolved"
                                 .formatted(topic.name(), each.name(), each.reason()));
             }
         }

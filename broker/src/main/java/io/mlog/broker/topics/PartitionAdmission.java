@@ -74,7 +74,7 @@ public final class PartitionAdmission implements CommandAdmission {
     private static CommandResult.Refused rejection(
             MetadataCommand command, BrokerImage broker, long neededBytes, long shareBytes) {
         String what =
-                "%s, with which broker '%s' would need %d bytes,"
+                "%s, which would raise the usage on broker '%s' to %d bytes,"
                         .formatted(subject(command), broker.nodeId(), neededBytes);
         return new CommandResult.Refused(
                 ErrorCode.POLICY_VIOLATION,

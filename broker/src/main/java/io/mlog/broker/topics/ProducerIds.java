@@ -60,7 +60,10 @@ public final class ProducerIds {
                     end = first + count;
                 }
                 case CommandResult.Done done ->
-                        problem = new IllegalStateException("reserving ids gave " + done.outcome());
+                        problem =
+                                new IllegalStateException(
+                                        "unexpected result of reserving producer ids: "
+                                                + done.outcome());
                 case CommandResult.Refused refused -> problem = refused.toException();
                 case null -> {}
             }

@@ -182,7 +182,7 @@ public final class Reconciler implements AutoCloseable {
     private static MlogException stopping(long index) {
         return new MlogException(
                 ErrorCode.NOT_READY,
-                "this broker is stopping and will not act on change %d of the metadata; ask another one"
+                "this broker is stopping and will not apply metadata index %d; try another broker"
                         .formatted(index));
     }
 

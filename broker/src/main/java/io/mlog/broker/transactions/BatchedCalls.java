@@ -50,7 +50,7 @@ final class BatchedCalls<T> {
         PeerConnection loop = lanes.getFirst().line;
         loop.execute(() -> {
             if (waiting.size() == MOST_WAITING) {
-                refuse(next, ErrorCode.REQUEST_TIMED_OUT, "has too many calls to answer");
+                refuse(next, ErrorCode.REQUEST_TIMED_OUT, "has too many pending requests");
                 return;
             }
             waiting.add(next);
@@ -100,18 +100,18 @@ final class BatchedCalls<T> {
             try {
                 outcomes = codec.outcomes(correlationId, payload);
             } catch (RuntimeException malformed) {
-                giveUp("its answer cannot be read: " + malformed);
+                giveUp("its response cannot be read: " + malformed);
                 return;
             }
             if (outcomes.size() != sent.size()) {
-                giveUp("it answers %d of %d calls".formatted(outcomes.size(), sent.size()));
+                giveUp("it responded to %d of %d calls".formatted(outcomes.size(), sent.size()));
                 return;
             }
             for (int i = 0; i < outcomes.size(); i++) {
                 if (outcomes.get(i) == ErrorCode.NONE) {
                     sent.get(i).answer.complete(null);
                 } else {
-                    refuse(sent.get(i), outcomes.get(i), "answers " + outcomes.get(i));
+                    refuse(sent.get(i), outcomes.get(i), "returned " + outcomes.get(i));
                 }
             }
             sent.clear();
@@ -131,14 +131,14 @@ final class BatchedCalls<T> {
             sent.addAll(waiting);
             waiting.clear();
             sent.forEach(
-                    call -> refuse(call, ErrorCode.REQUEST_TIMED_OUT, "is not reached: " + reason));
+                    call -> refuse(call, ErrorCode.REQUEST_TIMED_OUT, "is unreachable: " + reason));
             sent.clear();
         }
 
         private void look() {
             silentMs += LOOK_MS;
             if (!sent.isEmpty() && silentMs > SILENCE_MS) {
-                giveUp("no answer within " + SILENCE_MS + " ms");
+                giveUp("no response within " + SILENCE_MS + " ms");
             }
             watching = !sent.isEmpty();
             if (watching) {

@@ -42,7 +42,7 @@ public final class CoordinatorQuestions implements Enlister {
             return CompletableFuture.failedFuture(
                     new MlogException(
                             ErrorCode.COORDINATOR_NOT_AVAILABLE,
-                            "no coordinator is known at present"));
+                            "the transaction coordinator is not known yet"));
         }
         return coordinator.id() == context.brokerId()
                 ? local.enlist(enlistment)

@@ -95,7 +95,8 @@ final class MarkerDelivery {
         BrokerImage leader = image.brokers().get(partition.get().leader());
         if (leader == null) {
             return CompletableFuture.failedFuture(
-                    new MlogException(ErrorCode.LEADER_NOT_AVAILABLE, "nobody leads it"));
+                    new MlogException(
+                            ErrorCode.LEADER_NOT_AVAILABLE, "the partition has no leader"));
         }
         MarkerCommand addressed = marker.inLeaderEpoch(partition.get().leaderEpoch());
         return leader.id() == context.brokerId()
@@ -114,7 +115,7 @@ final class MarkerDelivery {
         if (context.timer().nowMs() >= warnAtMs) {
             warnAtMs = Long.MAX_VALUE;
             LOG.warn(
-                    "the transaction of producer {} waits for its marker in {}, which is tried again: {}",
+                    "cannot write the transaction marker of producer {} to {} (will retry): {}",
                     marker.producerId(),
                     marker.partition(),
                     MlogException.causeOf(failure).getMessage());

@@ -99,7 +99,7 @@ public final class MarkerWriter {
                     CompletableFuture.failedFuture(
                             new MlogException(
                                     ErrorCode.TRANSACTION_COORDINATOR_FENCED,
-                                    "the marker has coordinator epoch %d, but %d has sent one already"
+                                    "the marker has coordinator epoch %d, but a marker with epoch %d was already received"
                                             .formatted(
                                                     next.marker.coordinatorEpoch(),
                                                     known.marker.coordinatorEpoch()))));

@@ -57,7 +57,7 @@ final class OpenRequests {
             if (heldFor == null) {
                 refuse(
                         ErrorCode.COORDINATOR_NOT_AVAILABLE,
-                        "the change of transaction '%s' is not committed after %d ms; it may still be, retry"
+                        "the update of transaction '%s' was not committed within %d ms; it may still be committed, retry"
                                 .formatted(id, PATIENCE_MS));
             } else {
                 refuse(heldFor.error(), heldFor.message());
@@ -75,7 +75,7 @@ final class OpenRequests {
         if (size == LIMIT) {
             request.refuse(
                     ErrorCode.COORDINATOR_LOAD_IN_PROGRESS,
-                    LIMIT + " requests wait for this coordinator already; retry");
+                    LIMIT + " requests are already waiting for this coordinator; retry");
             return request;
         }
         size++;

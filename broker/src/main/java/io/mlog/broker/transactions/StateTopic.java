@@ -56,7 +56,7 @@ public final class StateTopic {
     /** Its log has the coordinator's records and nothing else. */
     static void refuseTransactionsIn(TopicPartition partition) {
         if (partition.topic().equals(InternalTopics.TRANSACTION_STATE)) {
-            InternalTopics.refuse(partition.topic(), "it takes no part in transactions");
+            InternalTopics.refuse(partition.topic(), "it cannot be part of a transaction");
         }
     }
 }

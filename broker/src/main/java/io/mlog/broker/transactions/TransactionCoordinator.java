@@ -116,7 +116,7 @@ public final class TransactionCoordinator {
         if (image.partition(partition).isEmpty()) {
             throw new MlogException(
                     ErrorCode.UNKNOWN_TOPIC_OR_PARTITION,
-                    "the coordinator knows no partition " + partition);
+                    "the coordinator does not know partition " + partition);
         }
         StateTopic.refuseTransactionsIn(partition);
     }

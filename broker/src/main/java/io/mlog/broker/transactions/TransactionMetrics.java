@@ -42,11 +42,11 @@ final class TransactionMetrics implements MetricSource {
     public void collect(Samples samples) {
         samples.gauge(
                 "mlog_transactions_open",
-                "Transactions coordinated here that are ongoing or lack markers, as of a second ago.",
+                "Transactions coordinated by this broker that are ongoing or waiting for markers; updated every second.",
                 open);
         samples.gauge(
                 "mlog_transaction_oldest_seconds",
-                "Age of the oldest open transaction coordinated here; 0 without one.",
+                "Age of the oldest open transaction that this broker coordinates; 0 if there is none.",
                 oldestMs / 1e3);
         samples.counter(
                 "mlog_transactions_committed",
@@ -58,7 +58,7 @@ final class TransactionMetrics implements MetricSource {
                 (double) aborted.sum());
         samples.counter(
                 "mlog_transactions_timed_out",
-                "Transactions that were aborted because their time was over.",
+                "Transactions aborted because they timed out.",
                 (double) timedOut.sum());
     }
 }

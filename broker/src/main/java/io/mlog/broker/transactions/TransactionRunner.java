@@ -104,7 +104,7 @@ final class TransactionRunner {
             more = log.readInto(machine);
         } catch (MlogException | IllegalArgumentException unreadable) {
             LOG.error(
-                    "the transactions of {} wait until it can be read: {}",
+                    "the transactions in {} are unavailable until the partition can be read: {}",
                     name,
                     unreadable.getMessage());
             context.timer().after(READ_AGAIN_MS, this::load);
@@ -307,7 +307,7 @@ final class TransactionRunner {
     private Step.Refused loading() {
         return new Step.Refused(
                 ErrorCode.COORDINATOR_LOAD_IN_PROGRESS,
-                "the coordinator is reading " + name + ", or waits for its replicas; retry");
+                "the coordinator is loading " + name + " or waiting for its replicas; retry");
     }
 
     // ---- steps
@@ -358,7 +358,7 @@ final class TransactionRunner {
         if (fresh == null) {
             request.refuse(
                     ErrorCode.COORDINATOR_LOAD_IN_PROGRESS,
-                    "the metadata gives no producer ids at present; retry");
+                    "producer ids cannot be allocated at the moment; retry");
         } else {
             machine.supply(fresh.producerId());
             attempt(request);

@@ -64,7 +64,7 @@ public final class Transactions implements TransactionService {
         if (!partition.hasLeader()) {
             throw new MlogException(
                     ErrorCode.COORDINATOR_NOT_AVAILABLE,
-                    "transactional id '%s' belongs to %s-%d, which nobody leads at present: its in-sync replicas %s are not in service"
+                    "transactional id '%s' is stored in %s-%d, which has no leader: its in-sync replicas %s are offline"
                             .formatted(
                                     id,
                                     InternalTopics.TRANSACTION_STATE,
@@ -167,10 +167,10 @@ public final class Transactions implements TransactionService {
         return older.isEmpty()
                 ? new MlogException(
                         ErrorCode.COORDINATOR_NOT_AVAILABLE,
-                        "the cluster is about to switch transactions on; retry")
+                        "the cluster is about to enable transactions; retry")
                 : new MlogException(
                         ErrorCode.INVALID_REQUEST,
-                        "transactions begin when every broker knows them: start the newer build on "
+                        "transactions require mlog 0.2.0 or later on every broker: upgrade "
                                 + String.join(", ", older));
     }
 }

@@ -206,7 +206,7 @@ class CompactorTest {
 
         assertThat(bad.status().online()).isTrue();
         assertThat(bad.status().problem())
-                .startsWith("not compacted any more: /data/bad-0/00000000000000000000.log at");
+                .startsWith("compaction has stopped: /data/bad-0/00000000000000000000.log at");
         assertThat(page()).contains("mlog_cleaner_uncleanable_partitions 1.0");
         assertThat(compactor.figures().failedRuns()).isEqualTo(1);
         fill(good, 40);

@@ -74,10 +74,10 @@ final class BrokerConfigTest {
                                 "--group-min-session-timeout-ms=5000",
                                 "--group-max-session-timeout-ms=4000"))
                 .hasMessage(
-                        "group-min-session-timeout-ms 5000 is above group-max-session-timeout-ms"
-                                + " 4000: no member could join");
+                        "group-min-session-timeout-ms 5000 is greater than group-max-session-timeout-ms"
+                                + " 4000: no member could join a group");
         assertThatThrownBy(() -> BrokerConfig.ofFlags("--offsets-retention-minutes=0"))
-                .hasMessageContaining("would forget offsets at once");
+                .hasMessageContaining("would delete committed offsets immediately");
     }
 
     @Test

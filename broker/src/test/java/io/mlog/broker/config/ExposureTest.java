@@ -32,15 +32,15 @@ class ExposureTest {
     @CsvSource(
             delimiter = '|',
             value = {
-                EVERYWHERE + "| a cluster-key, TLS and logins",
-                "--bind-addr=[::]:9092" + KEY + "| TLS and logins",
+                EVERYWHERE + "| a cluster-key, TLS and authentication",
+                "--bind-addr=[::]:9092" + KEY + "| TLS and authentication",
                 "--raft-addr=192.0.2.1:9093 | a cluster-key",
                 EVERYWHERE + KEY + " --login=required | TLS",
-                EVERYWHERE + KEY + TLS + "| logins",
+                EVERYWHERE + KEY + TLS + "| authentication",
                 EVERYWHERE
                         + KEY
                         + TLS
-                        + " --tls=optional --tls-client-certificates=required | logins"
+                        + " --tls=optional --tls-client-certificates=required | authentication"
             })
     void whatIsMissingIsRefusedByNameUnlessItIsMeant(String flags, String missing) {
         assertThatThrownBy(of(flags)::requireSecureOrMeant)

@@ -133,9 +133,9 @@ final class SettingValuesTest {
     @Test
     void malformedCommandLinesAndFilesAreRefused() {
         assertThatThrownBy(() -> FlagWords.parse(List.of("start")))
-                .hasMessageContaining("'start' is no flag");
+                .hasMessageContaining("'start' is not a flag");
         assertThatThrownBy(() -> FlagWords.parse(List.of("--rpc-port")))
-                .hasMessage("--rpc-port needs a value after it");
+                .hasMessage("--rpc-port requires a value");
         assertThatThrownBy(() -> FlagWords.parse(List.of("--flush=os", "--flush=group")))
                 .hasMessage("--flush is given twice, as 'os' and as 'group'");
         assertThatThrownBy(() -> ConfigFile.parse("f", List.of("flush")))
@@ -152,7 +152,8 @@ final class SettingValuesTest {
                         Map.of("MLOG_FLUHS", "os", "MLOG_HEAP", "64m", "PATH", "/bin"),
                         List.of());
         assertThat(values.warnings())
-                .containsExactly("the environment variable MLOG_FLUHS is no setting: ignored");
+                .containsExactly(
+                        "the environment variable MLOG_FLUHS is not a setting and is ignored");
     }
 
     @Test
@@ -175,9 +176,9 @@ final class SettingValuesTest {
         assertThat(values.textOf(Settings.CLUSTER_KEY)).contains("(secret)");
         assertThatThrownBy(() -> resolve(List.of("--cluster-key=short"), Map.of(), List.of()))
                 .hasMessage(
-                        "cluster-key (secret) (from the flag --cluster-key) is refused: it must be"
-                                + " 22 to 256 visible characters without a comma; several are"
-                                + " separated by commas");
+                        "cluster-key (secret) (from the flag --cluster-key) is invalid: it must be"
+                                + " 22 to 256 visible characters without a comma; separate multiple"
+                                + " values with commas");
     }
 
     @Test

@@ -61,7 +61,7 @@ final class TypedValuesTest {
                     .isInstanceOf(ConfigRefusedException.class)
                     .hasMessageContainingAll(
                             inQuotes.toAbsolutePath().toString(),
-                            "move its content to target/quoted");
+                            "move its contents to target/quoted");
             assertThat(dataDir(List.of(), Map.of("MLOG_DATA_DIR", "target/quoted")))
                     .isEqualTo(Path.of("target/quoted"));
         } finally {
@@ -77,10 +77,10 @@ final class TypedValuesTest {
                     """
                     "/var/lib/mlog,            a quote at one end only
                     /var/lib/mlog',            a quote at one end only
-                    /var/lib/mlog # the volume, give it a line of its own
-                    ~/mlog,                    write the path out
-                    $HOME/mlog,                write the path out
-                    /data/${NODE}/mlog,        write the path out
+                    /var/lib/mlog # the volume, move it to a separate line
+                    ~/mlog,                    use the full path
+                    $HOME/mlog,                use the full path
+                    /data/${NODE}/mlog,        use the full path
                     ``,                        must be the path of a directory
                     """)
     void aPathThatWouldNameAnotherDirectoryThanTheOneMeantIsRefused(String typed, String advice) {
@@ -136,9 +136,9 @@ final class TypedValuesTest {
     @CsvSource({
         "SSL://log1:9094, TLS and login have settings of their own: write log1:9094",
         "SASL_PLAINTEXT://log1:9094, TLS and login have settings of their own: write log1:9094",
-        "0.0.0.0:9094, give the name or address that others reach this node by",
-        "PLAINTEXT://0.0.0.0:9094, give the name or address that others reach this node by",
-        "[::]:9094, give the name or address that others reach this node by",
+        "0.0.0.0:9094, use this broker's host name or IP address",
+        "PLAINTEXT://0.0.0.0:9094, use this broker's host name or IP address",
+        "[::]:9094, use this broker's host name or IP address",
         "log1/x:9094, must be HOST:PORT",
         "log1:9094:9094, must be HOST:PORT"
     })

@@ -85,7 +85,7 @@ class HttpHandlerTest {
         assertThat(ask("DELETE /health HTTP/1.1\r\nHost: x\r\n\r\n"))
                 .startsWith("HTTP/1.1 405")
                 .contains("allow: GET, HEAD")
-                .contains("DELETE is not served");
+                .contains("DELETE is not allowed");
     }
 
     @Test

@@ -33,6 +33,7 @@ class ReadyPageTest {
     @Test
     void aBrokerThatCanDoNothingIsNot() {
         assertThat(text(ReadyPage.of(new Health(false, FULL))))
-                .startsWith("503 not ready: nothing can be read or written here\nthe disk is full");
+                .startsWith(
+                        "503 not ready: this broker cannot serve reads or writes\nthe disk is full");
     }
 }

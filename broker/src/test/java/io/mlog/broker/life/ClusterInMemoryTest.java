@@ -62,7 +62,7 @@ class ClusterInMemoryTest {
     @Test
     void aClosedLogTakesNothingSoThatOneBootOfANodeWritesAtATime() {
         OpenMetadata first = open();
-        assertThatThrownBy(this::open).hasMessageContaining("close that one first");
+        assertThatThrownBy(this::open).hasMessageContaining("close that node first");
         first.log().close();
 
         assertThat(first.log().submit(FOUNDING))

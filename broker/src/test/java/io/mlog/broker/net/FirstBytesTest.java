@@ -78,7 +78,7 @@ class FirstBytesTest {
                         new FirstBytes.Refused(
                                 "frame length "
                                         + length
-                                        + " is not 1 to max-frame-bytes 104857600"));
+                                        + " is not between 1 and max-frame-bytes 104857600"));
     }
 
     @Test

@@ -118,7 +118,11 @@ class FrameAssemblerTest {
 
         assertThatThrownBy(frames::next)
                 .isInstanceOf(BadFrameException.class)
-                .hasMessage("frame length " + length + " is not 1 to max-frame-bytes " + MAX_FRAME);
+                .hasMessage(
+                        "frame length "
+                                + length
+                                + " is not between 1 and max-frame-bytes "
+                                + MAX_FRAME);
         assertThat(budget.heldBytes()).isZero();
     }
 

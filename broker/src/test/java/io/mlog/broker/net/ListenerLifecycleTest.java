@@ -39,7 +39,7 @@ class ListenerLifecycleTest {
                     .isInstanceOf(BindException.class)
                     .hasMessageContaining("--rpc-port " + first.port())
                     .hasMessageContaining("127.0.0.1:" + first.port())
-                    .hasMessageContaining("make run ARGS='--rpc-port PORT'");
+                    .hasMessageContaining("'mlog server --rpc-port PORT'");
         }
     }
 

@@ -87,7 +87,7 @@ class ListenerLimitsTest {
             peer.sendFrame("{\"id\":7,\"type\":\"Produce\",\"text\":\"" + "x".repeat(200_000));
             assertThat(peer.readTextFrame())
                     .startsWith("{\"id\":7,\"type\":\"Error\",\"code\":\"INVALID_REQUEST\"")
-                    .contains("the request has 200033 bytes, and max-frame-bytes is 1000");
+                    .contains("the request has 200033 bytes, but max-frame-bytes is 1000");
             peer.sendFrame("{next}");
             assertThat(peer.readTextFrame()).isEqualTo("{next}");
         }

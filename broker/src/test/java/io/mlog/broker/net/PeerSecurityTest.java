@@ -48,7 +48,9 @@ class PeerSecurityTest {
             assertServed(peer, tls + LOGIN + KEY);
             assertServed(peer, tls + LOGIN + OTHER_KEY + "," + KEY);
             assertRefused(
-                    peer, tls + LOGIN + OTHER_KEY, "its first cluster-key must be one of ours");
+                    peer,
+                    tls + LOGIN + OTHER_KEY,
+                    "its first cluster-key must be one of this broker's keys");
         }
     }
 
@@ -58,14 +60,15 @@ class PeerSecurityTest {
         try (BrokerServer peer = start("")) {
             assertServed(peer, tls + " --tls=optional --login=optional --cluster-key=" + KEY);
             assertRefused(peer, tls, "handshake_failure");
-            assertRefused(peer, LOGIN + KEY, "it has login=off");
+            assertRefused(peer, LOGIN + KEY, "that broker has login=off");
         }
     }
 
     @Test
     void aWrongKeyIsNoReasonToGoOnWithoutALogin() throws Exception {
         try (BrokerServer peer = start(" --login=optional --cluster-key=" + KEY)) {
-            assertRefused(peer, " --login=optional --cluster-key=" + OTHER_KEY, "no login at");
+            assertRefused(
+                    peer, " --login=optional --cluster-key=" + OTHER_KEY, "authentication to");
         }
     }
 

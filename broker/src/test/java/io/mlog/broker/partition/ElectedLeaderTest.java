@@ -80,9 +80,9 @@ class ElectedLeaderTest extends ThreeReplicas {
                         second.records
                                 .findOffset(Node.ORDERS, new OffsetWanted.AtOrAfter(1))
                                 .join())
-                .hasMessageContaining("does not lead");
+                .hasMessageContaining("is not the leader");
         assertThatThrownBy(() -> second.deleteBefore(-1).join())
-                .hasMessageContaining("does not lead");
+                .hasMessageContaining("is not the leader");
     }
 
     @Test

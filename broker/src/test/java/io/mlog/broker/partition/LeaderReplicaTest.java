@@ -72,7 +72,7 @@ class LeaderReplicaTest extends ThreeReplicas {
         leader.produce(Acks.ALL, "a");
         PartitionProduced refused = leader.answer();
         assertThat(refused.error()).isEqualTo(ErrorCode.NOT_ENOUGH_REPLICAS);
-        assertThat(refused.message()).contains("1 in-sync replicas [1]", "acks=all needs 2");
+        assertThat(refused.message()).contains("1 in-sync replica [1]", "acks=all needs 2");
         assertThat(leader.logEnd()).isZero();
 
         leader.produce(Acks.LEADER, "b");
@@ -93,7 +93,7 @@ class LeaderReplicaTest extends ThreeReplicas {
 
         PartitionProduced late = leader.answer();
         assertThat(late.error()).isEqualTo(ErrorCode.NOT_ENOUGH_REPLICAS_AFTER_APPEND);
-        assertThat(late.message()).contains("high watermark 0", "log end 1", "needs 2");
+        assertThat(late.message()).contains("high watermark 0", "log end offset 1", "needs 2");
     }
 
     @Test
@@ -106,7 +106,7 @@ class LeaderReplicaTest extends ThreeReplicas {
 
         PartitionProduced late = leader.answer();
         assertThat(late.error()).isEqualTo(ErrorCode.REQUEST_TIMED_OUT);
-        assertThat(late.message()).contains("high watermark 0", "log end 1");
+        assertThat(late.message()).contains("high watermark 0", "log end offset 1");
     }
 
     @Test
@@ -139,7 +139,7 @@ class LeaderReplicaTest extends ThreeReplicas {
 
         PartitionProduced refused = leader.answer();
         assertThat(refused.error()).isEqualTo(ErrorCode.NOT_LEADER);
-        assertThat(refused.message()).contains("broker 2 does", "leader epoch 2");
+        assertThat(refused.message()).contains("the leader is broker 2", "leader epoch 2");
         assertThat(leader.fetched)
                 .singleElement()
                 .matches(it -> it.error() == ErrorCode.NOT_LEADER);

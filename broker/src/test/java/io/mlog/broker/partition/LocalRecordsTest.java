@@ -85,7 +85,7 @@ class LocalRecordsTest {
         broker.timer.pass(100);
         PartitionProduced late = produced();
         assertThat(late.error()).isEqualTo(ErrorCode.REQUEST_TIMED_OUT);
-        assertThat(late.message()).contains("high watermark 0", "log end 2");
+        assertThat(late.message()).contains("high watermark 0", "log end offset 2");
 
         broker.flush(FIRST);
         assertThat(produced().baseOffset()).isEqualTo(1);

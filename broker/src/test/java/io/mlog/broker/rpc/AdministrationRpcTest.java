@@ -338,7 +338,7 @@ class AdministrationRpcTest {
                     .isEqualTo(
                             ErrorResponse.of(
                                     ErrorCode.NOT_READY,
-                                    "this broker does not serve requests yet: recovering 3 of 10"
+                                    "this broker is not ready yet: recovering 3 of 10"
                                             + " logs; try again shortly"));
         }
     }

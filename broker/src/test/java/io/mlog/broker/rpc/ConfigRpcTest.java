@@ -71,7 +71,9 @@ class ConfigRpcTest {
         Optional<String> none = Optional.empty();
         refused(alter(Optional.of("node-9"), none, "retention-ms", none), "[node-1, node-2]");
         refused(alter(none, none, "retentoin-ms", none), "'retentoin-ms'");
-        refused(alter(Optional.of("node-1"), Optional.of("g"), "a", none), "both");
+        refused(
+                alter(Optional.of("node-1"), Optional.of("g"), "a", none),
+                "cannot be used together");
         refused(rpc.call(new AlterConfigs.Request(none, none, Map.of())), "nothing to alter");
         assertThat(rpc.broker.configs.changes).isEmpty();
     }

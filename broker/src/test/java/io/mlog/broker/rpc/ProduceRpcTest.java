@@ -210,7 +210,7 @@ class ProduceRpcTest {
                 .isEqualTo(
                         ErrorResponse.of(
                                 ErrorCode.UNKNOWN_TOPIC_OR_PARTITION,
-                                "topic small has partitions 0 to 1, there is no 2"));
+                                "topic small has partitions 0 to 1, so there is no partition 2"));
     }
 
     @Test

@@ -199,7 +199,7 @@ final class LoginTest {
             assertThat(logins.step(slow, new byte[0], "a").join())
                     .isInstanceOf(Exchange.Undecided.class)
                     .asString()
-                    .contains("too many logins");
+                    .contains("too many authentication attempts");
             var ofAnother = logins.step(slow, new byte[0], "b");
             checked.complete(new Exchange.Vouched("ann", 1));
             assertThat(List.of(ofAnother.join(), logins.step(slow, new byte[0], "a").join()))

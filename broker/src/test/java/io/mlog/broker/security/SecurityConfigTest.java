@@ -31,7 +31,7 @@ final class SecurityConfigTest {
             delimiter = '|',
             textBlock =
                     """
-                    --login=required                       | needs cluster-key
+                    --login=required                       | requires cluster-key
                     --acls=on                              | while login is off
                     KEY --login=required --acls=on         | bootstrap-user or super-users
                     --tls=required                         | both tls-certificate and tls-key
@@ -41,7 +41,7 @@ final class SecurityConfigTest {
                     --super-users=admin                    | such as User:admin
                     --super-users=User:a,User:b            | semicolons
                     --bootstrap-user=mlog-node:file        | reserved
-                    --oauth-keys=keys.json                 | belong together
+                    --oauth-keys=keys.json                 | must be set together
                     --oauth-keys=http://issuer.invalid/k --oauth-issuer=i --oauth-audience=a | use https
                     """)
     void whatWouldOnlyLookSecureIsRefused(String flags, String advice) {
@@ -74,7 +74,8 @@ final class SecurityConfigTest {
     void aFileThatCannotServeIsNamedWithWhatToDo() throws Exception {
         String certificate = own.certificatePem();
         assertThatThrownBy(() -> certificates(own.keyPem(), certificate))
-                .hasMessageContainingAll("tls-certificate", "cert.pem", "has no certificate");
+                .hasMessageContainingAll(
+                        "tls-certificate", "cert.pem", "contains no PEM certificate");
         assertThatThrownBy(() ->
                         certificates(certificate, own.keyPem().replace("PRIVATE", "EC PRIVATE")))
                 .hasMessageContaining("openssl pkcs8");
@@ -100,7 +101,7 @@ final class SecurityConfigTest {
             certificates.refresh();
             certificates.refresh();
             assertThat(certificates.client()).isSameAs(before);
-            assertThat(log.lines).singleElement().asString().contains("stay in use");
+            assertThat(log.lines).singleElement().asString().contains("remain in use");
         }
     }
 

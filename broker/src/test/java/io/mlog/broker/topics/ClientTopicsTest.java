@@ -34,13 +34,13 @@ class ClientTopicsTest {
 
     @Test
     void theBrokersOwnTopicsAreNotShapedByClients() {
-        refused(topics.create(NewTopic.withDefaults(INTERNAL), false), "create it when");
-        refused(topics.create(NewTopic.withDefaults(INTERNAL), true), "create it when");
-        refused(topics.ensureExists(INTERNAL), "create it when");
-        refused(topics.delete(INTERNAL), "cannot be deleted");
         refused(
-                topics.createPartitions(INTERNAL, 50, List.of(), false),
-                "number of its partitions");
+                topics.create(NewTopic.withDefaults(INTERNAL), false),
+                "created automatically when");
+        refused(topics.create(NewTopic.withDefaults(INTERNAL), true), "created automatically when");
+        refused(topics.ensureExists(INTERNAL), "created automatically when");
+        refused(topics.delete(INTERNAL), "cannot be deleted");
+        refused(topics.createPartitions(INTERNAL, 50, List.of(), false), "its partition count");
         refused(topics.alterConfigs(INTERNAL, change("cleanup.policy"), false), "cleanup.policy");
         refused(topics.replaceConfigs(INTERNAL, Map.of(), false), "as a whole");
         assertThat(done).isEmpty();

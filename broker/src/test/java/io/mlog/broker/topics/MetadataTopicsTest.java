@@ -99,8 +99,7 @@ class MetadataTopicsTest {
 
         assertThat(refused.code()).isEqualTo(ErrorCode.STORAGE_ERROR);
         assertThat(refused.reason())
-                .contains(
-                        "topic 'orders' is there", "orders-0 cannot be used yet", "no space left");
+                .contains("topic 'orders' exists", "orders-0 cannot be used yet", "no space left");
     }
 
     @Test

@@ -10,7 +10,7 @@ import java.util.List;
  */
 final class TopicConfigTable {
     private static final long MOST = Long.MAX_VALUE;
-    private static final String NO_TIERS = "Has no effect: all records stay on the brokers' disks.";
+    private static final String NO_TIERS = "Has no effect: mlog has no tiered storage.";
 
     static final List<TopicConfig> ALL =
             List.of(
@@ -18,10 +18,8 @@ final class TopicConfigTable {
                                     TopicConfigs.CLEANUP_POLICY,
                                     new Values.ListOf(List.of("delete", "compact"), true),
                                     "delete",
-                                    "delete, compact, both separated by a comma, or nothing",
-                                    "What becomes of old records: deleted by retention, reduced to"
-                                            + " the latest of each key, or both; with nothing they"
-                                            + " stay.")
+                                    "delete, compact, both separated by a comma, or empty",
+                                    "How old records are removed. delete: by retention; compact: only the latest record of each key is kept. If empty, records are never removed.")
                             .before(
                                     MetadataLevel.ALL_CONFIGS,
                                     new Values.ListOf(List.of("delete", "compact"), false)),
@@ -29,16 +27,14 @@ final class TopicConfigTable {
                             "compression.gzip.level",
                             new Values.Int32(-1, 9),
                             "-1",
-                            "-1 (gzip's own) or 1 to 9",
-                            "Has no effect: compression.type=gzip compresses with gzip's own"
-                                    + " level."),
+                            "-1 (gzip's default) or 1 to 9",
+                            "Has no effect: compression.type=gzip uses gzip's default level."),
                     since5(
                             "compression.lz4.level",
                             new Values.Int32(1, 17),
                             "9",
                             "1 to 17",
-                            "Has no effect: compression.type=lz4 compresses with the fastest"
-                                    + " level."),
+                            "Has no effect: compression.type=lz4 uses the fastest level."),
                     new TopicConfig(
                                     TopicConfigs.COMPRESSION_TYPE,
                                     new Values.OneOf(
@@ -51,9 +47,7 @@ final class TopicConfigTable {
                                                     "zstd")),
                                     "producer",
                                     "producer, uncompressed, gzip, snappy, lz4 or zstd",
-                                    "How batches are compressed: as their producer did it, or in"
-                                            + " this way by the leader, which takes much of its"
-                                            + " processor.")
+                                    "Compression of stored batches. producer keeps the producer's compression. With any other value the leader recompresses batches, which is CPU-intensive.")
                             .before(
                                     MetadataLevel.ALL_CONFIGS,
                                     new Values.OneOf(List.of("producer"))),
@@ -62,68 +56,61 @@ final class TopicConfigTable {
                             new Values.Int32(-131_072, 22),
                             "3",
                             "-131072 to 22",
-                            "Has no effect: compression.type=zstd compresses with level 3."),
+                            "Has no effect: compression.type=zstd uses level 3."),
                     new TopicConfig(
                             TopicConfigs.DELETE_RETENTION_MS,
                             new Values.Int64(0, MOST),
                             "86400000",
                             "0 to 9223372036854775807 ms",
-                            "How long a record without a value, which deletes its key, stays after"
-                                    + " it was compacted for the first time."),
+                            "How long a tombstone (a record with a null value) is kept after it is first compacted."),
                     since5(
                             "errors.deadletterqueue.group.enable",
                             new Values.Flag(),
                             "false",
                             "true or false",
-                            "Has no effect: there are no share groups."),
+                            "Has no effect: mlog has no share groups."),
                     since5(
                             "file.delete.delay.ms",
                             new Values.Int64(0, MOST),
                             "60000",
                             "0 to 9223372036854775807 ms",
-                            "Has no effect: a deleted file goes when its last reader is done."),
+                            "Has no effect: a deleted segment is removed when its last reader finishes."),
                     new TopicConfig(
                             TopicConfigs.FLUSH,
                             new Values.OneOf(List.of("group", "os")),
                             "group",
                             "group or os",
-                            "When an acks=all record is durable: after a shared fsync (group), or"
-                                    + " once the operating system has it (os). Default: the broker's"
-                                    + " --flush."),
+                            "When an acks=all write is acknowledged. group: after an fsync; os: after the write to the page cache. Default: the broker setting flush."),
                     since5(
                             TopicConfigs.FLUSH_MESSAGES,
                             new Values.Int64(1, MOST),
                             "9223372036854775807",
                             "1 to 9223372036854775807 records",
-                            "Any other value than the default means flush=group, unless the topic"
-                                    + " sets flush."),
+                            "Any non-default value selects flush=group, unless the topic sets flush."),
                     since5(
                             TopicConfigs.FLUSH_MS,
                             new Values.Int64(0, MOST),
                             "9223372036854775807",
                             "0 to 9223372036854775807 ms",
-                            "Any other value than the default means flush=group, unless the topic"
-                                    + " sets flush."),
+                            "Any non-default value selects flush=group, unless the topic sets flush."),
                     since5(
                             "follower.replication.throttled.replicas",
                             new Values.Replicas(),
                             "",
                             "* or PARTITION:BROKER, separated by commas",
-                            "Has no effect: the brokers' setting reassignment-bytes-per-second"
-                                    + " limits how fast replicas are copied."),
+                            "Has no effect: use the broker setting reassignment-bytes-per-second to throttle reassignments."),
                     since5(
                             TopicConfigs.INDEX_INTERVAL_BYTES,
                             new Values.Int32(0, Integer.MAX_VALUE),
                             "4096",
                             "0 to 2147483647 bytes",
-                            "Bytes of records between two entries of an index."),
+                            "Bytes of log between entries of the offset index."),
                     since5(
                             "leader.replication.throttled.replicas",
                             new Values.Replicas(),
                             "",
                             "* or PARTITION:BROKER, separated by commas",
-                            "Has no effect: the brokers' setting reassignment-bytes-per-second"
-                                    + " limits how fast replicas are copied."),
+                            "Has no effect: use the broker setting reassignment-bytes-per-second to throttle reassignments."),
                     since5(
                             "local.retention.bytes",
                             new Values.Int64(-2, MOST),
@@ -141,70 +128,63 @@ final class TopicConfigTable {
                             new Values.Int64(1, MOST),
                             "9223372036854775807",
                             "1 to 9223372036854775807 ms",
-                            "How long a record may stay without being compacted, however little"
-                                    + " there is to compact."),
+                            "Maximum time that a record remains uncompacted, regardless of the dirty ratio."),
                     since5(
                             TopicConfigs.MAX_DECOMPRESSED_MESSAGE_BYTES,
                             new Values.Int32(1, Integer.MAX_VALUE - 8),
                             "2147483639",
                             "1 to 2147483639 bytes",
-                            "Largest record of a compressed batch, as it is after decompression."),
+                            "Maximum size of a record in a compressed batch, after decompression."),
                     new TopicConfig(
                                     TopicConfigs.MAX_MESSAGE_BYTES,
                                     new Values.Int32(0, Integer.MAX_VALUE),
                                     "1048588",
                                     "0 to 2147483647 bytes",
-                                    "Largest record batch accepted, in bytes as the producer sent"
-                                            + " it; a request has at most max-frame-bytes.")
+                                    "Maximum size of a record batch as sent by the producer. The broker setting max-frame-bytes also limits the whole request.")
                             .before(MetadataLevel.ALL_CONFIGS, new Values.Int32(1, 100 << 20)),
                     since5(
                             TopicConfigs.MESSAGE_TIMESTAMP_AFTER_MAX_MS,
                             new Values.Int64(0, MOST),
                             "3600000",
                             "0 to 9223372036854775807 ms",
-                            "How far a record may be ahead by the producer's time; records further"
-                                    + " ahead are refused."),
+                            "How far a record's timestamp may be ahead of the broker's clock. Later timestamps are rejected."),
                     new TopicConfig(
                                     TopicConfigs.MESSAGE_TIMESTAMP_BEFORE_MAX_MS,
                                     new Values.Int64(0, MOST),
                                     "9223372036854775807",
                                     "0 to 9223372036854775807 ms",
-                                    "How old a record may be by the producer's time; older ones are"
-                                            + " refused.")
+                                    "How far a record's timestamp may be behind the broker's clock. Earlier timestamps are rejected.")
                             .since(MetadataLevel.OLDEST_TIMESTAMP),
                     new TopicConfig(
                             TopicConfigs.MESSAGE_TIMESTAMP_TYPE,
                             new Values.OneOf(List.of("CreateTime", "LogAppendTime")),
                             "CreateTime",
                             "CreateTime or LogAppendTime",
-                            "Whether records keep the producer's time or get the time of the"
-                                    + " append."),
+                            "Whether a record keeps the producer's timestamp or gets the time at which the broker appends it."),
                     new TopicConfig(
                             TopicConfigs.MIN_CLEANABLE_DIRTY_RATIO,
                             new Values.Decimal(0, 1),
                             "0.5",
                             "0 to 1",
-                            "Share of a partition's bytes that were not compacted yet above which"
-                                    + " it is compacted."),
+                            "A partition is compacted when the fraction of its bytes that are not yet compacted exceeds this ratio."),
                     new TopicConfig(
                             TopicConfigs.MIN_COMPACTION_LAG_MS,
                             new Values.Int64(0, MOST),
                             "0",
                             "0 to 9223372036854775807 ms",
-                            "How long a record is left alone by compaction."),
+                            "Minimum time that a record remains uncompacted."),
                     new TopicConfig(
                             TopicConfigs.MIN_INSYNC_REPLICAS,
                             new Values.Int32(1, MetadataLimits.REPLICAS_OF_PARTITION),
                             "",
-                            "1 to the topic's number of replicas",
-                            "Least in-sync replicas at which acks=all is accepted. Default: half of"
-                                    + " the topic's replicas, rounded down, and one."),
+                            "1 to the topic's replication factor",
+                            "Minimum ISR size at which acks=all writes are accepted. Default: a majority of the replicas (2 of 3)."),
                     since5(
                             "preallocate",
                             new Values.Flag(),
                             "false",
                             "true or false",
-                            "Has no effect: segments grow as records come."),
+                            "Has no effect: segments grow as records are appended."),
                     since5(
                             "remote.copy.lag.bytes",
                             new Values.Int64(-1, MOST),
@@ -240,48 +220,44 @@ final class TopicConfigTable {
                                     new Values.Int64(Long.MIN_VALUE, MOST),
                                     "-1",
                                     "-1 (no limit) or 0 to 9223372036854775807 bytes",
-                                    "Size of a partition above which its oldest segments are"
-                                            + " deleted.")
+                                    "Partition size above which the oldest segments are deleted.")
                             .before(MetadataLevel.ALL_CONFIGS, new Values.Int64(-1, MOST)),
                     new TopicConfig(
                             TopicConfigs.RETENTION_MS,
                             new Values.Int64(-1, MOST),
                             "-1",
-                            "-1 (for ever) or 0 to 9223372036854775807 ms",
-                            "Age of a segment's newest record at which the segment is deleted."),
+                            "-1 (no limit) or 0 to 9223372036854775807 ms",
+                            "A segment is deleted when its newest record reaches this age."),
                     new TopicConfig(
                             TopicConfigs.SEGMENT_BYTES,
                             new Values.Int32(1024, Integer.MAX_VALUE),
                             "1073741824",
                             "1024 to 2147483647 bytes",
-                            "Size at which a segment is closed and the next one begun."),
+                            "Size at which a new segment is rolled."),
                     since5(
                             "segment.index.bytes",
                             new Values.Int32(4, Integer.MAX_VALUE),
                             "10485760",
                             "4 to 2147483647 bytes",
-                            "Has no effect: an index is as large as its entries."),
+                            "Has no effect: an index grows as entries are added."),
                     since5(
                             TopicConfigs.SEGMENT_JITTER_MS,
                             new Values.Int64(0, MOST),
                             "0",
                             "0 to 9223372036854775807 ms",
-                            "Up to how much earlier than segment.ms a segment is closed, so that"
-                                    + " not all are closed at once."),
+                            "Maximum random time subtracted from segment.ms, so that partitions do not all roll segments at once."),
                     new TopicConfig(
                             TopicConfigs.SEGMENT_MS,
                             new Values.Int64(1, MOST),
                             "604800000",
                             "1 to 9223372036854775807 ms",
-                            "Age at which a segment is closed even when it is small."),
+                            "Age at which a new segment is rolled, even if the active segment is not full."),
                     new TopicConfig(
                                     TopicConfigs.UNCLEAN_LEADER_ELECTION,
                                     new Values.Flag(),
                                     "false",
                                     "true or false",
-                                    "Whether a replica that is not in sync becomes leader when none"
-                                            + " that is in sync is alive. Acknowledged records that"
-                                            + " only the others have are lost then.")
+                                    "Whether an out-of-sync replica can become leader when no in-sync replica is available. Such an election can lose acknowledged records.")
                             .before(
                                     MetadataLevel.ALL_CONFIGS,
                                     new Values.OneOf(List.of("true", "false"))));
