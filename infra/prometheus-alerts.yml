@@ -1,4 +1,5 @@
-# Rules for Prometheus: rule_files in prometheus.yml names this file. What a rule asks for is in docs/operations/troubleshooting.md.
+# Prometheus alert rules for mlog. Add this file to rule_files in prometheus.yml.
+# The runbook annotation of each alert names its section in the mlog manual.
 groups:
   - name: mlog
     rules:
@@ -7,52 +8,61 @@ groups:
         for: 1m
         labels: {severity: warning}
         annotations:
-          summary: "{{ $labels.instance }} says {{ $labels.kind }}"
-          description: "http://{{ $labels.instance }}/ready has it in a sentence."
+          summary: "{{ $labels.instance }} reports the problem {{ $labels.kind }}"
+          description: "See http://{{ $labels.instance }}/ready, or run 'mlog why cluster', for details."
+          runbook: "docs/operations/alerts.md#mlogproblem"
       - alert: MlogLeaderlessPartitions
         expr: max(mlog_leaderless_partitions) > 0
         for: 30s
         labels: {severity: critical}
         annotations:
-          summary: "{{ $value }} partitions have no leader: nobody reads or writes them"
-          description: "mlog why partition NAME says what they wait for."
+          summary: "Partitions without a leader: {{ $value }}"
+          description: "These partitions cannot be read or written. Run 'mlog why cluster' to find the brokers that they need."
+          runbook: "docs/operations/alerts.md#mlogleaderlesspartitions"
       - alert: MlogWritesRefused
         expr: sum(mlog_under_min_isr_partitions) > 0
         for: 30s
         labels: {severity: critical}
         annotations:
-          summary: "acks=all is refused in {{ $value }} partitions for want of replicas in sync"
+          summary: "Partitions below min.insync.replicas: {{ $value }}"
+          description: "These partitions reject writes with acks=all. Run 'mlog why cluster' to find the missing replicas."
+          runbook: "docs/operations/alerts.md#mlogwritesrefused"
       - alert: MlogRecordsLost
         expr: increase(mlog_lost_records_total[1h]) > 0
         labels: {severity: critical}
         annotations:
-          summary: "{{ $labels.instance }} has cut {{ $value }} committed records that no leader has any more"
-          description: "Its log names the file that keeps them; mlog dump prints it."
+          summary: "{{ $labels.instance }} truncated committed records that the leader does not have"
+          description: "Records lost in the last hour: {{ $value }}. The broker's log names the file with a saved copy."
+          runbook: "docs/operations/alerts.md#mlogrecordslost"
       - alert: MlogDiskFillsUp
         expr: mlog_disk_free_bytes < 0.1 * mlog_disk_size_bytes
         for: 5m
         labels: {severity: warning}
         annotations:
-          summary: "less than a tenth of the disk of {{ $labels.instance }} is free"
-          description: "Delete topics or records, lower their retention, or add space."
+          summary: "Less than 10% of the disk is free on {{ $labels.instance }}"
+          description: "Add disk space, lower the retention, or delete topics or records."
+          runbook: "docs/operations/alerts.md#mlogdiskfillsup"
       - alert: MlogGroupBehind
         expr: max by (group, topic) (mlog_group_lag_seconds) > 300
         for: 5m
         labels: {severity: warning}
         annotations:
-          summary: "group {{ $labels.group }} is {{ $value }} s behind in {{ $labels.topic }}"
-          description: "mlog why group {{ $labels.group }} says why."
+          summary: "Group {{ $labels.group }} lags by {{ $value }} s in topic {{ $labels.topic }}"
+          description: "Run 'mlog why group {{ $labels.group }}' to find the cause."
+          runbook: "docs/operations/alerts.md#mloggroupbehind"
       - alert: MlogTransactionHoldsReaders
         expr: max by (topic, partition) (mlog_last_stable_offset_lag_seconds) > 300
         for: 1m
         labels: {severity: warning}
         annotations:
-          summary: "a transaction has held back the readers of {{ $labels.topic }}-{{ $labels.partition }} for {{ $value }} s"
-          description: "mlog why partition {{ $labels.topic }}-{{ $labels.partition }} says which, and what ends it."
+          summary: "A transaction has blocked read_committed consumers of {{ $labels.topic }}-{{ $labels.partition }} for {{ $value }} s"
+          description: "Run 'mlog why partition {{ $labels.topic }}-{{ $labels.partition }}' to identify the transaction."
+          runbook: "docs/operations/alerts.md#mlogtransactionholdsreaders"
       - alert: MlogMemoryNearLimit
         expr: mlog_memory_usage_ratio > 0.8 unless mlog_memory_usage_ratio{kind="compaction"}
         for: 5m
         labels: {severity: warning}
         annotations:
-          summary: "{{ $labels.instance }} uses more than 80 % of its memory for {{ $labels.kind }}"
-          description: "Delete unused state or raise MLOG_HEAP; docs/reference/limits.md says what happens at the limit."
+          summary: "{{ $labels.instance }} uses more than 80% of its memory limit for {{ $labels.kind }}"
+          description: "Delete unused state or raise MLOG_HEAP."
+          runbook: "docs/operations/alerts.md#mlogmemorynearlimit"

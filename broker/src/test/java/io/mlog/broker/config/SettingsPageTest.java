@@ -7,67 +7,90 @@ import io.mlog.core.metadata.image.TopicConfigs;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
 import java.util.Objects;
 import java.util.stream.Collectors;
 import org.junit.jupiter.api.Test;
 
-/** Holds the tables in docs/reference/settings.md against those in the code. */
+/**
+ * Compares the tables in docs/reference/settings.md and topic-configs.md with those in the code. A
+ * page may group its rows freely, but has each row exactly once.
+ */
 final class SettingsPageTest {
+    private static final String NO_EFFECT = "Has no effect: ";
+
     @Test
     void pageForOperatorsHasExactlyTheSettingsOfTheCode() throws IOException {
-        assertThat(page()).contains(settings());
+        assertThat(rows("settings.md", "| Setting | Default | Valid values | Description |"))
+                .containsExactlyInAnyOrderElementsOf(
+                        Settings.all().stream().map(SettingsPageTest::settingRow).toList());
     }
 
     @Test
     void pageForOperatorsHasExactlyTheTopicConfigsOfTheCode() throws IOException {
-        assertThat(page()).contains(topicConfigs());
+        assertThat(rows("topic-configs.md", "| Config | Default | Valid values | Description |"))
+                .containsExactlyInAnyOrderElementsOf(topicConfigRows(true));
+    }
+
+    @Test
+    void topicConfigsWithoutEffectAreListedSeparately() throws IOException {
+        assertThat(rows("topic-configs.md", "| Config | Default | Valid values | Reason |"))
+                .containsExactlyInAnyOrderElementsOf(topicConfigRows(false));
     }
 
     @Test
     void pageForOperatorsNamesWhatChangesWithoutARestart() throws IOException {
-        assertThat(page())
+        assertThat(Files.readString(page("settings.md")))
                 .contains(
                         ChangeableSettings.all().stream()
                                 .map(setting -> "`" + setting.name() + "`")
-                                .collect(Collectors.joining(", ", "at once: ", ".\n")));
+                                .collect(Collectors.joining(", ", "without a restart: ", ".\n")));
     }
 
-    private static String page() throws IOException {
-        return Files.readString(
-                Path.of(Objects.requireNonNull(System.getProperty("mlog.root")))
-                        .resolve("docs/reference/settings.md"));
+    private static Path page(String name) {
+        return Path.of(
+                Objects.requireNonNull(System.getProperty("mlog.root")), "docs/reference", name);
     }
 
-    private static String topicConfigs() {
-        StringBuilder table =
-                new StringBuilder(
-                        "| topic config | default | allowed | meaning |\n|---|---|---|---|\n");
-        for (TopicConfig config : TopicConfigs.all()) {
-            table.append(
-                    "| `%s` | %s | %s | %s |\n"
-                            .formatted(
-                                    config.name(),
-                                    config.defaultValue().isEmpty() ? "–" : config.defaultValue(),
-                                    config.range(),
-                                    config.documentation()));
+    /** The rows of all tables with that header. */
+    private static List<String> rows(String page, String header) throws IOException {
+        List<String> rows = new ArrayList<>();
+        boolean inTable = false;
+        for (String line : Files.readAllLines(page(page))) {
+            if (line.equals(header) || line.isEmpty()) {
+                inTable = !line.isEmpty();
+            } else if (inTable && !line.startsWith("|---")) {
+                rows.add(line);
+            }
         }
-        return table.append('\n').toString();
+        return rows;
     }
 
-    private static String settings() {
-        StringBuilder table =
-                new StringBuilder("| setting | default | allowed | meaning |\n|---|---|---|---|\n");
-        for (Setting<?> setting : Settings.all()) {
-            String unit = setting.kind().unit();
-            table.append(
-                    "| `%s` | %s | %s | %s |\n"
-                            .formatted(
-                                    setting.name(),
-                                    setting.defaultText().orElse("–"),
-                                    allowed(setting) + (unit.isEmpty() ? "" : ", in " + unit),
-                                    setting.meaning().replace("|", "\\|")));
-        }
-        return table.append('\n').toString();
+    private static List<String> topicConfigRows(boolean withEffect) {
+        return TopicConfigs.all().stream()
+                .filter(config -> config.documentation().startsWith(NO_EFFECT) != withEffect)
+                .map(SettingsPageTest::topicConfigRow)
+                .toList();
+    }
+
+    private static String topicConfigRow(TopicConfig config) {
+        return "| `%s` | %s | %s | %s |"
+                .formatted(
+                        config.name(),
+                        config.defaultValue().isEmpty() ? "–" : config.defaultValue(),
+                        config.range(),
+                        config.documentation().replace(NO_EFFECT, ""));
+    }
+
+    private static String settingRow(Setting<?> setting) {
+        String unit = setting.kind().unit();
+        return "| `%s` | %s | %s | %s |"
+                .formatted(
+                        setting.name(),
+                        setting.defaultText().orElse("–"),
+                        allowed(setting) + (unit.isEmpty() ? "" : ", in " + unit),
+                        setting.meaning().replace("|", "\\|"));
     }
 
     private static String allowed(Setting<?> setting) {

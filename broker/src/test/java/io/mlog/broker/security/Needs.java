@@ -215,18 +215,18 @@ final class Needs {
                 .collect(
                         Collectors.joining(
                                 "",
-                                "| needs | without it | Kafka | JSON RPC |\n|---|---|---|---|\n",
+                                "| Required | If missing | Kafka request | JSON RPC request |\n|---|---|---|---|\n",
                                 ""));
     }
 
     private static String firstCells(Row row) {
         if (row.needs.isEmpty()) {
-            return "nothing | –";
+            return "none | –";
         }
         return row.needs.stream()
                 .map(need -> need.split(" "))
                 .map(words -> words[0] + " " + words[1].toLowerCase(Locale.ROOT).replace('_', ' '))
-                .collect(Collectors.joining(", ", "", row.isList ? " | left out" : " | refused"));
+                .collect(Collectors.joining(", ", "", row.isList ? " | omitted" : " | denied"));
     }
 
     private static String titles(List<Row> rows, String cells) {

@@ -107,7 +107,7 @@ final class RequestAccessTest {
             Files.writeString(
                     page,
                     Files.readString(page)
-                            .replaceFirst("\\| needs \\|.*\n(\\|.*\n)*", Needs.table()));
+                            .replaceFirst("\\| Required \\|.*\n(\\|.*\n)*", Needs.table()));
         }
         assertThat(Files.readString(page)).contains(Needs.table());
     }
