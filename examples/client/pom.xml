@@ -1,7 +1,7 @@
 <?xml version="1.0" encoding="UTF-8"?>
 <project xmlns="http://maven.apache.org/POM/4.0.0" xmlns:xsi="http://www.w3.org/2001/XMLSchema-instance" xsi:schemaLocation="http://maven.apache.org/POM/4.0.0 http://maven.apache.org/xsd/maven-4.0.0.xsd">
   <modelVersion>4.0.0</modelVersion>
-  <!-- A program of its own with mlog's Java client: mvn test, after mvn install -DskipTests in mlog's checkout. -->
+  <!-- A standalone project that uses mlog's Java client. Run mvn install -DskipTests in the mlog checkout, then mvn test here. -->
   <groupId>example</groupId>
   <artifactId>orders-client</artifactId>
   <version>1</version>

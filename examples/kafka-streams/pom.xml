@@ -1,7 +1,7 @@
 <?xml version="1.0" encoding="UTF-8"?>
 <project xmlns="http://maven.apache.org/POM/4.0.0" xmlns:xsi="http://www.w3.org/2001/XMLSchema-instance" xsi:schemaLocation="http://maven.apache.org/POM/4.0.0 http://maven.apache.org/xsd/maven-4.0.0.xsd">
   <modelVersion>4.0.0</modelVersion>
-  <!-- An application of Kafka Streams: mvn test, after mvn install in mlog's checkout. -->
+  <!-- A Kafka Streams application. Run mvn install -DskipTests in the mlog checkout, then mvn test here. -->
   <groupId>example</groupId>
   <artifactId>word-count</artifactId>
   <version>1</version>

@@ -9,7 +9,7 @@ import org.apache.flink.connector.kafka.source.KafkaSource;
 import org.apache.flink.core.execution.JobClient;
 import org.apache.flink.streaming.api.environment.StreamExecutionEnvironment;
 
-/** Answers every order with a bill. */
+/** Produces a bill for every order. */
 public final class Billing {
     private Billing() {}
 

@@ -40,7 +40,7 @@ class FailoverTest {
     }
 
     private static void write(MlogCluster kafka, String value) throws Exception {
-        // Clients before 3.0 have to be told to wait for the copies, and to write nothing twice.
+        // Clients older than 3.0 do not enable acks=all and idempotence by default.
         Map<String, Object> settings =
                 Map.of("bootstrap.servers", kafka.bootstrapServers(), "enable.idempotence", true);
         try (var producer =

@@ -4,7 +4,7 @@ import jakarta.enterprise.context.ApplicationScoped;
 import org.eclipse.microprofile.reactive.messaging.Incoming;
 import org.eclipse.microprofile.reactive.messaging.Outgoing;
 
-/** Answers every order with a bill. */
+/** Produces a bill for every order. */
 @ApplicationScoped
 public class Shop {
     @Incoming("orders")

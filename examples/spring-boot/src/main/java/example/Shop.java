@@ -5,7 +5,7 @@ import org.springframework.boot.autoconfigure.SpringBootApplication;
 import org.springframework.kafka.annotation.KafkaListener;
 import org.springframework.messaging.handler.annotation.SendTo;
 
-/** Answers every order with a bill. */
+/** Produces a bill for every order. */
 @SpringBootApplication
 public class Shop {
     public static void main(String[] arguments) {

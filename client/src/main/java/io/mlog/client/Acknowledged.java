@@ -3,12 +3,12 @@ package io.mlog.client;
 import io.mlog.model.TopicPartition;
 
 /**
- * The place of an acknowledged record.
+ * The partition and offset of an acknowledged record.
  *
- * @param offset of the record; {@link #UNKNOWN_OFFSET} with acks NONE, since the broker then sends
- *     no answer
+ * @param offset the record's offset, or {@link #UNKNOWN_OFFSET} with acks NONE, because the broker
+ *     then sends no response
  */
 public record Acknowledged(TopicPartition partition, long offset) {
-    /** In place of an unknown offset. */
+    /** The value of {@code offset} when the offset is unknown. */
     public static final long UNKNOWN_OFFSET = -1;
 }

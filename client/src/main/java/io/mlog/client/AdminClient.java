@@ -61,14 +61,14 @@ import java.util.stream.Gatherers;
 import java.util.stream.Stream;
 
 /**
- * Administration of topics and of the cluster. Any thread; every method blocks until it is
- * answered, for the request timeout at most, and throws {@link io.mlog.model.MlogException} with
- * the broker's code and message when the request is refused or not answered in time.
+ * Administers topics, groups and the cluster. Thread-safe. Every method blocks for at most the
+ * request timeout. It throws {@link io.mlog.model.MlogException} with the broker's error code and
+ * message if the request is rejected or times out.
  *
- * <p>Reading requests are repeated on other nodes as long as there is time. Requests that change
- * something are not repeated once a node may have received them: they then fail with
- * REQUEST_TIMED_OUT; a reading request (such as {@link #listTopics}) shows whether the change was
- * made.
+ * <p>Read requests are retried on other brokers until the timeout expires. A request that changes
+ * something is not retried once a broker may have received it; it fails with REQUEST_TIMED_OUT
+ * instead. Use a read request, such as {@link #listTopics}, to check whether the change was
+ * applied.
  *
  * <pre>{@code
  * try (AdminClient admin = AdminClient.connect("127.0.0.1:9094")) {
@@ -84,24 +84,25 @@ public final class AdminClient implements AutoCloseable {
     }
 
     /**
-     * A client with the defaults of {@link ConnectionConfig}.
+     * Creates a client with the defaults of {@link ConnectionConfig}.
      *
-     * @param addresses {@code HOST:PORT} each, one or more
+     * @param addresses one or more bootstrap brokers, each as {@code HOST[:PORT]}
      */
     public static AdminClient connect(String... addresses) {
         return connect(ConnectionConfig.builder().addresses(addresses).build());
     }
 
-    /** Creates a client; it connects at the first request. */
+    /** Creates a client. It connects on the first request. */
     public static AdminClient connect(ConnectionConfig config) {
         return connect(config, UnaryOperator.identity());
     }
 
     /**
-     * A client that does not reach the brokers where they advertise themselves, such as through
-     * tunnels.
+     * Creates a client that reaches brokers at addresses other than the advertised ones, for
+     * example through tunnels.
      *
-     * @param routes gives the address to connect to for an advertised one; on the client's thread
+     * @param routes maps an advertised address to the address to connect to; called on the client's
+     *     I/O thread
      */
     public static AdminClient connect(ConnectionConfig config, UnaryOperator<HostPort> routes) {
         return new AdminClient(
@@ -120,12 +121,11 @@ public final class AdminClient implements AutoCloseable {
     }
 
     /**
-     * Creates a topic; it accepts records when this returns.
+     * Creates a topic. The topic accepts records when this method returns.
      *
-     * @param partitions 1 or more
-     * @param replicas copies of each partition, the leader's included; at most the number of
-     *     brokers
-     * @param configs by name, empty for the defaults
+     * @param partitions the number of partitions, at least 1
+     * @param replicas the replication factor, at most the number of brokers
+     * @param configs topic configs by name; empty for the defaults
      */
     public CreateTopic.Response createTopic(
             String topic, int partitions, int replicas, Map<String, String> configs) {
@@ -145,9 +145,9 @@ public final class AdminClient implements AutoCloseable {
     }
 
     /**
-     * Changes configuration values.
+     * Changes topic configs.
      *
-     * @param configs new values by name; an empty one goes back to the default
+     * @param configs the new values by name; an empty value restores the default
      */
     public AlterTopic.Response alterTopic(String topic, Map<String, Optional<String>> configs) {
         return change(new AlterTopic.Request(topic, OptionalInt.empty(), configs));
@@ -159,9 +159,9 @@ public final class AdminClient implements AutoCloseable {
     }
 
     /**
-     * Raises the number of partitions.
+     * Increases the number of partitions.
      *
-     * @param total the new number, more than before
+     * @param total the new number of partitions, which must be higher than the current one
      */
     public AlterTopic.Response addPartitions(String topic, int total) {
         return change(new AlterTopic.Request(topic, OptionalInt.of(total), Map.of()));
@@ -172,25 +172,31 @@ public final class AdminClient implements AutoCloseable {
         return read(new ListTopics.Request()).topics();
     }
 
-    /** Everything about a topic. */
+    /** Describes a topic's partitions and configs. */
     public DescribeTopic.Response describeTopic(String topic) {
         return read(new DescribeTopic.Request(topic, false));
     }
 
     /**
-     * Everything about a topic; for each partition whose leader answers also the leader's log and
-     * the progress of its followers.
+     * Describes a topic, including the leader's log and the followers' progress for each partition
+     * whose leader responds.
      */
     public DescribeTopic.Response describeTopicByLeaders(String topic) {
         return caller.await(new ClusterQueries(caller).topic(topic));
     }
 
-    /** Moves replicas according to the request. The copying continues after this returns. */
+    /**
+     * Starts a partition reassignment. Replication to the new replicas continues after this method
+     * returns.
+     */
     public ReassignPartitions.Response reassign(ReassignPartitions.Request request) {
         return change(request);
     }
 
-    /** The partitions that are moving: of one topic, or of all when {@code topic} is empty. */
+    /**
+     * Lists the reassignments in progress for one topic, or for all topics if {@code topic} is
+     * empty.
+     */
     public List<ListReassignments.Move> reassignments(Optional<String> topic) {
         return read(new ListReassignments.Request(topic)).moves();
     }
@@ -203,24 +209,24 @@ public final class AdminClient implements AutoCloseable {
     }
 
     /**
-     * Starts or continues the removal of a node from the cluster; call it again, with a pause,
-     * until the node has left.
+     * Starts or continues decommissioning a broker. Call it periodically until the broker has left
+     * the cluster.
      *
-     * @param fewerReplicas whether partitions may have fewer replicas afterwards
+     * @param fewerReplicas whether the replication factor of partitions may be reduced
      */
     public LeaveCluster.Response leave(String node, boolean fewerReplicas) {
         return read(new LeaveCluster.Request(node, fewerReplicas));
     }
 
-    /** The consumer groups of the nodes that answer, by name. */
+    /** Lists the consumer groups of the brokers that respond, sorted by name. */
     public List<ListGroups.Group> listGroups() {
         return caller.await(new GroupListQuery(caller).run());
     }
 
     /**
-     * A group: its members, its committed offsets, and the ends of its partitions.
+     * Describes a group's members and committed offsets, and the high watermarks of its partitions.
      *
-     * @throws io.mlog.model.MlogException GROUP_ID_NOT_FOUND when there is none of that name
+     * @throws io.mlog.model.MlogException GROUP_ID_NOT_FOUND if the group does not exist
      */
     public GroupOverview describeGroup(String group) {
         return caller.await(
@@ -236,48 +242,51 @@ public final class AdminClient implements AutoCloseable {
                         group, new DeleteGroup.Request(group), caller.requestDeadline()));
     }
 
-    /** The open transactions of the cluster; with {@code all}, every transactional id. */
+    /**
+     * Lists the open transactions in the cluster, or every transactional ID if {@code all} is true.
+     */
     public TransactionList listTransactions(boolean all) {
         return new TransactionQueries(caller).list(all);
     }
 
     /**
-     * A transactional id with its latest transaction.
+     * Describes the latest transaction of a transactional ID.
      *
-     * @throws io.mlog.model.MlogException TRANSACTIONAL_ID_NOT_FOUND
+     * @throws io.mlog.model.MlogException TRANSACTIONAL_ID_NOT_FOUND if the ID is unknown
      */
     public TransactionStatus describeTransaction(String transactionalId) {
         return read(new DescribeTransaction.Request(transactionalId)).transaction();
     }
 
     /**
-     * Aborts the ongoing transaction of an id, as its time-out would.
+     * Aborts the ongoing transaction of a transactional ID, as if it had timed out.
      *
-     * @throws io.mlog.model.MlogException INVALID_TXN_STATE when none is ongoing
+     * @throws io.mlog.model.MlogException INVALID_TXN_STATE if no transaction is ongoing
      */
     public void abortTransaction(String transactionalId) {
         change(new AbortTransaction.Request(transactionalId));
     }
 
     /**
-     * Aborts the open transaction that begins at an offset, and that no coordinator knows.
+     * Aborts a hanging transaction: one that is open at the given offset but unknown to every
+     * coordinator.
      *
-     * @throws io.mlog.model.MlogException INVALID_TXN_STATE when there is none, or when a
-     *     coordinator knows it or does not answer
+     * @throws io.mlog.model.MlogException INVALID_TXN_STATE if there is no such transaction, a
+     *     coordinator knows it, or a coordinator does not respond
      */
     public void abortHangingTransaction(TopicPartition partition, long firstOffset) {
         new TransactionQueries(caller).abortHanging(partition, firstOffset);
     }
 
-    /** The settings of the node that answers first. */
+    /** Returns the settings of the first broker that responds. */
     public DescribeConfigs.Response describeSettings() {
         return read(new DescribeConfigs.Request(Optional.empty()));
     }
 
     /**
-     * The settings of a node.
+     * Returns the settings of a broker.
      *
-     * @throws io.mlog.model.MlogException INVALID_REQUEST when there is none of that id
+     * @throws io.mlog.model.MlogException INVALID_REQUEST if no broker has that node ID
      */
     public DescribeConfigs.Response describeSettings(String node) {
         LiveNodes nodes = new LiveNodes(caller);
@@ -289,7 +298,7 @@ public final class AdminClient implements AutoCloseable {
         return read(new DescribeConfigs.Request(Optional.of(group)));
     }
 
-    /** Changes settings of running nodes, or the configs of a group, according to the request. */
+    /** Changes the settings of running brokers, or the configs of a group. */
     public AlterConfigs.Response alterConfigs(AlterConfigs.Request request) {
         return change(request);
     }
@@ -300,9 +309,9 @@ public final class AdminClient implements AutoCloseable {
     }
 
     /**
-     * Makes a user or replaces its password, for both kinds of SCRAM and for PLAIN.
+     * Creates a user or replaces the user's password, for SCRAM-SHA-256, SCRAM-SHA-512 and PLAIN.
      *
-     * @return whether the user existed
+     * @return whether the user already existed
      */
     public boolean setUser(String user, String password) {
         List<AlterUser.Salted> credentials =
@@ -313,9 +322,9 @@ public final class AdminClient implements AutoCloseable {
     }
 
     /**
-     * Deletes a user; its ACLs and quotas stay.
+     * Deletes a user. The user's ACLs and quotas are kept.
      *
-     * @throws io.mlog.model.MlogException RESOURCE_NOT_FOUND
+     * @throws io.mlog.model.MlogException RESOURCE_NOT_FOUND if the user does not exist
      */
     public void deleteUser(String user) {
         change(new AlterUser.Request(user, List.of()));
@@ -326,7 +335,10 @@ public final class AdminClient implements AutoCloseable {
         return read(new ListAcls.Request());
     }
 
-    /** Removes and adds ACLs, all or none. A rule that is gone or there already is no error. */
+    /**
+     * Removes and adds ACLs atomically. Adding an existing ACL or removing a missing one is not an
+     * error.
+     */
     public AlterAcls.Response alterAcls(List<Acl> add, List<Acl> remove) {
         return change(new AlterAcls.Request(add, remove));
     }
@@ -336,21 +348,21 @@ public final class AdminClient implements AutoCloseable {
         return read(new ListQuotas.Request()).quotas();
     }
 
-    /** Removes and sets limits of a user or client, all or none. */
+    /** Removes and sets the quotas of a user or client ID atomically. */
     public void alterQuota(QuotaEntity entity, Map<QuotaKey, Double> set, List<QuotaKey> remove) {
         change(new AlterQuota.Request(entity, set, remove));
     }
 
-    /** Searches, lag in time, and findings as data. */
+    /** Returns an {@link Inspector} for searching records, measuring lag and listing problems. */
     public Inspector inspect() {
         return new Inspector(caller);
     }
 
     /**
-     * Sets offsets of a group, {@value SetOffsets#MAX_OFFSETS} in one step, and returns those that
-     * it had there; {@link SeekPlan} finds them by time or place.
+     * Sets a group's committed offsets, up to {@value SetOffsets#MAX_OFFSETS} per request, and
+     * returns the previous offsets. Use {@link SeekPlan} to look up offsets by time or position.
      *
-     * @throws io.mlog.model.MlogException NON_EMPTY_GROUP while the group has members
+     * @throws io.mlog.model.MlogException NON_EMPTY_GROUP if the group has members
      */
     public List<PartitionOffset> setOffsets(String group, List<PartitionOffset> offsets) {
         List<PartitionOffset> before = new ArrayList<>();
@@ -367,14 +379,16 @@ public final class AdminClient implements AutoCloseable {
         return before;
     }
 
-    /** Explains a topic in sentences; asks the leaders of its partitions. */
+    /**
+     * Explains the state of a topic, as {@code mlog why topic} does. Queries the partition leaders.
+     */
     public List<String> whyTopic(String topic) {
         DescribeTopic.Response led = topicAsLed(topic);
         List<HoldingTransaction> holding = holding(led);
         return Why.topic(led, describeClusterByAll(), holding, System.currentTimeMillis());
     }
 
-    /** Explains a partition in sentences. */
+    /** Explains the state of a partition, as {@code mlog why partition} does. */
     public List<String> whyPartition(TopicPartition partition) {
         DescribeTopic.Response led = topicAsLed(partition.topic());
         List<HoldingTransaction> holding = holding(led);
@@ -387,10 +401,10 @@ public final class AdminClient implements AutoCloseable {
                 .orElseThrow(() ->
                         new MlogException(
                                 ErrorCode.UNKNOWN_TOPIC_OR_PARTITION,
-                                "there is no partition " + partition));
+                                "partition " + partition + " does not exist"));
     }
 
-    /** Explains a group in sentences. */
+    /** Explains the state of a group, as {@code mlog why group} does. */
     public List<String> whyGroup(String group) {
         GroupOverview overview = describeGroup(group);
         List<HoldingTransaction> holding =
@@ -402,42 +416,43 @@ public final class AdminClient implements AutoCloseable {
         return Why.group(overview, holding, System.currentTimeMillis());
     }
 
-    /** The nodes of the cluster. */
+    /** Describes the brokers of the cluster. */
     public DescribeCluster.Response describeCluster() {
         return read(new DescribeCluster.Request());
     }
 
-    /** The nodes of the cluster, and how far each is behind the leaders that it follows. */
+    /** Describes the brokers of the cluster, including each broker's replication lag. */
     public DescribeCluster.Response describeClusterByAll() {
         return caller.await(new ClusterQueries(caller).cluster());
     }
 
-    /** The node that leads the metadata quorum. */
+    /** Finds the controller, which is the leader of the metadata quorum. */
     public FindRaftLeader.Response findRaftLeader() {
         return read(new FindRaftLeader.Request());
     }
 
-    /** The quorum that keeps the metadata, with how far each member is. */
+    /** Describes the metadata quorum and the replication progress of each member. */
     public DescribeQuorum.Response describeQuorum() {
         return read(new DescribeQuorum.Request(false));
     }
 
-    /** The address of the node that leads a partition. */
+    /** Returns the address of a partition's leader. */
     public HostPort findLeader(TopicPartition partition) {
         return read(new FindTopicLeader.Request(partition.topic(), partition.partition()))
                 .leaderAddr();
     }
 
     /**
-     * An offset of a partition; the answer's {@code offset} is empty when no record is that young.
+     * Looks up an offset in a partition. The response's {@code offset} is empty if no record is at
+     * or after the requested time.
      */
     public ListOffsets.Response listOffset(TopicPartition partition, ListOffsets.At at) {
         return listOffset(partition, at, false);
     }
 
     /**
-     * The same; with {@code uncommitted} the partition does not end where an open transaction
-     * begins.
+     * Looks up an offset in a partition. If {@code uncommitted} is true, the end of the partition
+     * is the high watermark instead of the last stable offset.
      */
     public ListOffsets.Response listOffset(
             TopicPartition partition, ListOffsets.At at, boolean uncommitted) {
@@ -450,10 +465,10 @@ public final class AdminClient implements AutoCloseable {
     }
 
     /**
-     * The record at an offset, or the next one where compaction or a transaction has left a gap;
-     * empty behind the last committed one.
+     * Fetches the record at an offset, or the next record if compaction or a transaction left a
+     * gap. Returns empty after the last committed record.
      *
-     * @throws io.mlog.model.MlogException OFFSET_OUT_OF_RANGE when it was deleted
+     * @throws io.mlog.model.MlogException OFFSET_OUT_OF_RANGE if the record was deleted
      */
     public Optional<FetchedRecord> fetch(TopicPartition partition, long offset) {
         Fetch.Request request =
@@ -467,7 +482,10 @@ public final class AdminClient implements AutoCloseable {
         return caller.await(caller.leader(partition, request, caller.requestDeadline())).entry();
     }
 
-    /** Writes one record to all in-sync replicas; {@link ProducerClient} is for many. */
+    /**
+     * Writes one record and waits for all in-sync replicas. Use {@link ProducerClient} to write
+     * many records.
+     */
     public Produce.Response produce(TopicPartition partition, NewRecord record) {
         return change(
                 new Produce.Request(
@@ -498,7 +516,7 @@ public final class AdminClient implements AutoCloseable {
         caller.await(caller.coordinator(group, request, caller.requestDeadline()));
     }
 
-    /** Ends the connections and the thread of this client; idempotent. */
+    /** Closes this client's connections and stops its thread. Idempotent. */
     @Override
     public void close() {
         caller.close();

@@ -31,7 +31,7 @@ final class BufferedBytes {
         if (bytes > capacity) {
             throw new MlogException(
                     ErrorCode.MESSAGE_TOO_LARGE,
-                    "a record of %d bytes does not fit into the buffer of %d bytes: raise bufferBytes"
+                    "a record of %d bytes does not fit in the producer's buffer of %d bytes: increase bufferBytes"
                             .formatted(bytes, capacity));
         }
         lock.lock();
@@ -41,7 +41,7 @@ final class BufferedBytes {
                 if (nanos <= 0) {
                     throw new MlogException(
                             ErrorCode.REQUEST_TIMED_OUT,
-                            "the buffer of %d bytes has been full for %d ms: records are made faster than they are acknowledged"
+                            "the producer's buffer of %d bytes has been full for %d ms: records are being sent faster than the brokers acknowledge them"
                                     .formatted(capacity, maxBlockMs));
                 }
                 nanos = freed.awaitNanos(nanos);
@@ -53,7 +53,8 @@ final class BufferedBytes {
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
             throw new MlogException(
-                    ErrorCode.REQUEST_TIMED_OUT, "interrupted while the buffer was full");
+                    ErrorCode.REQUEST_TIMED_OUT,
+                    "interrupted while waiting for space in the producer's buffer");
         } finally {
             lock.unlock();
         }

@@ -9,10 +9,12 @@ import java.util.Map;
 import java.util.Optional;
 
 /**
- * Addresses, TLS and login as text, from a client file, the environment and flags; what is added
- * later wins. {@code docs/guides/client-configuration.md} lists the names. Immutable.
+ * Broker addresses, TLS and authentication settings from a client file, environment variables and
+ * flags. Settings added later take precedence. {@code docs/guides/client-configuration.md} lists
+ * the names. Immutable.
  *
- * <p>Mistakes are an {@link IllegalArgumentException} that names the place and never a secret.
+ * <p>An invalid setting causes an {@link IllegalArgumentException}. Its message says where the
+ * setting came from and never contains a secret.
  */
 public final class ClientSettings {
     private static final String PREFIX = "MLOG_CLIENT_";
@@ -54,7 +56,10 @@ public final class ClientSettings {
         return new ClientSettings(Map.of());
     }
 
-    /** Those of a client file: lines {@code name=value}, with paths that begin in its folder. */
+    /**
+     * Reads a client file of {@code name=value} lines. Relative paths are resolved against the
+     * file's directory. Quotes around a value are removed, except around a password.
+     */
     public static ClientSettings read(Path file) {
         Map<String, Value> found = new HashMap<>();
         List<String> lines = SmallFile.text(file).lines().map(String::strip).toList();
@@ -69,17 +74,18 @@ public final class ClientSettings {
                             "line " + (i + 1) + " of " + file,
                             file.resolveSibling(""));
             if (parts.length < 2 || !NAMES.contains(parts[0])) {
-                throw value.refused("write name=value, with one of " + String.join(", ", NAMES));
+                throw value.refused(
+                        "expected name=value, where name is one of " + String.join(", ", NAMES));
             }
             if (found.put(parts[0], value) != null) {
-                throw value.refused(parts[0] + " is given twice");
+                throw value.refused(parts[0] + " is set twice: remove one of the lines");
             }
         }
         return none().overlaid(found);
     }
 
     /**
-     * Those of the file that {@code MLOG_CLIENT_CONFIG} names, under those of {@link
+     * Reads the file named by {@code MLOG_CLIENT_CONFIG}, if any, and then applies {@link
      * #withVariables}.
      */
     public static ClientSettings ofEnvironment(Map<String, String> environment) {
@@ -87,7 +93,10 @@ public final class ClientSettings {
         return (file.isEmpty() ? none() : read(Path.of(file))).withVariables(environment);
     }
 
-    /** With {@code MLOG_ADDRS}, and the variables such as {@code MLOG_CLIENT_TLS_CA}. */
+    /**
+     * Returns these settings overridden by {@code MLOG_ADDRS} and variables such as {@code
+     * MLOG_CLIENT_TLS_CA}. Quotes around a value are removed, except around a password.
+     */
     public ClientSettings withVariables(Map<String, String> environment) {
         Map<String, Value> found = new HashMap<>();
         for (String name : NAMES) {
@@ -106,20 +115,22 @@ public final class ClientSettings {
         return overlaid(found);
     }
 
-    /** With these values by name; an empty one counts as not given. */
+    /** Returns these settings overridden by the given values. Empty values are ignored. */
     public ClientSettings with(Map<String, String> given) {
         Map<String, Value> found = new HashMap<>();
         given.forEach((name, text) -> {
             if (!NAMES.contains(name)) {
                 throw new IllegalArgumentException(
-                        "'" + name + "' is none of " + String.join(", ", NAMES));
+                        "unknown setting '" + name + "': use one of " + String.join(", ", NAMES));
             }
             found.put(name, new Value(text, name, Path.of("")));
         });
         return overlaid(found);
     }
 
-    /** The user whose password is missing, for programs that can ask for it. */
+    /**
+     * Returns the user name if no password is set, so that a program can prompt for the password.
+     */
     public Optional<String> userWithoutPassword() {
         return find("login")
                 .filter(_ -> SECRETS.stream().noneMatch(values::containsKey))
@@ -127,8 +138,8 @@ public final class ClientSettings {
     }
 
     /**
-     * A connection with these settings, and the defaults for all else. Reads the files that they
-     * name.
+     * Returns a builder with these settings and the defaults for everything else. Reads the files
+     * that the settings name.
      */
     public ConnectionConfig.Builder builder() {
         ConnectionConfig.Builder builder = ConnectionConfig.builder();
@@ -153,7 +164,7 @@ public final class ClientSettings {
         List<String> secrets = SECRETS.stream().filter(above::containsKey).toList();
         if (secrets.size() > 1) {
             throw new IllegalArgumentException(
-                    String.join(" and ", secrets) + " are given together: keep one");
+                    String.join(" and ", secrets) + " cannot be set together: keep one");
         }
         Map<String, Value> all = new HashMap<>(values);
         if (!secrets.isEmpty() || changes(above, "login")) {
@@ -187,7 +198,7 @@ public final class ClientSettings {
                                 new PemContexts.Own(
                                         certificate.path(), key.orElse(certificate).path()));
         if (key.isPresent() && own.isEmpty()) {
-            throw key.get().refused("a key needs its tls-certificate");
+            throw key.get().refused("a private key requires a certificate: set tls-certificate");
         }
         boolean wanted =
                 find("tls").map(ClientSettings::truth).orElse(ca.isPresent() || own.isPresent());
@@ -196,7 +207,7 @@ public final class ClientSettings {
 
     private static boolean truth(Value value) {
         if (!value.text.matches("(?i)true|false")) {
-            throw value.refused("'" + value.text + "' is neither true nor false");
+            throw value.refused("expected true or false, not '" + value.text + "'");
         }
         return Boolean.parseBoolean(value.text);
     }
@@ -221,14 +232,14 @@ public final class ClientSettings {
         Optional<String> user = find("login").map(Value::text);
         if (user.isEmpty() && password.isPresent()) {
             throw new IllegalArgumentException(
-                    "a password is given without a user: name one as login");
+                    "a password is set without a user: set login to the user name");
         }
         return user.map(name ->
                 login(
                         name,
                         password.orElseThrow(() ->
                                 new IllegalArgumentException(
-                                        "login '%s' has no password: give password-file, or the variable %sPASSWORD"
+                                        "user '%s' has no password: set password-file or the environment variable %sPASSWORD"
                                                 .formatted(name, PREFIX)))));
     }
 
@@ -243,9 +254,9 @@ public final class ClientSettings {
             case "PLAIN" -> Login.plain(user, password);
             default ->
                     throw mechanism.refused(
-                            "'"
+                            "unknown SASL mechanism '"
                                     + mechanism.text
-                                    + "' is none of SCRAM-SHA-256, SCRAM-SHA-512 and PLAIN");
+                                    + "': use SCRAM-SHA-256, SCRAM-SHA-512 or PLAIN");
         };
     }
 

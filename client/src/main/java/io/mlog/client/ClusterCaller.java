@@ -96,7 +96,11 @@ final class ClusterCaller implements AutoCloseable {
     void notice(String sentence) {
         SafeCallbacks.run(
                 () -> config.notices().accept(sentence),
-                failure -> LOG.warn("the listener for notices failed on: {}", sentence, failure));
+                failure ->
+                        LOG.warn(
+                                "the notice listener threw an exception on: {}",
+                                sentence,
+                                failure));
     }
 
     /** Owned by the event loop. */
@@ -178,15 +182,14 @@ final class ClusterCaller implements AutoCloseable {
     <T> T await(CompletableFuture<T> result) {
         if (loop.inEventLoop()) {
             throw new IllegalStateException(
-                    "a blocking call on the client's own thread would wait for itself: do not make"
-                            + " it in what runs when a result completes");
+                    "a blocking call on the client's I/O thread would deadlock: do not call blocking methods from a callback");
         }
         try {
             return result.get();
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
             throw new MlogException(
-                    ErrorCode.REQUEST_TIMED_OUT, "interrupted while waiting for an answer");
+                    ErrorCode.REQUEST_TIMED_OUT, "interrupted while waiting for a response");
         } catch (ExecutionException e) {
             switch (MlogException.causeOf(e.getCause() == null ? e : e.getCause())) {
                 case MlogException refusal -> throw refusal;

@@ -44,7 +44,7 @@ final class ClusterFindings {
                                 node.id(),
                                 0,
                                 node.id()
-                                        + " does not tell how it is, so what it leads is left out."));
+                                        + " did not report its status, so the partitions it leads were not checked."));
             }
         }
         return joined(all);

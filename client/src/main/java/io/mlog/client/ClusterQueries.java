@@ -197,7 +197,7 @@ final class ClusterQueries {
                             .handle((response, failure) -> {
                                 if (failure != null) {
                                     caller.notice(
-                                            "left out what %s would tell: %s"
+                                            "the result is incomplete because the request to %s failed: %s"
                                                     .formatted(
                                                             address,
                                                             MlogException.causeOf(failure)

@@ -10,25 +10,26 @@ import java.util.Optional;
 import java.util.function.Consumer;
 
 /**
- * The settings of a client's connections. Made by {@link #builder}.
+ * The connection settings of a client. Create them with {@link #builder}.
  *
- * @param addresses nodes to contact first, one or more; these name the other nodes
- * @param connectTimeout for one attempt to connect, and for each step of TLS and login; a day at
- *     most
- * @param requestTimeout a day at most; for one request, retries and rediscovery included (records
- *     of a producer have a deadline of their own)
- * @param patience a day at most; how long one node may take before another one is asked that could
- *     answer too; the time doubles with each further node
- * @param idleTimeout after which a connection without requests is closed; below the broker's 10 min
- * @param maxConnections most connections at a time, one per node
- * @param maxInFlight most unanswered requests on one connection
- * @param maxFrameBytes longest frame sent or accepted, {@link Frame#checkLimit}
- * @param backoffFirst wait before the first retry; it doubles with each one, with jitter
- * @param backoffMax the longest wait between retries
- * @param notices receives one sentence for each request that has been failing for a second and is
- *     still being retried; on the client's thread, which must not block
- * @param tls empty for plain connections
- * @param login empty for none, or for a client that its certificate logs in
+ * @param addresses one or more bootstrap brokers; the client discovers the other brokers from them
+ * @param connectTimeout the timeout for one connection attempt, and for each step of the TLS
+ *     handshake and authentication; at most one day
+ * @param requestTimeout the timeout for one request, including retries and leader discovery; at
+ *     most one day. Produced records have their own delivery timeout
+ * @param patience how long to wait for one broker before trying another that can serve the request;
+ *     doubles with each further broker; at most one day
+ * @param idleTimeout how long an unused connection stays open; keep it below the broker's 10
+ *     minutes
+ * @param maxConnections the maximum number of open connections; the client opens one per broker
+ * @param maxInFlight the maximum number of in-flight requests per connection
+ * @param maxFrameBytes the maximum size of a frame sent or received; see {@link Frame#checkLimit}
+ * @param backoffFirst the delay before the first retry; doubles with each retry, with jitter
+ * @param backoffMax the maximum delay between retries
+ * @param notices receives warnings; see {@link Builder#notices}
+ * @param tls empty for plaintext connections
+ * @param login the SASL credentials; empty for no authentication or for authentication by client
+ *     certificate
  */
 public record ConnectionConfig(
         List<HostPort> addresses,
@@ -47,7 +48,7 @@ public record ConnectionConfig(
     public ConnectionConfig {
         addresses = List.copyOf(addresses);
         if (addresses.isEmpty()) {
-            throw new IllegalArgumentException("no addresses to connect to");
+            throw new IllegalArgumentException("no broker address is set: specify at least one");
         }
         Limits.wait("connectTimeout", connectTimeout);
         Limits.wait("requestTimeout", requestTimeout);
@@ -61,11 +62,11 @@ public record ConnectionConfig(
         Objects.requireNonNull(notices);
         if (tls.isEmpty() && login.filter(Login::sendsItsSecret).isPresent()) {
             throw new IllegalArgumentException(
-                    login.get() + " would send its secret in clear: use TLS, or log in by SCRAM");
+                    login.get() + " would send credentials in plaintext: enable TLS or use SCRAM");
         }
     }
 
-    /** Plain connections without a login. */
+    /** Creates settings for plaintext connections without authentication. */
     public ConnectionConfig(
             List<HostPort> addresses,
             Duration connectTimeout,
@@ -94,7 +95,10 @@ public record ConnectionConfig(
                 Optional.empty());
     }
 
-    /** Starts from the defaults: 127.0.0.1:9094, 5 s to connect, 30 s for a request. */
+    /**
+     * Returns a builder with the defaults: 127.0.0.1:9094, a connect timeout of 5 s and a request
+     * timeout of 30 s.
+     */
     public static Builder builder() {
         return new Builder();
     }
@@ -118,9 +122,10 @@ public record ConnectionConfig(
         private Builder() {}
 
         /**
-         * Nodes to contact first.
+         * Sets the bootstrap brokers. The port defaults to 9094.
          *
-         * @param addresses {@code HOST:PORT}, or several separated by commas
+         * @param addresses each is {@code HOST[:PORT]}, or a comma-separated list of such
+         *     addresses; put IPv6 addresses in brackets
          */
         public Builder addresses(String... addresses) {
             List<HostPort> parsed = new ArrayList<>();
@@ -132,37 +137,42 @@ public record ConnectionConfig(
             return addresses(parsed);
         }
 
-        /** Nodes to contact first. */
+        /** Sets the bootstrap brokers. */
         public Builder addresses(List<HostPort> addresses) {
             this.addresses = List.copyOf(addresses);
             return this;
         }
 
-        /** Connects by TLS. */
+        /** Enables TLS. */
         public Builder tls(Tls tls) {
             this.tls = Optional.of(tls);
             return this;
         }
 
-        /** Logs in on every connection, and again before the broker ends a login. */
+        /**
+         * Authenticates every connection with SASL, and reauthenticates before the session expires.
+         */
         public Builder login(Login login) {
             this.login = Optional.of(login);
             return this;
         }
 
-        /** Limit for one attempt to connect; default 5 s. */
+        /** The timeout for one connection attempt; default 5 s. */
         public Builder connectTimeout(Duration connectTimeout) {
             this.connectTimeout = connectTimeout;
             return this;
         }
 
-        /** Limit for one request with all its retries; default 30 s. */
+        /** The timeout for one request, including retries; default 30 s. */
         public Builder requestTimeout(Duration requestTimeout) {
             this.requestTimeout = requestTimeout;
             return this;
         }
 
-        /** Limit for the answer of one node when others could answer too; default 1 s. */
+        /**
+         * How long to wait for one broker before trying another that can serve the request; default
+         * 1 s.
+         */
         public Builder patience(Duration patience) {
             this.patience = patience;
             return this;
@@ -174,25 +184,25 @@ public record ConnectionConfig(
             return this;
         }
 
-        /** Most connections, one per node; default 100. */
+        /** The maximum number of connections, one per broker; default 100. */
         public Builder maxConnections(int maxConnections) {
             this.maxConnections = maxConnections;
             return this;
         }
 
-        /** Most unanswered requests per connection; default 10,000. */
+        /** The maximum number of in-flight requests per connection; default 10,000. */
         public Builder maxInFlight(int maxInFlight) {
             this.maxInFlight = maxInFlight;
             return this;
         }
 
-        /** Longest frame; default 100 MiB. */
+        /** The maximum frame size; default 100 MiB. */
         public Builder maxFrameBytes(int maxFrameBytes) {
             this.maxFrameBytes = maxFrameBytes;
             return this;
         }
 
-        /** Waits between retries: the first (default 20 ms) and the longest (default 1 s). */
+        /** The initial (default 20 ms) and maximum (default 1 s) delay between retries. */
         public Builder backoff(Duration first, Duration max) {
             this.backoffFirst = first;
             this.backoffMax = max;
@@ -200,8 +210,10 @@ public record ConnectionConfig(
         }
 
         /**
-         * Receives a notice when a request is failing and still being retried; by default notices
-         * are dropped.
+         * Sets the listener for warnings, which are discarded by default. The listener is called on
+         * the client's I/O thread, and must not block, when a request has been failing for a second
+         * and is still being retried. It is also called by {@link #build} if a password or token
+         * file has extra lines.
          */
         public Builder notices(Consumer<String> notices) {
             this.notices = notices;
@@ -209,9 +221,9 @@ public record ConnectionConfig(
         }
 
         /**
-         * The configuration.
+         * Builds the configuration.
          *
-         * @throws IllegalArgumentException when a value is out of range; the message names it
+         * @throws IllegalArgumentException if a value is out of range; the message names the value
          */
         public ConnectionConfig build() {
             return new ConnectionConfig(

@@ -109,7 +109,10 @@ final class ConnectionPool {
                 open.values().stream()
                         .filter(RpcConnection::isIdle)
                         .min(Comparator.comparingLong(RpcConnection::lastUsedNanos));
-        longest.ifPresent(connection -> remove(connection, "another connection needs the room"));
+        longest.ifPresent(connection ->
+                remove(
+                        connection,
+                        "the client reached maxConnections and closed its least recently used connection"));
         return longest.isPresent();
     }
 
@@ -117,7 +120,7 @@ final class ConnectionPool {
         long before = clock.getAsLong() - config.idleTimeout().toNanos();
         for (RpcConnection connection : List.copyOf(open.values())) {
             if (connection.isIdle() && connection.lastUsedNanos() - before < 0) {
-                remove(connection, "it was idle");
+                remove(connection, "the idle timeout expired");
             }
         }
     }

@@ -8,12 +8,12 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A record and its place.
+ * A consumed record with its partition and offset.
  *
- * @param timestampMs ms since the epoch, -1 when the record has none
- * @param key null for none
- * @param value null marks the key as deleted
- * @param headers in order
+ * @param timestampMs ms since the epoch, or -1 if the record has no timestamp
+ * @param key null if the record has no key
+ * @param value null for a tombstone
+ * @param headers the headers, in order
  */
 public record ConsumedRecord(
         TopicPartition partition,

@@ -28,17 +28,18 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Reads a topic: each partition in the order of its offsets, the partitions in the order in which
- * their records arrive. One thread at a time may use it (a second one gets an {@link
- * IllegalStateException}); any thread may call {@link #wakeup} and {@link #close}.
+ * Consumes one topic. Records of a partition are returned in offset order; partitions are
+ * interleaved in the order in which their records arrive. Not thread-safe: concurrent use throws
+ * {@link IllegalStateException}. Only {@link #wakeup} and {@link #close} may be called from any
+ * thread.
  *
- * <p>With an id the consumer can store its position: {@link #commit} stores the offsets after the
- * records that polls have returned, and the next consumer with that id continues there. There is
- * one automatic commit: when a partition goes to another member, for the records that earlier polls
- * have returned.
+ * <p>A consumer with an ID can commit offsets. {@link #commit} stores the position after the
+ * records returned so far, and the next consumer with that ID resumes there. The consumer commits
+ * automatically in only one case: when a partition is revoked, it commits the records returned by
+ * earlier polls.
  *
- * <p>With a group it shares the partitions with the group's other members; a {@link
- * RebalanceListener} is called when partitions are assigned or taken away.
+ * <p>A consumer in a group shares the partitions with the other members. A {@link
+ * RebalanceListener} is called when partitions are assigned or revoked.
  *
  * <pre>{@code
  * ConsumerConfig config =
@@ -101,7 +102,7 @@ public final class ConsumerClient implements AutoCloseable {
                                                         : membership.current()));
     }
 
-    /** Creates a consumer; it connects at the first poll. */
+    /** Creates a consumer. It connects on the first poll. */
     public static ConsumerClient connect(ConsumerConfig config) {
         return connect(config, RebalanceListener.NONE);
     }
@@ -113,27 +114,28 @@ public final class ConsumerClient implements AutoCloseable {
     }
 
     /**
-     * The next records, all of one partition.
+     * Returns the next records, all from one partition.
      *
-     * <p>The first poll also looks up the topic and the start offsets, which may take up to the
-     * request timeout in addition.
+     * <p>The first poll also looks up the topic and the start offsets, which can take up to the
+     * request timeout in addition to {@code timeout}.
      *
      * @param timeout how long to wait for a record
-     * @return at most {@code maxPollRecords}; empty when no record arrived in time or {@link
+     * @return at most {@code maxPollRecords} records; empty if none arrived in time or {@link
      *     #wakeup} was called
-     * @throws MlogException UNKNOWN_TOPIC_OR_PARTITION when there is no such topic;
-     *     OFFSET_OUT_OF_RANGE when the start lies beyond the end; REQUEST_TIMED_OUT when a
-     *     partition could not be read for the request timeout; CORRUPT_MESSAGE and others from the
-     *     broker. The next poll tries again. NOT_READY when the consumer was closed
+     * @throws MlogException UNKNOWN_TOPIC_OR_PARTITION if the topic does not exist;
+     *     OFFSET_OUT_OF_RANGE if the start offset is past the end of the log; REQUEST_TIMED_OUT if
+     *     a partition could not be read within the request timeout; or an error from the broker,
+     *     such as CORRUPT_MESSAGE. The next poll retries after any of these. NOT_READY if the
+     *     consumer is closed
      */
     public List<ConsumedRecord> poll(Duration timeout) {
         return poll(timeout, config.maxPollRecords());
     }
 
     /**
-     * Like {@link #poll(Duration)}, with another limit for this poll.
+     * Like {@link #poll(Duration)}, with a different record limit for this poll.
      *
-     * @param most 1 or more
+     * @param most the maximum number of records, at least 1
      */
     public List<ConsumedRecord> poll(Duration timeout, int most) {
         Limits.atLeast("most", most, 1);
@@ -148,7 +150,10 @@ public final class ConsumerClient implements AutoCloseable {
         });
     }
 
-    /** Makes the waiting poll, or else the next one, return at once. Any thread. */
+    /**
+     * Makes the current poll return immediately, or the next poll if none is in progress.
+     * Thread-safe.
+     */
     public void wakeup() {
         fetchBuffer.put(new ConsumerEvent.Wakeup());
     }
@@ -173,13 +178,13 @@ public final class ConsumerClient implements AutoCloseable {
     }
 
     /**
-     * Commits these offsets, and waits until the commit is stored: for a consumer that has done
-     * less than polls have returned.
+     * Commits the given offsets and waits until the commit is stored. Use this method when the
+     * application has processed only some of the polled records.
      *
-     * @param offsets next offset to read, by partition; those of partitions that this consumer does
-     *     not read, or does not read any more, are left out
-     * @throws MlogException when that fails; some partitions may be committed
-     * @throws IllegalStateException when the consumer has no id
+     * @param offsets the next offset to read, by partition; partitions that are not currently
+     *     assigned to this consumer are ignored
+     * @throws MlogException if the commit fails; some partitions may have been committed
+     * @throws IllegalStateException if the consumer has no ID
      */
     public void commit(Map<TopicPartition, Long> offsets) {
         caller.await(
@@ -191,9 +196,9 @@ public final class ConsumerClient implements AutoCloseable {
     }
 
     /**
-     * Like {@link #commit}, without waiting. Commits are carried out one after the other.
+     * Like {@link #commit}, but does not wait. Commits are applied in order.
      *
-     * @return completes on the client's own thread, which must not be blocked
+     * @return a future that completes on the client's I/O thread; its callbacks must not block
      */
     public CompletableFuture<Boolean> commitAsync() {
         return alone(() -> commitBehindOthers(uncommitted()));
@@ -215,8 +220,8 @@ public final class ConsumerClient implements AutoCloseable {
     }
 
     /**
-     * Leaves the group, if this is a member, which takes some seconds at most; then ends the
-     * connections and the thread. Commits nothing. Idempotent; any thread.
+     * Leaves the group, if any, which takes at most a few seconds. Then closes the connections and
+     * stops the client's thread. Does not commit. Idempotent and thread-safe.
      */
     @Override
     public void close() {
@@ -233,7 +238,7 @@ public final class ConsumerClient implements AutoCloseable {
             caller.await(caller.onLoop(membership::leave));
         } catch (MlogException unreachable) {
             LOG.warn(
-                    "group {} could not be left, its coordinator will notice: {}",
+                    "could not leave group {}; the coordinator will remove this member when its session expires: {}",
                     config.id().orElseThrow(),
                     unreachable.reason());
         }
@@ -260,8 +265,8 @@ public final class ConsumerClient implements AutoCloseable {
             if (partition >= count) {
                 throw new MlogException(
                         ErrorCode.UNKNOWN_TOPIC_OR_PARTITION,
-                        "%s has partitions 0 to %d, not %d"
-                                .formatted(config.topic(), count - 1, partition));
+                        "topic %s has no partition %d: the highest partition number is %d"
+                                .formatted(config.topic(), partition, count - 1));
             }
             wanted.add(new TopicPartition(config.topic(), partition));
         }
@@ -411,7 +416,7 @@ public final class ConsumerClient implements AutoCloseable {
             caller.await(commitBehindOthers(places));
         } catch (MlogException failure) {
             LOG.warn(
-                    "{} go to another member, which will read again what was not committed: {}",
+                    "could not commit offsets for the revoked partitions {}; their next owner will read the uncommitted records again: {}",
                     revoked,
                     failure.reason());
         }
@@ -477,7 +482,8 @@ public final class ConsumerClient implements AutoCloseable {
     }
 
     private static IllegalStateException noId() {
-        return new IllegalStateException("a consumer without an id cannot commit");
+        return new IllegalStateException(
+                "a consumer without an ID cannot commit offsets: set id or group");
     }
 
     private static MlogException closedException() {

@@ -9,28 +9,28 @@ import java.util.Set;
 import java.util.stream.Collectors;
 
 /**
- * The settings of a consumer. Made by {@link #builder}.
+ * The settings of a consumer. Create them with {@link #builder}.
  *
- * @param connection settings of its connections
+ * @param connection the connection settings
  * @param topic the topic to read
- * @param id the name under which offsets are committed; empty: nothing can be committed
- * @param group whether the consumer is a member of the group that the id names, which shares the
- *     partitions among its members; otherwise it reads all partitions itself
- * @param maxPollInterval a member that does not poll for longer leaves the group until its next
- *     poll; 1 s to an hour
+ * @param id the consumer ID under which offsets are committed; if empty, the consumer cannot commit
+ * @param group whether the consumer joins the group named by {@code id} and shares the partitions
+ *     with its members; otherwise it reads the partitions on its own
+ * @param maxPollInterval the maximum time between polls, 1 s to one hour; a member that exceeds it
+ *     leaves the group until its next poll
  * @param partitions the partitions to read; empty for all, including those added later
- * @param start where to begin
- * @param maxPollRecords most records that one poll returns
- * @param fetchMaxRecords most records of one request, 1 to {@link FetchBatch#MAX_COUNT}
- * @param fetchMaxBytes most bytes of one request, 1 to {@link FetchBatch#MAX_BYTES}
- * @param maxWait how long a request waits at the broker when there is nothing to read, 1 ms to a
- *     day
- * @param bufferBytes fetching stops while this many bytes wait for a poll; it may be exceeded by
- *     one response per partition
- * @param allowFollower whether to read from the first of the given addresses that holds a replica,
- *     rather than from the leader
- * @param partitionRefresh time between two checks for new partitions
- * @param uncommitted whether records of open and of aborted transactions are read, too
+ * @param start the start position
+ * @param maxPollRecords the maximum number of records that one poll returns
+ * @param fetchMaxRecords the maximum number of records per fetch, 1 to {@link FetchBatch#MAX_COUNT}
+ * @param fetchMaxBytes the maximum number of bytes per fetch, 1 to {@link FetchBatch#MAX_BYTES}
+ * @param maxWait how long the broker holds a fetch when no records are available, 1 ms to one day
+ * @param bufferBytes fetching pauses while this many bytes are buffered; the limit can be exceeded
+ *     by one response per partition
+ * @param allowFollower whether to read from the first bootstrap broker that hosts a replica,
+ *     instead of from the leader
+ * @param partitionRefresh the interval between checks for new partitions
+ * @param uncommitted whether to include records of open and aborted transactions ({@code
+ *     read_uncommitted})
  */
 public record ConsumerConfig(
         ConnectionConfig connection,
@@ -53,11 +53,11 @@ public record ConsumerConfig(
         partitions = Set.copyOf(partitions);
         if (start instanceof StartAt.Committed && id.isEmpty()) {
             throw new IllegalArgumentException(
-                    "a consumer without an id has committed nothing: give an id or another start");
+                    "a consumer without an ID has no committed offsets: set an ID or choose another start position");
         }
         if (group && (!partitions.isEmpty() || !(start instanceof StartAt.Committed))) {
             throw new IllegalArgumentException(
-                    "what a member of a group reads, and from where, is the group's: give neither partitions nor a start");
+                    "partitions and a start position cannot be set for a group member");
         }
         Limits.atLeast("maxPollInterval", maxPollInterval, Duration.ofSeconds(1));
         Limits.atMost("maxPollInterval", maxPollInterval, Duration.ofHours(1));
@@ -69,7 +69,7 @@ public record ConsumerConfig(
         Limits.atLeast("partitionRefresh", partitionRefresh, Duration.ofMillis(1));
     }
 
-    /** The settings of a consumer of committed records. */
+    /** Creates settings with {@code read_committed} isolation. */
     public ConsumerConfig(
             ConnectionConfig connection,
             String topic,
@@ -103,7 +103,10 @@ public record ConsumerConfig(
                 false);
     }
 
-    /** Starts from the defaults: all partitions, from the beginning, no id. */
+    /**
+     * Returns a builder with the defaults: all partitions, from the beginning, without a consumer
+     * ID.
+     */
     public static Builder builder() {
         return new Builder();
     }
@@ -129,8 +132,8 @@ public record ConsumerConfig(
         private Builder() {}
 
         /**
-         * Nodes to contact first, {@code HOST:PORT} each; other settings of the connection keep
-         * their defaults.
+         * Sets the bootstrap brokers, each as {@code HOST[:PORT]}. All other connection settings
+         * get their defaults.
          */
         public Builder addresses(String... addresses) {
             return connection(ConnectionConfig.builder().addresses(addresses).build());
@@ -149,7 +152,7 @@ public record ConsumerConfig(
         }
 
         /**
-         * The name under which offsets are committed; with an id the consumer starts at its
+         * The consumer ID under which offsets are committed. A consumer with an ID starts at its
          * committed offsets.
          */
         public Builder id(String id) {
@@ -158,15 +161,15 @@ public record ConsumerConfig(
         }
 
         /**
-         * The group to be a member of: its members share the partitions, and each continues at the
-         * group's committed offsets. Use it instead of {@link #id}.
+         * The consumer group to join. Members share the partitions and resume at the group's
+         * committed offsets. Use this instead of {@link #id}.
          */
         public Builder group(String group) {
             this.group = true;
             return id(group);
         }
 
-        /** How long a member may go without a poll; default 5 min. */
+        /** The maximum time between polls of a group member; default 5 min. */
         public Builder maxPollInterval(Duration maxPollInterval) {
             this.maxPollInterval = maxPollInterval;
             return this;
@@ -178,49 +181,52 @@ public record ConsumerConfig(
             return this;
         }
 
-        /** Where to begin; by default the committed offsets with an id, otherwise the beginning. */
+        /**
+         * The start position. The default is the committed offsets if the consumer has an ID, and
+         * otherwise the beginning.
+         */
         public Builder start(StartAt start) {
             this.start = Optional.of(start);
             return this;
         }
 
-        /** Most records that one poll returns; default 10,000. */
+        /** The maximum number of records that one poll returns; default 10,000. */
         public Builder maxPollRecords(int maxPollRecords) {
             this.maxPollRecords = maxPollRecords;
             return this;
         }
 
-        /** Most records of one request; default 20,000. */
+        /** The maximum number of records per fetch; default 20,000. */
         public Builder fetchMaxRecords(int fetchMaxRecords) {
             this.fetchMaxRecords = fetchMaxRecords;
             return this;
         }
 
-        /** Most bytes of one request; default 1 MiB. */
+        /** The maximum number of bytes per fetch; default 1 MiB. */
         public Builder fetchMaxBytes(int fetchMaxBytes) {
             this.fetchMaxBytes = fetchMaxBytes;
             return this;
         }
 
-        /** How long a request waits at the broker for records; default 500 ms. */
+        /** How long the broker holds a fetch when no records are available; default 500 ms. */
         public Builder maxWait(Duration maxWait) {
             this.maxWait = maxWait;
             return this;
         }
 
-        /** Limit of bytes fetched ahead; default 32 MiB. */
+        /** The maximum number of prefetched bytes; default 32 MiB. */
         public Builder bufferBytes(long bufferBytes) {
             this.bufferBytes = bufferBytes;
             return this;
         }
 
-        /** Whether followers may be read; default false. */
+        /** Whether the consumer may fetch from followers; default false. */
         public Builder allowFollower(boolean allowFollower) {
             this.allowFollower = allowFollower;
             return this;
         }
 
-        /** Whether records of open and of aborted transactions are read, too; default false. */
+        /** Whether to include records of open and aborted transactions; default false. */
         public Builder uncommitted(boolean uncommitted) {
             this.uncommitted = uncommitted;
             return this;
@@ -233,10 +239,10 @@ public record ConsumerConfig(
         }
 
         /**
-         * The configuration.
+         * Builds the configuration.
          *
-         * @throws IllegalArgumentException when a value is out of range; the message names it
-         * @throws io.mlog.model.MlogException INVALID_TOPIC
+         * @throws IllegalArgumentException if a value is out of range; the message names the value
+         * @throws io.mlog.model.MlogException INVALID_TOPIC if the topic name is invalid
          */
         public ConsumerConfig build() {
             return new ConsumerConfig(

@@ -47,8 +47,11 @@ final class GroupListQuery {
                                                 : retry(
                                                         this::run,
                                                         ErrorCode.COORDINATOR_NOT_AVAILABLE,
-                                                        "partitions %s of %s have no leader, so their groups cannot be listed: start the brokers that host them"
+                                                        "some groups cannot be listed because there is no leader for %s %s of %s: start the brokers that host the replicas"
                                                                 .formatted(
+                                                                        leaderless.size() == 1
+                                                                                ? "partition"
+                                                                                : "partitions",
                                                                         leaderless,
                                                                         InternalTopics
                                                                                 .CONSUMER_OFFSETS))));
@@ -103,7 +106,7 @@ final class GroupListQuery {
                         return CompletableFuture.<List<ListGroups.Group>>failedFuture(failure);
                     }
                     caller.notice(
-                            "left out what %s would tell: %s"
+                            "the result is incomplete because the request to %s failed: %s"
                                     .formatted(node, MlogException.causeOf(failure).getMessage()));
                     return CompletableFuture.completedFuture(List.<ListGroups.Group>of());
                 })

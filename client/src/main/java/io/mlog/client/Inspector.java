@@ -14,9 +14,9 @@ import java.util.OptionalInt;
 import java.util.TreeMap;
 
 /**
- * Looks into a cluster: searches records, tells lag in time, and what is wrong as data. Made by
- * {@link AdminClient#inspect}, whose connections it uses. Any thread; every method blocks, and
- * throws {@link io.mlog.model.MlogException} when no node answers it.
+ * Searches records, measures consumer lag and reports problems as structured data. Created by
+ * {@link AdminClient#inspect} and uses that client's connections. Thread-safe. Every method blocks,
+ * and throws {@link io.mlog.model.MlogException} if no broker responds.
  *
  * <pre>{@code
  * SearchProgress search = inspector.search("orders", OptionalInt.empty(), filter);
@@ -33,33 +33,41 @@ public final class Inspector {
         this.caller = caller;
     }
 
-    /** Brokers, topics, groups, and what is wrong with them. */
+    /** Returns the cluster's brokers, topics and groups, and their problems. */
     public Survey survey() {
         return Survey.of(caller);
     }
 
-    /** What is wrong with a topic or its brokers: each cause once, the weightiest first. */
+    /**
+     * Returns the problems of a topic and its brokers, one finding per cause, most severe first.
+     */
     public List<Finding> findings(String topic) {
         return ClusterFindings.of(nodes(), Optional.of(topic), OptionalInt.empty());
     }
 
-    /** The same for one partition. */
+    /**
+     * Returns the problems of one partition and its brokers, one finding per cause, most severe
+     * first.
+     */
     public List<Finding> findings(TopicPartition partition) {
         return ClusterFindings.of(
                 nodes(), Optional.of(partition.topic()), OptionalInt.of(partition.partition()));
     }
 
-    /** How far a group is behind, with its findings. */
+    /** Returns a group's lag and its causes. */
     public GroupLag lag(String group) {
         return new GroupLags(caller, nodes()).one(group);
     }
 
-    /** The same for all groups, the furthest behind first. */
+    /** Returns the lag of every group, highest first. */
     public List<GroupLag> lags() {
         return new GroupLags(caller, nodes()).all();
     }
 
-    /** For each node that answers, by id: what would be missing if it were stopped now. */
+    /**
+     * Returns the reasons why each broker is not safe to stop now, by node ID. Brokers that do not
+     * respond are omitted.
+     */
     public Map<String, List<String>> againstStop() {
         Map<String, List<String>> reasons = new TreeMap<>();
         nodes().ask(new ListFindings.Request(Optional.empty(), OptionalInt.empty(), true))
@@ -67,28 +75,33 @@ public final class Inspector {
         return reasons;
     }
 
-    /** How much was written when, from the first record to the latest, in 1 to 100 bars. */
+    /**
+     * Returns a histogram of records written over time, from the first record to the latest, with 1
+     * to 100 bars.
+     */
     public Volume volume(String topic, int bars) {
         if (bars < 1 || bars > DescribeVolume.MAX_TIMES) {
             throw new IllegalArgumentException(
-                    "bars is %d, not 1 to %d".formatted(bars, DescribeVolume.MAX_TIMES));
+                    "bars is %d, but must be between 1 and %d"
+                            .formatted(bars, DescribeVolume.MAX_TIMES));
         }
         return Volume.of(nodes(), topic, bars);
     }
 
     /**
-     * Begins a search in what is committed now, in one partition or in all; it has no matches yet.
+     * Starts a search of the currently committed records in one partition or in all. The result has
+     * no matches yet; pass it to {@link #searchOn}.
      */
     public SearchProgress search(String topic, OptionalInt partition, RecordFilter filter) {
         return SearchProgress.begin(nodes(), topic, partition, filter);
     }
 
     /**
-     * Searches on for about half a second.
+     * Continues a search for about half a second.
      *
-     * @param maxCount 1 to {@link Search#MAX_COUNT}
-     * @param cutBytes keys and values are cut to this length and headers left out; empty for whole
-     *     records
+     * @param maxCount the maximum number of matches, 1 to {@link Search#MAX_COUNT}
+     * @param cutBytes if present, keys and values are truncated to this length and headers are
+     *     omitted
      */
     public SearchProgress searchOn(SearchProgress search, int maxCount, OptionalInt cutBytes) {
         return search.step(nodes(), Math.min(maxCount, Search.MAX_COUNT), cutBytes);

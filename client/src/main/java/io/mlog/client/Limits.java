@@ -11,14 +11,15 @@ final class Limits {
 
     static void atLeast(String name, long value, long min) {
         if (value < min) {
-            throw new IllegalArgumentException(name + " is " + value + ", not " + min + " or more");
+            throw new IllegalArgumentException(
+                    name + " is " + value + ", but must be at least " + min);
         }
     }
 
     static void within(String name, long value, long min, long max) {
         if (value < min || value > max) {
             throw new IllegalArgumentException(
-                    name + " is " + value + ", not " + min + " to " + max);
+                    name + " is " + value + ", but must be between " + min + " and " + max);
         }
     }
 
@@ -34,9 +35,9 @@ final class Limits {
                     name
                             + " is "
                             + value.toMillis()
-                            + " ms, not "
+                            + " ms, but must be at most "
                             + max.toMillis()
-                            + " ms or less");
+                            + " ms");
         }
     }
 
@@ -46,9 +47,9 @@ final class Limits {
                     name
                             + " is "
                             + value.toMillis()
-                            + " ms, not "
+                            + " ms, but must be at least "
                             + min.toMillis()
-                            + " ms or more");
+                            + " ms");
         }
     }
 }

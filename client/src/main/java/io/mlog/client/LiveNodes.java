@@ -45,7 +45,7 @@ final class LiveNodes {
                 .orElseThrow(() ->
                         new MlogException(
                                 ErrorCode.INVALID_REQUEST,
-                                "there is no node '%s'; there are %s"
+                                "no broker has the node ID '%s': use one of %s"
                                         .formatted(
                                                 id,
                                                 nodes.stream()
@@ -65,7 +65,7 @@ final class LiveNodes {
                 .forEach(node -> asked.put(node, send(node, request)));
         Map<DescribeCluster.Node, R> answers = new LinkedHashMap<>();
         MlogException failure =
-                new MlogException(ErrorCode.BROKER_NOT_AVAILABLE, "no broker is up");
+                new MlogException(ErrorCode.BROKER_NOT_AVAILABLE, "no broker is online");
         for (var each : asked.entrySet()) {
             try {
                 answers.put(each.getKey(), caller.await(each.getValue()));
@@ -94,7 +94,7 @@ final class LiveNodes {
                     if (failure != null) {
                         throw new MlogException(
                                 ErrorCode.BROKER_NOT_AVAILABLE,
-                                "%s did not answer at %s: %s"
+                                "%s did not respond at %s: %s"
                                         .formatted(
                                                 node.id(),
                                                 node.addr(),

@@ -10,7 +10,7 @@ import java.util.Optional;
 import java.util.function.Function;
 import java.util.function.Supplier;
 
-/** Who a client is, and how it proves that by SASL. Immutable; its text has no secret. */
+/** A SASL mechanism with its credentials. Immutable. {@link #toString} never includes a secret. */
 public final class Login {
     private final String mechanism;
     private final String who;
@@ -37,14 +37,15 @@ public final class Login {
         this.onBehalfOf = onBehalfOf;
     }
 
-    /** By SCRAM-SHA-256. */
+    /** Authenticates with SCRAM-SHA-256. */
     public static Login scram(String user, String password) {
         checkText("password", password);
         return scram(ScramMechanism.SHA_256, user, _ -> password);
     }
 
     /**
-     * By SCRAM. At each login the client's thread asks for the password, with the broker's salt.
+     * Authenticates with SCRAM. For each authentication, {@code passwordBySalt} is called on the
+     * client's I/O thread with the broker's salt.
      */
     public static Login scram(
             ScramMechanism mechanism, String user, Function<byte[], String> passwordBySalt) {
@@ -54,13 +55,16 @@ public final class Login {
                 new Proof.Scram(() -> new ScramClient(mechanism, user, passwordBySalt)));
     }
 
-    /** By PLAIN, which needs TLS. */
+    /** Authenticates with PLAIN, which requires TLS. */
     public static Login plain(String user, String password) {
         checkText("password", password);
         return ofUser("PLAIN", user, new Proof.Secret(() -> "\0" + user + "\0" + password));
     }
 
-    /** By OAUTHBEARER, which needs TLS. At each login the client's thread asks for a token. */
+    /**
+     * Authenticates with OAUTHBEARER, which requires TLS. For each authentication, {@code tokens}
+     * is called on the client's I/O thread.
+     */
     public static Login token(Supplier<String> tokens) {
         // RFC 7628, section 3.1.
         return new Login(
@@ -71,20 +75,21 @@ public final class Login {
     }
 
     /**
-     * As the brokers do, who may do everything: with that one of the cluster keys which a broker
-     * takes.
+     * Authenticates as a broker, which has all permissions. Uses whichever of the cluster keys the
+     * broker accepts.
      */
     public static Login node(List<String> clusterKeys) {
         List<String> keys = List.copyOf(clusterKeys);
         if (keys.isEmpty()) {
             throw new IllegalArgumentException(
-                    "a node logs in with a cluster key, and there is none");
+                    "authenticating as a broker requires a cluster key, but none is set");
         }
         return scram(NodeLogin.MECHANISM, NodeLogin.USER, salt -> NodeLogin.keyOf(salt, keys));
     }
 
     /**
-     * For {@link #node} alone: ACLs and audit lines then see this principal, from this IP address.
+     * Acts as the given principal and IP address in ACL checks and the audit log. Valid only with
+     * {@link #node}.
      */
     public Login onBehalfOf(String principal, String host) {
         return new Login(
@@ -93,7 +98,7 @@ public final class Login {
 
     @Override
     public String toString() {
-        return "the login " + who + " by " + mechanism;
+        return mechanism + " authentication " + who;
     }
 
     Proof proof() {
@@ -110,13 +115,13 @@ public final class Login {
 
     private static Login ofUser(String mechanism, String user, Proof proof) {
         checkText("user", user);
-        return new Login(mechanism, "of '" + user + "'", proof, Optional.empty());
+        return new Login(mechanism, "as '" + user + "'", proof, Optional.empty());
     }
 
     private static void checkText(String what, String text) {
         if (text.isEmpty() || text.contains("\0")) {
             throw new IllegalArgumentException(
-                    "the " + what + " of a login is empty or has a zero character");
+                    "the " + what + " must not be empty or contain a NUL character");
         }
     }
 }

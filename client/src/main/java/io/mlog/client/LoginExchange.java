@@ -80,12 +80,13 @@ final class LoginExchange {
         }
         if (!(reply instanceof ErrorResponse error)) {
             throw new MlogException(
-                    ErrorCode.UNKNOWN_SERVER_ERROR, "the answer is of another kind");
+                    ErrorCode.UNKNOWN_SERVER_ERROR,
+                    "the broker sent an unexpected type of response");
         }
         if (error.code() == ErrorCode.UNKNOWN_TYPE) {
             throw new MlogException(
                     ErrorCode.ILLEGAL_SASL_STATE,
-                    "this broker's version has no logins: connect without one");
+                    "this broker's version does not support authentication: connect without credentials");
         }
         throw error.retriable()
                 ? new AttemptFailedException(error.message(), false)
@@ -96,7 +97,7 @@ final class LoginExchange {
         if (!last.complete()) {
             throw new MlogException(
                     ErrorCode.SASL_AUTHENTICATION_FAILED,
-                    "the broker asks for more steps than the mechanism has");
+                    "the broker requested more authentication steps than the SASL mechanism defines");
         }
         long usedNanos = (long) (TimeUnit.MILLISECONDS.toNanos(last.lifetimeMs()) * USED_PART);
         connection.loggedIn(

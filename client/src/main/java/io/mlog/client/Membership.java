@@ -166,7 +166,7 @@ final class Membership {
         if (cause instanceof MlogException refusal) {
             switch (refusal.code()) {
                 case UNKNOWN_MEMBER_ID, FENCED_MEMBER_EPOCH -> {
-                    LOG.warn("group {}: the membership was lost: {}", group, refusal.reason());
+                    LOG.warn("lost the membership of group {}: {}", group, refusal.reason());
                     lose();
                     beat();
                 }
@@ -177,14 +177,14 @@ final class Membership {
                         NOT_READY,
                         LEADER_NOT_AVAILABLE -> {
                     caller.notice(
-                            "the coordinator of group %s does not answer, going on: %s"
+                            "the coordinator of group %s is not available, retrying: %s"
                                     .formatted(group, refusal.reason()));
                     beatIn(FIRST_INTERVAL_MS);
                 }
                 default -> refused(refusal);
             }
         } else {
-            broken(cause == null ? new IllegalStateException("no answer") : cause);
+            broken(cause == null ? new IllegalStateException("no response") : cause);
         }
     }
 
@@ -196,12 +196,12 @@ final class Membership {
     }
 
     private void broken(Throwable bug) {
-        LOG.error("the client's membership of group {} failed", group, bug);
+        LOG.error("internal error in the membership of group {}", group, bug);
         asking = false;
         refused(
                 new MlogException(
                         ErrorCode.UNKNOWN_SERVER_ERROR,
-                        "the client met a bug of its own in group %s: %s".formatted(group, bug)));
+                        "internal client error in group %s: %s".formatted(group, bug)));
     }
 
     private void lose() {
@@ -216,7 +216,7 @@ final class Membership {
 
     private void goAway() {
         LOG.warn(
-                "group {}: no poll for more than {} ms, so this member leaves and others read its partitions; it joins again at the next poll",
+                "leaving group {} because poll was not called for more than {} ms (maxPollInterval); the partitions will be reassigned, and this consumer rejoins at its next poll",
                 group,
                 maxPollInterval.toMillis());
         if (current.isPresent()) {

@@ -174,8 +174,7 @@ final class PartitionReader {
                             } else if (found.offset().orElse(0) > nextOffset) {
                                 long start = found.offset().orElseThrow();
                                 LOG.warn(
-                                        "{}: offsets {} to {} were deleted before they were read;"
-                                                + " going on at {}",
+                                        "{}: offsets {} to {} were deleted before they were read; continuing at offset {}",
                                         partition,
                                         nextOffset,
                                         start - 1,
@@ -209,7 +208,7 @@ final class PartitionReader {
 
     private void beginAnew() {
         LOG.warn(
-                "{} was deleted and made anew, so reading goes on at its beginning and not at {}",
+                "the topic of {} was deleted and recreated; reading from the beginning instead of offset {}",
                 partition,
                 nextOffset);
         nextOffset = 0;
@@ -221,7 +220,7 @@ final class PartitionReader {
         return SafeCallbacks.callback(
                 action,
                 bug -> {
-                    LOG.error("the client's reader of {} failed", partition, bug);
+                    LOG.error("internal error while reading {}", partition, bug);
                     tell(problem(bug));
                 });
     }
@@ -236,6 +235,6 @@ final class PartitionReader {
                 ? refusal
                 : new MlogException(
                         ErrorCode.UNKNOWN_SERVER_ERROR,
-                        "the client met a bug of its own while reading: " + failure);
+                        "internal client error while reading: " + failure);
     }
 }

@@ -2,6 +2,7 @@ package io.mlog.client;
 
 import io.mlog.model.ErrorCode;
 import io.mlog.model.MlogException;
+import io.mlog.model.Plural;
 import io.mlog.protocol.InitProducer;
 import io.mlog.protocol.ProducerStamp;
 import java.util.ArrayDeque;
@@ -344,9 +345,9 @@ final class PartitionSendQueue {
 
     private MlogException tooLate(OutgoingBatch batch) {
         String within =
-                "%d records were not acknowledged within %d ms%s"
+                "%s not acknowledged within %d ms%s"
                         .formatted(
-                                batch.count(),
+                                Plural.of(batch.count(), "record was", "records were"),
                                 batch.deadline().allowedMs(),
                                 batch.outcomeUnknown() ? ", but may have been stored" : "");
         return lastProblem

@@ -98,14 +98,11 @@ final class PartitionSender {
     }
 
     private void fail(Throwable bug) {
-        LOG.error("the client's sender for {} failed", partition, bug);
+        LOG.error("internal error while sending to {}", partition, bug);
         abandon(
                 new MlogException(
                         ErrorCode.UNKNOWN_SERVER_ERROR,
-                        "the client met a bug of its own while sending to "
-                                + partition
-                                + ": "
-                                + bug));
+                        "internal client error while sending to " + partition + ": " + bug));
     }
 
     private void runGuarded() {
@@ -299,7 +296,7 @@ final class PartitionSender {
         batch.acknowledge(partition, baseOffset);
         if (troubled && !queue.isRecovering()) {
             troubled = false;
-            notice(partition + " takes records again");
+            notice(partition + " is accepting records again");
         }
         wake();
     }
@@ -308,15 +305,18 @@ final class PartitionSender {
         switch (step) {
             case PartitionSendQueue.Step.Fail fail -> carryOut(fail);
             case PartitionSendQueue.Step.Idle() -> {}
-            default -> throw new IllegalStateException("a settled batch leads to " + step);
+            default ->
+                    throw new IllegalStateException(
+                            "unexpected step for a completed batch: " + step);
         }
         if (queue.isRecovering() && !troubled) {
             troubled = true;
             queue.lastProblem()
                     .ifPresent(last ->
                             notice(
-                                    partition
-                                            + " cannot be written now, trying again: "
+                                    "cannot write to "
+                                            + partition
+                                            + ", retrying: "
                                             + last.reason()));
         }
         wake();
@@ -325,7 +325,11 @@ final class PartitionSender {
     private void notice(String sentence) {
         SafeCallbacks.run(
                 () -> config.notices().accept(sentence),
-                failure -> LOG.warn("the listener for notices failed on: {}", sentence, failure));
+                failure ->
+                        LOG.warn(
+                                "the notice listener threw an exception on: {}",
+                                sentence,
+                                failure));
     }
 
     private void carryOut(PartitionSendQueue.Step.Fail fail) {
@@ -365,7 +369,8 @@ final class PartitionSender {
             case MlogException refusal -> refusal;
             case null ->
                     new MlogException(
-                            ErrorCode.UNKNOWN_SERVER_ERROR, "the answer is of another kind");
+                            ErrorCode.UNKNOWN_SERVER_ERROR,
+                            "the broker sent an unexpected type of response");
             case AttemptFailedException attempt ->
                     new MlogException(
                             ErrorCode.REQUEST_TIMED_OUT, String.valueOf(attempt.getMessage()));

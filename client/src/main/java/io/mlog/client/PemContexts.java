@@ -44,7 +44,9 @@ final class PemContexts implements Supplier<SSLContext> {
                 texts = now;
             }
         } catch (IllegalArgumentException e) {
-            LOG.warn("going on with the earlier certificates: {}", e.getMessage());
+            LOG.warn(
+                    "cannot reload the certificates, so the previous ones remain in use: {}",
+                    e.getMessage());
         }
         return context;
     }
@@ -67,7 +69,7 @@ final class PemContexts implements Supplier<SSLContext> {
         } catch (IllegalArgumentException | SSLException e) {
             throw new IllegalArgumentException(
                     e.getMessage()
-                            + ": give PEM, a key as BEGIN PRIVATE KEY (openssl pkcs8 -topk8 -nocrypt converts others)",
+                            + ": use PEM files, with the key in unencrypted PKCS #8 format (BEGIN PRIVATE KEY); convert other keys with openssl pkcs8 -topk8 -nocrypt",
                     e);
         }
     }

@@ -17,25 +17,24 @@ import java.util.concurrent.TimeUnit;
 import java.util.random.RandomGenerator;
 
 /**
- * Sends records, in batches, and returns the place of each one. Any number of threads may share a
- * producer.
+ * Sends records in batches and returns the partition and offset of each. Thread-safe.
  *
- * <p>Records that one thread sends to one partition are stored in that order. With the defaults
- * (idempotent, acks ALL) a record whose future has completed is on every in-sync replica, and is
- * stored once however often connections break or leaders change. A record whose future fails was
- * not stored, unless the message says that it may have been.
+ * <p>Records that one thread sends to one partition are stored in order. With the defaults
+ * (idempotent, acks ALL), a record whose future completes normally is on every in-sync replica and
+ * is stored exactly once, even if connections fail or leaders change. A record whose future fails
+ * was not stored, unless the error message says that it may have been.
  *
- * <p>Memory is bounded by {@code bufferBytes}: when records are made faster than they are
- * acknowledged, {@link #send} <b>blocks</b>, for {@code maxBlock} at most, and then throws.
+ * <p>{@code bufferBytes} limits memory use. When the buffer is full, {@link #send} <b>blocks</b>
+ * for up to {@code maxBlock} and then throws.
  *
  * <pre>{@code
  * try (ProducerClient producer = ProducerClient.connect("127.0.0.1:9094")) {
  *     producer.send("orders", NewRecord.of("user-1", "two apples"))
  *             .thenAccept(where -> System.out.println(where.partition() + " @ " + where.offset()));
- * } // waits for what is on its way
+ * } // waits for unacknowledged records
  * }</pre>
  *
- * <p>Futures complete on the client's own thread: what runs there must not block.
+ * <p>Futures complete on the client's I/O thread, so their callbacks must not block.
  */
 public final class ProducerClient implements AutoCloseable {
     /** How long a topic's known partitions are used before they are looked up again. */
@@ -61,28 +60,30 @@ public final class ProducerClient implements AutoCloseable {
     }
 
     /**
-     * A producer with the defaults of {@link ProducerConfig}.
+     * Creates a producer with the defaults of {@link ProducerConfig}.
      *
-     * @param addresses {@code HOST:PORT} each, one or more
+     * @param addresses one or more bootstrap brokers, each as {@code HOST[:PORT]}
      */
     public static ProducerClient connect(String... addresses) {
         return connect(ProducerConfig.builder().addresses(addresses).build());
     }
 
-    /** Creates a producer; it connects when it gets its first record. */
+    /** Creates a producer. It connects when the first record is sent. */
     public static ProducerClient connect(ProducerConfig config) {
         return new ProducerClient(config, new ClusterCaller("mlog-producer", config.connection()));
     }
 
     /**
-     * Sends a record to the partition of its key, or without a key to the partitions in turn. The
-     * topic is created with the defaults when it does not exist and the broker allows that.
+     * Sends a record. The key determines the partition; records without a key rotate among the
+     * partitions. If the topic does not exist and the broker allows it, the topic is created with
+     * the defaults.
      *
-     * @return completes with the record's place, or exceptionally with {@link MlogException}
-     * @throws MlogException when the record was not accepted: the topic cannot be found
-     *     (UNKNOWN_TOPIC_OR_PARTITION, INVALID_TOPIC), the buffer was full for {@code maxBlock}
+     * @return a future that completes with the record's partition and offset, or fails with {@link
+     *     MlogException}
+     * @throws MlogException if the record was not accepted: the topic was not found
+     *     (UNKNOWN_TOPIC_OR_PARTITION, INVALID_TOPIC), the buffer stayed full for {@code maxBlock}
      *     (REQUEST_TIMED_OUT), the record is larger than the buffer (MESSAGE_TOO_LARGE), or the
-     *     client was closed (NOT_READY)
+     *     producer is closed (NOT_READY)
      */
     public CompletableFuture<Acknowledged> send(String topic, NewRecord record) {
         TopicPartitioner partitioner = partitioner(topic);
@@ -95,12 +96,14 @@ public final class ProducerClient implements AutoCloseable {
     }
 
     /**
-     * Sends records, those of a key and of a partition in this order. They travel together as far
-     * as they fit, but are not one unit: some may be stored where others fail.
+     * Sends several records, preserving their order within each key and partition. The records are
+     * batched where possible, but the call is not atomic: some may be stored while others fail.
      *
-     * @return completes with the places, in the order given, once all records are acknowledged;
-     *     exceptionally when one of them was not, after the others have come to their end
-     * @throws MlogException as {@link #send(String, NewRecord)}; the records before are sent
+     * @return a future that completes with the partitions and offsets, in the given order, when all
+     *     records are acknowledged; if a record fails, the future fails once all the others have
+     *     completed
+     * @throws MlogException as for {@link #send(String, NewRecord)}; earlier records in the list
+     *     are still sent
      */
     public CompletableFuture<List<Acknowledged>> send(String topic, List<NewRecord> records) {
         List<CompletableFuture<Acknowledged>> sent = new ArrayList<>(records.size());
@@ -121,24 +124,24 @@ public final class ProducerClient implements AutoCloseable {
         if (partition.partition() >= senders.size()) {
             throw new MlogException(
                     ErrorCode.UNKNOWN_TOPIC_OR_PARTITION,
-                    "%s has partitions 0 to %d, not %d"
+                    "topic %s has no partition %d: the highest partition number is %d"
                             .formatted(
-                                    partition.topic(), senders.size() - 1, partition.partition()));
+                                    partition.topic(), partition.partition(), senders.size() - 1));
         }
         return add(senders.get(partition.partition()), record).acknowledgement();
     }
 
     /**
-     * Waits until every record accepted so far is acknowledged or has failed; no batch lingers any
-     * longer.
+     * Sends all buffered records without waiting for {@code linger}, and blocks until each is
+     * acknowledged or has failed.
      */
     public void flush() {
         caller.await(settled());
     }
 
     /**
-     * Waits for unacknowledged records, for the delivery timeout at most, then ends the connections
-     * and the thread; idempotent.
+     * Waits up to the delivery timeout for unacknowledged records, then closes the connections and
+     * stops the client's thread. Idempotent.
      */
     @Override
     public void close() {
@@ -146,10 +149,11 @@ public final class ProducerClient implements AutoCloseable {
     }
 
     /**
-     * Waits for unacknowledged records, then ends the connections and the thread; idempotent.
+     * Waits for unacknowledged records, then closes the connections and stops the client's thread.
+     * Idempotent.
      *
-     * @param patience how long to wait; records not acknowledged by then fail with NOT_READY,
-     *     although it may have been stored
+     * @param patience how long to wait; records that are still unacknowledged then fail with
+     *     NOT_READY, although they may have been stored
      */
     public void close(Duration patience) {
         if (closed) {

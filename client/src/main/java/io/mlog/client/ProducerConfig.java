@@ -7,26 +7,27 @@ import java.util.Optional;
 import java.util.function.Consumer;
 
 /**
- * The settings of a producer. Made by {@link #builder}.
+ * The settings of a producer. Create them with {@link #builder}.
  *
- * @param connection settings of its connections
- * @param acks what an acknowledgement means
- * @param idempotent whether retries are recognised by the broker, so that no record is stored
- *     twice; always off with acks NONE
- * @param linger how long a batch that is not full waits for more records
- * @param maxBatchRecords most records in a batch
- * @param maxBatchBytes most bytes of a batch, below the topic's {@code max.message.bytes}; a larger
- *     record is sent alone
- * @param maxInFlight most unanswered batches per partition, 1 to {@value #MOST_IN_FLIGHT}; 1
- *     without {@code idempotent}, to keep the order
- * @param bufferBytes most bytes of records that wait for their acknowledgement, with 100 bytes
- *     added for each record
- * @param maxBlock how long {@code send} waits for room in the buffer, or to learn about a topic
- * @param deliveryTimeout from {@code send} to the acknowledgement, retries included
- * @param compression gzip, snappy, lz4, zstd or none: how the broker stores the batches; empty for
- *     none
- * @param notices receives a sentence when a partition cannot be written and when it can again; on
- *     the client's own thread, which must not be blocked
+ * @param connection the connection settings
+ * @param acks which replicas must have a record before it is acknowledged
+ * @param idempotent whether the broker deduplicates retries, so that no record is stored twice;
+ *     always off with acks NONE
+ * @param linger how long an incomplete batch waits for more records
+ * @param maxBatchRecords the maximum number of records in a batch
+ * @param maxBatchBytes the maximum size of a batch; keep it below the topic's {@code
+ *     max.message.bytes}. A larger record is sent in its own batch
+ * @param maxInFlight the maximum number of in-flight batches per partition, 1 to {@value
+ *     #MOST_IN_FLIGHT}; always 1 without {@code idempotent}, to preserve order
+ * @param bufferBytes the maximum size of all unacknowledged records, counting 100 bytes of overhead
+ *     per record
+ * @param maxBlock how long {@code send} waits for buffer space or topic metadata
+ * @param deliveryTimeout the maximum time from {@code send} to the acknowledgement, including
+ *     retries
+ * @param compression the codec with which the broker stores the batches: gzip, snappy, lz4, zstd or
+ *     none; empty means none
+ * @param notices receives a message when a partition becomes unwritable and when it recovers;
+ *     called on the client's I/O thread and must not block
  */
 public record ProducerConfig(
         ConnectionConfig connection,
@@ -41,7 +42,7 @@ public record ProducerConfig(
         Duration deliveryTimeout,
         Optional<String> compression,
         Consumer<String> notices) {
-    /** The number of batches that a broker remembers of a producer. */
+    /** The number of recent batches per producer that a broker keeps for deduplication. */
     public static final int MOST_IN_FLIGHT = 5;
 
     public ProducerConfig {
@@ -57,7 +58,10 @@ public record ProducerConfig(
         Objects.requireNonNull(notices);
     }
 
-    /** Starts from the defaults: acks ALL, idempotent, batches of up to 256 KiB, 32 MiB buffer. */
+    /**
+     * Returns a builder with the defaults: acks ALL, idempotent, batches of up to 256 KiB and a 32
+     * MiB buffer.
+     */
     public static Builder builder() {
         return new Builder();
     }
@@ -80,8 +84,8 @@ public record ProducerConfig(
         private Builder() {}
 
         /**
-         * Nodes to contact first, {@code HOST:PORT} each; other settings of the connection keep
-         * their defaults.
+         * Sets the bootstrap brokers, each as {@code HOST[:PORT]}. All other connection settings
+         * get their defaults.
          */
         public Builder addresses(String... addresses) {
             return connection(ConnectionConfig.builder().addresses(addresses).build());
@@ -93,46 +97,47 @@ public record ProducerConfig(
             return this;
         }
 
-        /** What an acknowledgement means; default ALL. */
+        /** Which replicas must have a record before it is acknowledged; default ALL. */
         public Builder acks(Acks acks) {
             this.acks = acks;
             return this;
         }
 
-        /** Whether the broker recognises retries; default true. */
+        /** Whether the broker deduplicates retries; default true. */
         public Builder idempotent(boolean idempotent) {
             this.idempotent = idempotent;
             return this;
         }
 
         /**
-         * How long a batch that is not full waits for more; default 0: it is sent when one of the
-         * batches in flight is answered, so that batches grow by themselves under load.
+         * How long an incomplete batch waits for more records. With the default of 0, a batch is
+         * sent as soon as an in-flight batch is acknowledged, so batches grow automatically under
+         * load.
          */
         public Builder linger(Duration linger) {
             this.linger = linger;
             return this;
         }
 
-        /** Most records in a batch; default 10,000. */
+        /** The maximum number of records in a batch; default 10,000. */
         public Builder maxBatchRecords(int maxBatchRecords) {
             this.maxBatchRecords = maxBatchRecords;
             return this;
         }
 
-        /** Most bytes in a batch; default 256 KiB. */
+        /** The maximum size of a batch; default 256 KiB. */
         public Builder maxBatchBytes(int maxBatchBytes) {
             this.maxBatchBytes = maxBatchBytes;
             return this;
         }
 
-        /** Most unanswered batches per partition, 1 to 5; default 5. */
+        /** The maximum number of in-flight batches per partition, 1 to 5; default 5. */
         public Builder maxInFlight(int maxInFlight) {
             this.maxInFlight = maxInFlight;
             return this;
         }
 
-        /** Limit of the memory for unacknowledged records; default 32 MiB. */
+        /** The maximum memory for unacknowledged records; default 32 MiB. */
         public Builder bufferBytes(long bufferBytes) {
             this.bufferBytes = bufferBytes;
             return this;
@@ -144,7 +149,7 @@ public record ProducerConfig(
             return this;
         }
 
-        /** Time from {@code send} to the acknowledgement; default 120 s. */
+        /** The maximum time from {@code send} to the acknowledgement; default 120 s. */
         public Builder deliveryTimeout(Duration deliveryTimeout) {
             this.deliveryTimeout = deliveryTimeout;
             return this;
@@ -157,8 +162,8 @@ public record ProducerConfig(
         }
 
         /**
-         * Receives notices about problems and their end, on the client's own thread; by default
-         * they are dropped.
+         * Receives a message when a partition becomes unwritable and when it recovers. Called on
+         * the client's I/O thread. By default the messages are discarded.
          */
         public Builder notices(Consumer<String> notices) {
             this.notices = notices;
@@ -166,9 +171,9 @@ public record ProducerConfig(
         }
 
         /**
-         * The configuration.
+         * Builds the configuration.
          *
-         * @throws IllegalArgumentException when a value is out of range; the message names it
+         * @throws IllegalArgumentException if a value is out of range; the message names the value
          */
         public ProducerConfig build() {
             return new ProducerConfig(

@@ -4,26 +4,26 @@ import io.mlog.model.TopicPartition;
 import java.util.Set;
 
 /**
- * Called when partitions are assigned to a member of a group or taken from it. Every method is
- * called within a poll, on the thread that polls, and may use the consumer.
+ * Called when partitions are assigned to a group member or revoked from it. Every method is called
+ * during a poll, on the polling thread, and may use the consumer.
  */
 public interface RebalanceListener {
-    /** Does nothing beyond the consumer's own work. */
+    /** A listener that does nothing. */
     RebalanceListener NONE = new RebalanceListener() {};
 
-    /** The partitions are read from now on. */
+    /** Called when partitions have been assigned to this member. */
     default void assigned(Set<TopicPartition> partitions) {}
 
     /**
-     * The partitions are about to go to another member: finish the work on their records now. When
-     * this returns, the consumer commits the offsets after the records that earlier polls have
-     * returned.
+     * Called before partitions are reassigned to another member. Finish processing their records
+     * here. When this method returns, the consumer commits the records returned by earlier polls.
      */
     default void revoked(Set<TopicPartition> partitions) {}
 
     /**
-     * The membership was lost, for example after a long pause; another member may be reading the
-     * partitions already and nothing can be committed for them.
+     * Called when the consumer has lost its group membership, for example after a long pause.
+     * Another member may already be reading the partitions, and their offsets can no longer be
+     * committed.
      */
     default void lost(Set<TopicPartition> partitions) {}
 }

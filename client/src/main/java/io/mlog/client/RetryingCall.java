@@ -54,7 +54,8 @@ final class RetryingCall<R extends RpcResponse> {
     private boolean maybeDone;
 
     private MlogException lastProblem =
-            new MlogException(ErrorCode.REQUEST_TIMED_OUT, "there was no time for an attempt");
+            new MlogException(
+                    ErrorCode.REQUEST_TIMED_OUT, "the timeout expired before the first attempt");
 
     RetryingCall(
             ClusterCaller caller,
@@ -147,10 +148,7 @@ final class RetryingCall<R extends RpcResponse> {
             result.completeExceptionally(refusal);
             return;
         }
-        noAnswer(
-                failure == null
-                        ? address + " gave an answer that makes no sense"
-                        : message(failure));
+        noAnswer(failure == null ? address + " sent an invalid response" : message(failure));
         tryLater();
     }
 
@@ -166,7 +164,7 @@ final class RetryingCall<R extends RpcResponse> {
             result.completeExceptionally(
                     new MlogException(
                             ErrorCode.UNKNOWN_SERVER_ERROR,
-                            address + " answered " + request.type() + " with another response"));
+                            address + " sent the wrong type of response to " + request.type()));
         }
     }
 
@@ -185,9 +183,9 @@ final class RetryingCall<R extends RpcResponse> {
                     new MlogException(
                             ErrorCode.REQUEST_TIMED_OUT,
                             message(attempt)
-                                    + "; whether "
+                                    + "; "
                                     + request.type()
-                                    + " was done is not known: look before you try again"));
+                                    + " may or may not have been applied: check the result before you retry"));
             return;
         }
         tryLater();
@@ -292,7 +290,7 @@ final class RetryingCall<R extends RpcResponse> {
         if (!noticed && deadline.allowedMs() - left >= NOTICE_MS) {
             noticed = true;
             caller.notice(
-                    "%s does not succeed, trying for %d ms more: %s"
+                    "%s failed, retrying for another %d ms: %s"
                             .formatted(request.type(), left, lastProblem.reason()));
         }
     }

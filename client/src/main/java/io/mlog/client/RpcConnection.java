@@ -38,7 +38,7 @@ import java.util.function.LongSupplier;
 final class RpcConnection extends SimpleChannelInboundHandler<ByteBuf> {
     /** The system takes connections also for a process that cannot accept them. */
     private static final String SILENT =
-            " and has answered nothing on this connection: if it is a broker, its log tells whether it hangs or has no file descriptors left";
+            " and has never responded on this connection: if it is a broker, check its log to see whether it is hung or out of file descriptors";
 
     private final HostPort address;
     private final Channel channel;
@@ -127,7 +127,12 @@ final class RpcConnection extends SimpleChannelInboundHandler<ByteBuf> {
         if (calls.size() >= maxInFlight && !(request instanceof Authenticate.Request)) {
             return CompletableFuture.failedFuture(
                     new AttemptFailedException(
-                            maxInFlight + " requests are unanswered by " + address, false));
+                            "too many requests to "
+                                    + address
+                                    + " are in flight (maxInFlight is "
+                                    + maxInFlight
+                                    + ")",
+                            false));
         }
         long id = nextId++;
         ByteBuf frame;
@@ -191,7 +196,7 @@ final class RpcConnection extends SimpleChannelInboundHandler<ByteBuf> {
         answered = true;
         ResponseCodec.Decoded decoded = ResponseCodec.decode(ByteBufUtil.getBytes(payload));
         if (decoded.id().isEmpty()) {
-            close(address + " could not read a request: " + decoded.response());
+            close(address + " could not parse a request: " + decoded.response());
             return;
         }
         if (loggedIn
@@ -238,7 +243,7 @@ final class RpcConnection extends SimpleChannelInboundHandler<ByteBuf> {
                 id,
                 new AttemptFailedException(
                         address
-                                + " did not answer "
+                                + " did not respond to "
                                 + type
                                 + " within "
                                 + timeoutMs
@@ -281,7 +286,7 @@ final class RpcConnection extends SimpleChannelInboundHandler<ByteBuf> {
             frame.release();
             throw new MlogException(
                     ErrorCode.RECORD_LIST_TOO_LARGE,
-                    "a %s of %d bytes is larger than a frame may be (%d bytes): send less at once"
+                    "the %s request of %d bytes exceeds the maximum frame size of %d bytes: send less data per request"
                             .formatted(request.type(), length, maxFrameBytes));
         }
         return frame.setInt(frame.readerIndex(), length);

@@ -17,14 +17,14 @@ import java.util.stream.LongStream;
 import java.util.stream.Stream;
 
 /**
- * Where a search stands after a step. Offsets say so, not times, so that no record is missed or
- * found twice; brokers keep nothing between steps. Immutable.
+ * The state of a search after one step. Progress is tracked by offset, not by time, so no record is
+ * missed or returned twice. Brokers keep no state between steps. Immutable.
  *
- * @param matches those of the last step, the newest first
- * @param spans what is still to be searched
- * @param lateSpans what was written after the filter's time: searched last, for records that came
- *     late with an earlier timestamp
- * @param missed the partitions that the last step has given up, each with the reason
+ * @param matches the matches of the last step, newest first
+ * @param spans the offset ranges that remain to be searched
+ * @param lateSpans the offset ranges written after the filter's time range; they are searched last,
+ *     for records that arrived late with an earlier timestamp
+ * @param missed the partitions that the last step could not search, each with the reason
  */
 public record SearchProgress(
         String topic,
@@ -33,7 +33,7 @@ public record SearchProgress(
         List<Search.Span> spans,
         List<Search.Span> lateSpans,
         Map<Integer, String> missed) {
-    private static final String NO_LEADER = "no leader answered for it";
+    private static final String NO_LEADER = "the partition's leader did not respond";
     private static final int ATTEMPTS = 3;
 
     public SearchProgress {
@@ -48,14 +48,14 @@ public record SearchProgress(
         return Stream.concat(spans.stream(), lateSpans.stream()).mapToLong(Search.Span::size).sum();
     }
 
-    /** Whether nothing is left. */
+    /** Whether the search is complete. */
     public boolean done() {
         return spans.isEmpty() && lateSpans.isEmpty();
     }
 
     /**
-     * The time back to which every partition was searched; empty when one was not begun, or none is
-     * left.
+     * The timestamp back to which every partition has been searched; empty if a partition has not
+     * been started or the search is complete.
      */
     public OptionalLong atMs() {
         return spans.stream().anyMatch(span -> span.atMs().isEmpty())
@@ -76,8 +76,8 @@ public record SearchProgress(
         if (partition.orElse(0) < 0 || partition.orElse(0) >= logs.partitions()) {
             throw new MlogException(
                     ErrorCode.UNKNOWN_TOPIC_OR_PARTITION,
-                    "%s has partitions 0 to %d, not %d"
-                            .formatted(topic, logs.partitions() - 1, partition.orElse(0)));
+                    "topic %s has no partition %d: the highest partition number is %d"
+                            .formatted(topic, partition.orElse(0), logs.partitions() - 1));
         }
         List<Search.Span> spans = new ArrayList<>();
         List<Search.Span> late = new ArrayList<>();
@@ -116,7 +116,8 @@ public record SearchProgress(
             } else if (left.error().isPresent()) {
                 givenUp.put(
                         span.partition(),
-                        "below offset %d: %s".formatted(left.to(), left.error().get().message()));
+                        "could not search below offset %d: %s"
+                                .formatted(left.to(), left.error().get().message()));
             } else {
                 rest.add(left);
             }

@@ -3,6 +3,7 @@ package io.mlog.client;
 import io.mlog.client.why.GroupOverview;
 import io.mlog.model.ErrorCode;
 import io.mlog.model.MlogException;
+import io.mlog.model.Plural;
 import io.mlog.model.TopicPartition;
 import io.mlog.protocol.DescribeGroup;
 import io.mlog.protocol.ListOffsets;
@@ -16,7 +17,7 @@ import java.util.OptionalLong;
 import java.util.Set;
 
 /**
- * The offsets that a group is to have instead of those that it has. Made whole before any is
+ * A planned reset of a group's committed offsets. The whole plan is computed before any offset is
  * changed. Immutable.
  */
 public record SeekPlan(String group, List<Move> moves) {
@@ -25,20 +26,20 @@ public record SeekPlan(String group, List<Move> moves) {
     }
 
     /**
-     * One partition.
+     * The change for one partition.
      *
-     * @param from the committed offset; empty when there is none
-     * @param to the next offset to read
+     * @param from the current committed offset; empty if there is none
+     * @param to the new committed offset, which is the next offset to read
      */
     public record Move(TopicPartition partition, OptionalLong from, long to) {}
 
     /**
-     * Looks up where the group stands and where it is to go.
+     * Looks up the group's current and target offsets.
      *
-     * @param topic empty for all that the group has committed for
-     * @param partitions empty for all
-     * @throws MlogException when the group has members, who would go on where they are, when there
-     *     is nothing to set, or when an offset is not in the log
+     * @param topic empty for all topics for which the group has committed offsets
+     * @param partitions empty for all partitions
+     * @throws MlogException if the group has members, there are no offsets to set, or an offset is
+     *     out of range
      */
     public static SeekPlan of(
             AdminClient admin,
@@ -66,7 +67,8 @@ public record SeekPlan(String group, List<Move> moves) {
                     ErrorCode.UNKNOWN_TOPIC_OR_PARTITION,
                     topic.isPresent()
                             ? "%s has no partition %s".formatted(topic.get(), partitions)
-                            : "group '%s' has committed nothing: name a --topic".formatted(group));
+                            : "group '%s' has no committed offsets: specify a topic with --topic"
+                                    .formatted(group));
         }
         return new SeekPlan(group, moves);
     }
@@ -101,8 +103,8 @@ public record SeekPlan(String group, List<Move> moves) {
             if (members > 0) {
                 throw new MlogException(
                         ErrorCode.NON_EMPTY_GROUP,
-                        "group '%s' has %d members, who go on where they are: stop them first"
-                                .formatted(group, members));
+                        "cannot reset the offsets of group '%s' while it has %s: stop its consumers first"
+                                .formatted(group, Plural.of(members, "member")));
             }
             for (DescribeGroup.Offset offset : overview.group().offsets()) {
                 offsets.put(offset.partition(), offset.offset());
@@ -138,13 +140,14 @@ public record SeekPlan(String group, List<Move> moves) {
                 if (offset < start || offset > last) {
                     throw new MlogException(
                             ErrorCode.OFFSET_OUT_OF_RANGE,
-                            "%s goes from offset %d to %d, and %d is not there: nothing was changed"
+                            "the valid offsets of %s are %d to %d, so %d is out of range; no offsets were changed"
                                     .formatted(partition, start, last, offset));
                 }
                 yield offset;
             }
             case StartAt.Committed(), StartAt.Last(long _) ->
-                    throw new IllegalArgumentException("no place to set a group to: " + where);
+                    throw new IllegalArgumentException(
+                            "a group's offsets cannot be reset to " + where);
         };
     }
 

@@ -19,7 +19,10 @@ final class SmallFile {
             byte[] bytes = in.readNBytes(MAX_BYTES + 1);
             if (bytes.length > MAX_BYTES) {
                 throw new IllegalArgumentException(
-                        file + " has more than " + MAX_BYTES + " bytes: is it the right file?");
+                        file
+                                + " is larger than "
+                                + MAX_BYTES
+                                + " bytes: check that the path is correct");
             }
             return new String(bytes, UTF_8).replaceFirst("^\uFEFF", "");
         } catch (IOException e) {
@@ -35,6 +38,8 @@ final class SmallFile {
                 .filter(line -> !line.isEmpty())
                 .orElseThrow(() ->
                         new IllegalArgumentException(
-                                "the first line of " + file + " is empty: write the secret there"));
+                                "the first line of "
+                                        + file
+                                        + " is empty: put the password or token on the first line"));
     }
 }

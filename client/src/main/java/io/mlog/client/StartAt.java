@@ -1,8 +1,11 @@
 package io.mlog.client;
 
-/** Where a consumer begins in each of its partitions. */
+/** The position at which a consumer starts in each of its partitions. */
 public sealed interface StartAt {
-    /** At the committed offsets of its id; a partition without a commit begins at the log start. */
+    /**
+     * Starts at the committed offsets of the consumer's ID. A partition without a committed offset
+     * starts at the log start offset.
+     */
     record Committed() implements StartAt {}
 
     /** At the first record that can still be read. */
@@ -23,9 +26,10 @@ public sealed interface StartAt {
     }
 
     /**
-     * At the last records of each partition, or at the first when there are fewer.
+     * Starts at the last {@code count} records of each partition, or at the beginning if there are
+     * fewer.
      *
-     * @param count records of each partition, 1 or more
+     * @param count the number of records per partition, at least 1
      */
     record Last(long count) implements StartAt {
         public Last {

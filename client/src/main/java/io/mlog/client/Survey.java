@@ -13,12 +13,12 @@ import java.util.OptionalInt;
 import java.util.TreeMap;
 
 /**
- * A whole cluster at one look.
+ * An overview of a cluster.
  *
- * @param findings problems and warnings of brokers, topics and groups, the weightiest first; empty
- *     when all is well
- * @param topics by name, each summed over its leaders
- * @param groups the furthest behind first
+ * @param findings the problems and warnings of brokers, topics and groups, most severe first; empty
+ *     if the cluster is healthy
+ * @param topics the topics, sorted by name, with totals across their partition leaders
+ * @param groups the groups, highest lag first
  */
 public record Survey(
         List<Finding> findings,
@@ -58,11 +58,12 @@ public record Survey(
             if (!silent.isEmpty()) {
                 findings.add(
                         groupsUnknown(
-                                "The groups of %s cannot all be told at present."
+                                "Some of the groups coordinated by %s cannot be described right now."
                                         .formatted(String.join(", ", silent))));
             }
         } catch (MlogException e) {
-            findings.add(groupsUnknown("The groups cannot be told: %s.".formatted(e.reason())));
+            findings.add(
+                    groupsUnknown("Consumer groups cannot be listed: %s.".formatted(e.reason())));
         }
         groups.forEach(group -> findings.addAll(group.findings()));
         findings.removeIf(finding -> finding.level().equals(Finding.NOTE));

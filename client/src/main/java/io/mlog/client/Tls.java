@@ -12,12 +12,12 @@ import javax.net.ssl.SSLEngine;
 import javax.net.ssl.SSLParameters;
 
 /**
- * Whom a client trusts, and the certificate that it shows. A broker's certificate must always name
- * the host that the client has connected to. Any thread.
+ * The CAs that a client trusts, and its client certificate. The broker's host name is always
+ * verified against its certificate. Thread-safe.
  *
- * <p>Files are PEM, keys in PKCS #8 without a password. They are read at once, with an {@link
- * IllegalArgumentException} when they are of no use, and again for the first connection after a
- * change.
+ * <p>Files must be PEM, with keys in unencrypted PKCS #8 format. They are read immediately, and an
+ * invalid file causes an {@link IllegalArgumentException}. A changed file is reloaded for the next
+ * connection.
  */
 public final class Tls {
     private final Supplier<SSLContext> contexts;
@@ -26,24 +26,30 @@ public final class Tls {
         this.contexts = contexts;
     }
 
-    /** Trusts the authorities that this Java trusts. */
+    /** Trusts the CAs in the JVM's default trust store. */
     public static Tls system() {
         return of(new PemContexts(Optional.empty(), Optional.empty()));
     }
 
-    /** Trusts the authorities in a file, and no others. */
+    /** Trusts only the CAs in the given file. */
     public static Tls trusting(Path ca) {
         return of(new PemContexts(Optional.of(ca), Optional.empty()));
     }
 
-    /** The same, and shows a certificate; one file may hold both certificate and key. */
+    /**
+     * Trusts only the CAs in {@code ca} and presents a client certificate. The certificate and the
+     * key may be in the same file.
+     */
     public static Tls mutual(Path ca, Path certificate, Path key) {
         return of(
                 new PemContexts(
                         Optional.of(ca), Optional.of(new PemContexts.Own(certificate, key))));
     }
 
-    /** Asks for the context of each new connection, on the client's thread. */
+    /**
+     * Gets the context for each new connection from {@code contexts}, which is called on the
+     * client's I/O thread.
+     */
     public static Tls of(Supplier<SSLContext> contexts) {
         return new Tls(Objects.requireNonNull(contexts));
     }

@@ -31,45 +31,46 @@ final class TlsFailure {
         return explained(causes, reason)
                 .map(text ->
                         new MlogException(
-                                ErrorCode.TLS_FAILED, "no TLS with " + address + ": " + text));
+                                ErrorCode.TLS_FAILED,
+                                "TLS handshake with " + address + " failed: " + text));
     }
 
     private static Optional<String> explained(List<Throwable> causes, String reason) {
         if (has(causes, CertificateExpiredException.class)
                 || has(causes, CertificateNotYetValidException.class)) {
             return Optional.of(
-                    "its certificate is not valid now ("
+                    "the broker's certificate has expired or is not yet valid ("
                             + reason
                             + "): check the clocks, or run mlog security renew");
         }
         if (has(causes, CertificateException.class)) {
             return Optional.of(
                     reason.matches("No (subject alternative|name matching).*")
-                            ? "its certificate does not name this host ("
+                            ? "the broker's certificate does not match this host name ("
                                     + reason
-                                    + "): connect by a name that it has"
-                            : "its certificate is not from a CA that this client trusts ("
+                                    + "): connect with a name that the certificate lists"
+                            : "the broker's certificate is not signed by a trusted CA ("
                                     + reason
-                                    + "): give the cluster's CA as tls-ca");
+                                    + "): set tls-ca to the cluster's CA certificate");
         }
         if (has(causes, NotSslRecordException.class)) {
             return Optional.of(
-                    "it answers in another protocol: check the port, or connect without TLS");
+                    "the server did not respond with TLS: check the port, or connect without TLS");
         }
         if (!has(causes, SSLException.class) || !reason.contains("fatal alert")) {
             return Optional.empty();
         }
         if (reason.matches(".*(certificate|unknown_ca|decrypt_error).*")) {
             return Optional.of(
-                    "it wants a valid client certificate from its CA ("
+                    "the broker requires a valid client certificate signed by its CA ("
                             + reason
-                            + "): give one as tls-certificate and tls-key");
+                            + "): set tls-certificate and tls-key");
         }
         return reason.matches(".*(handshake_failure|protocol_version).*")
                 ? Optional.of(
-                        "it refuses the handshake, as a broker without a certificate does ("
+                        "the broker rejected the handshake, probably because it has no certificate ("
                                 + reason
-                                + "): connect without TLS, or give the broker a tls-certificate")
+                                + "): connect without TLS, or set tls-certificate on the broker")
                 : Optional.empty();
     }
 

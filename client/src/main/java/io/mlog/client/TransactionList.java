@@ -4,10 +4,10 @@ import io.mlog.protocol.TransactionStatus;
 import java.util.List;
 
 /**
- * Transactions of a cluster.
+ * The transactions of a cluster.
  *
- * @param transactions by id
- * @param gaps a phrase for each reason why there may be more; empty when these are all
+ * @param transactions the transactions, sorted by transactional ID
+ * @param gaps the reasons why the list may be incomplete; empty if it is complete
  */
 public record TransactionList(List<TransactionStatus> transactions, List<String> gaps) {
     public TransactionList {

@@ -5,6 +5,7 @@ import io.mlog.model.ErrorCode;
 import io.mlog.model.HostPort;
 import io.mlog.model.InternalTopics;
 import io.mlog.model.MlogException;
+import io.mlog.model.Plural;
 import io.mlog.model.TopicPartition;
 import io.mlog.protocol.AbortInPartition;
 import io.mlog.protocol.DescribeCluster;
@@ -56,7 +57,7 @@ final class TransactionQueries {
                             .map(DescribeCluster.Node::addr)
                             .toList();
             gaps.add(
-                    "without DESCRIBE on %s it is not known whether every coordinator answered"
+                    "checking that every coordinator responded requires DESCRIBE on %s"
                             .formatted(STATE_TOPIC));
         }
         Map<String, TransactionStatus> byId = new TreeMap<>();
@@ -66,14 +67,20 @@ final class TransactionQueries {
                     answer.coordinated().forEach(each -> silent.remove(each.partition()));
                     if (answer.omitted() > 0) {
                         gaps.add(
-                                "%s has %d more than fit into its answer or than you may see"
-                                        .formatted(address, answer.omitted()));
+                                "%s omitted %s because of the response size limit or missing permissions"
+                                        .formatted(
+                                                address,
+                                                Plural.of(answer.omitted(), "transaction")));
                     }
                 });
         if (!silent.isEmpty()) {
             gaps.add(
-                    "no coordinator answered for partitions %s of %s (see mlog why topic %s)"
-                            .formatted(silent, STATE_TOPIC, STATE_TOPIC));
+                    "no coordinator responded for %s %s of %s (see mlog why topic %s)"
+                            .formatted(
+                                    silent.size() == 1 ? "partition" : "partitions",
+                                    silent,
+                                    STATE_TOPIC,
+                                    STATE_TOPIC));
         }
         return new TransactionList(List.copyOf(byId.values()), gaps);
     }
@@ -137,7 +144,7 @@ final class TransactionQueries {
                 if (!each.hangs()) {
                     throw new MlogException(
                             ErrorCode.INVALID_TXN_STATE,
-                            "nothing was aborted: that could leave half a transaction. "
+                            "the transaction was not aborted, because aborting it in one partition could break its atomicity. "
                                     + each.explain(System.currentTimeMillis()));
                 }
                 caller.await(

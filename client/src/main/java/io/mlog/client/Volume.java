@@ -7,13 +7,13 @@ import java.util.LongSummaryStatistics;
 import java.util.stream.LongStream;
 
 /**
- * How much of a topic was written when, in offsets: markers, aborted records and the gaps of
- * compaction count too.
+ * A histogram of a topic's writes over time. It counts offsets, so transaction markers, aborted
+ * records and compacted records are included.
  *
- * @param fromMs when the first bar begins
- * @param barMs the time of one bar
- * @param bars empty when no record has a time
- * @param missing number of partitions that no leader told of
+ * @param fromMs the start time of the first bar
+ * @param barMs the duration of one bar
+ * @param bars the number of offsets in each bar; empty if no record has a timestamp
+ * @param missing the number of partitions whose leader did not respond
  */
 public record Volume(long fromMs, long barMs, List<Long> bars, int missing) {
     /** The end of the year 9999; the last bar takes what is stamped later. */

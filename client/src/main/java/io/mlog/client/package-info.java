@@ -1,8 +1,8 @@
 /**
- * The Java client of the JSON RPC: {@link io.mlog.client.ProducerClient}, {@link
- * io.mlog.client.ConsumerClient} and {@link io.mlog.client.AdminClient}. Each has one event loop
- * thread that owns its connections and unanswered requests; callers' threads share only a few small
- * objects with it, which say so. Records and requests are those of {@code io.mlog.protocol}.
+ * The Java client for mlog's JSON RPC: {@link io.mlog.client.ProducerClient}, {@link
+ * io.mlog.client.ConsumerClient} and {@link io.mlog.client.AdminClient}. Each client has one I/O
+ * thread that owns its connections and in-flight requests. Records and requests are defined in
+ * {@code io.mlog.protocol}.
  */
 @NullMarked
 package io.mlog.client;

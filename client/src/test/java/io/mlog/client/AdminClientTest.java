@@ -87,7 +87,9 @@ class AdminClientTest {
         assertThat(notices)
                 .singleElement()
                 .asString()
-                .contains("left out what " + closed + " would tell", "Connection refused");
+                .contains(
+                        "the result is incomplete because the request to " + closed + " failed",
+                        "Connection refused");
     }
 
     private static DescribeCluster.Response cluster(HostPort... nodes) {

@@ -118,7 +118,7 @@ class ClusterCallerTest {
                     .isInstanceOfSatisfying(
                             MlogException.class,
                             e -> assertThat(e.code()).isEqualTo(ErrorCode.REQUEST_TIMED_OUT))
-                    .hasMessageContaining("whether CreateTopic was done is not known");
+                    .hasMessageContaining("CreateTopic may or may not have been applied");
         }
         assertThat(broker.received(CreateTopic.Request.class)).hasSize(1);
     }
@@ -184,8 +184,8 @@ class ClusterCallerTest {
                 caller(clock, config -> config.patience(Duration.ofMillis(20)))) {
             assertThatThrownBy(() -> list(caller))
                     .hasMessageContaining("ListTopics did not succeed within 30000 ms")
-                    .hasMessageContaining("did not answer")
-                    .hasMessageContaining("has answered nothing on this connection");
+                    .hasMessageContaining("did not respond")
+                    .hasMessageContaining("has never responded on this connection");
         }
     }
 
@@ -458,7 +458,7 @@ class ClusterCallerTest {
             assertThatThrownBy(() -> caller.await(call)).hasMessageContaining("did not succeed");
         }
         assertThat(told)
-                .containsExactly("ListTopics does not succeed, trying for 29000 ms more: starting");
+                .containsExactly("ListTopics failed, retrying for another 29000 ms: starting");
     }
 
     private void awaitThreeMoreRequests() {

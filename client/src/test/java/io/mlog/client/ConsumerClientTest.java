@@ -279,7 +279,7 @@ class ConsumerClientTest {
         }
         try (ConsumerClient consumer = consumer(config -> config.partitions(0, 7))) {
             assertThatThrownBy(() -> consumer.poll(SOON))
-                    .hasMessage("t has partitions 0 to 0, not 7");
+                    .hasMessage("topic t has no partition 7: the highest partition number is 0");
         }
     }
 

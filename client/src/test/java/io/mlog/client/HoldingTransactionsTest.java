@@ -52,14 +52,16 @@ class HoldingTransactionsTest {
     @Test
     void oneThatACoordinatorMayKnowIsLeftAlone() throws IOException {
         assertThat(abort(() -> new ListTransactions.Response(List.of(), 0, List.of())))
-                .contains("no coordinator answered for partitions [0]");
+                .contains("no coordinator responded for partition [0]");
         assertThat(abort(() -> new ListTransactions.Response(List.of(), 3, ALL)))
-                .contains("has 3 more");
+                .contains("omitted 3 transactions");
         assertThat(
                         abort(() ->
                                 new ListTransactions.Response(
                                         List.of(status("PrepareCommit", ORDERS)), 0, ALL)))
-                .contains("It is committed, but its marker waits for orders-0", "--id 'the till'");
+                .contains(
+                        "The transaction is committed, but its marker has not been written to orders-0",
+                        "--id 'the till'");
     }
 
     @Test
@@ -97,7 +99,7 @@ class HoldingTransactionsTest {
                             }));
             assertThat(admin.listTransactions(false))
                     .asString()
-                    .contains("the till", "without DESCRIBE");
+                    .contains("the till", "requires DESCRIBE");
         }
     }
 
@@ -135,9 +137,9 @@ class HoldingTransactionsTest {
         assertThat(String.join(" ", Why.group(held, List.of(holding), 31_000)))
                 .contains(
                         "'the till'",
-                        "since 1970-01-01T00:00:01Z (30.0 s ago)",
+                        "started at offset 4 at 1970-01-01T00:00:01Z (30.0 s ago)",
                         "times out at 1970-01-01T00:01:01Z (in 30.0 s)")
-                .doesNotContain("does not poll");
+                .doesNotContain("is not polling");
     }
 
     private static TransactionStatus status(String state, TopicPartition partition) {

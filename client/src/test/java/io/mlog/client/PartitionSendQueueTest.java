@@ -253,7 +253,7 @@ class PartitionSendQueueTest {
         assertThat(failed(step)).containsExactly(a);
         assertThat(problem(step))
                 .hasMessage(
-                        "1 records were not acknowledged within 60000 ms, but may have been stored:"
+                        "1 record was not acknowledged within 60000 ms, but may have been stored:"
                                 + " 12 bytes are free")
                 .extracting(MlogException::code)
                 .isEqualTo(ErrorCode.DISK_FULL);

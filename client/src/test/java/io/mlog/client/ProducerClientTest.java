@@ -203,8 +203,8 @@ class ProducerClientTest {
             assertThat(late.join().offset()).isEqualTo(1);
             producer.flush();
         }
-        assertThat(notices.poll()).contains("t-0 cannot be written now, trying again");
-        assertThat(notices).contains("t-0 takes records again");
+        assertThat(notices.poll()).contains("cannot write to t-0, retrying");
+        assertThat(notices).contains("t-0 is accepting records again");
     }
 
     @Test
@@ -390,7 +390,7 @@ class ProducerClientTest {
                     .isInstanceOf(MlogException.class)
                     .hasMessageContaining("index 2");
             assertThatThrownBy(() -> producer.send(new TopicPartition("t", 1), NewRecord.of("x")))
-                    .hasMessage("t has partitions 0 to 0, not 1");
+                    .hasMessage("topic t has no partition 1: the highest partition number is 0");
         }
     }
 
@@ -429,7 +429,7 @@ class ProducerClientTest {
 
             assertThatThrownBy(inside::join)
                     .isInstanceOf(CompletionException.class)
-                    .hasMessageContaining("would wait for itself");
+                    .hasMessageContaining("would deadlock");
         }
     }
 

@@ -24,7 +24,7 @@ final class AclLine {
         Matcher words = FORM.matcher(line.strip());
         if (!words.matches()) {
             throw new IllegalArgumentException(
-                    "the ACL '%s' is refused: write allow or deny, a user, operations, and topic NAME, group NAME, transactional-id NAME or cluster"
+                    "invalid ACL '%s': expected allow or deny, a user, a list of operations, and then topic NAME, group NAME, transactional-id NAME or cluster"
                             .formatted(line));
         }
         ResourceType type =
@@ -54,7 +54,7 @@ final class AclLine {
                 .findAny()
                 .orElseThrow(() ->
                         new IllegalArgumentException(
-                                "an ACL has no operation '%s': give one of %s"
+                                "unknown ACL operation '%s': use one of %s"
                                         .formatted(word, List.of(Operation.values()))));
     }
 

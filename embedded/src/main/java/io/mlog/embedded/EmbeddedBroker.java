@@ -79,7 +79,7 @@ public final class EmbeddedBroker {
             return port;
         } catch (BindException e) {
             throw new IllegalStateException(
-                    "port %d is taken: stop what uses it, give another one, or none for a free one"
+                    "port %d is already in use: stop the process that uses it, choose another port, or omit the port to get a free one"
                             .formatted(port),
                     e);
         } catch (IOException e) {
@@ -158,8 +158,7 @@ public final class EmbeddedBroker {
         }
         if (failed) {
             Throwable why = failure.join();
-            throw new IllegalStateException(
-                    "broker %d could not go on: %s".formatted(id, why), why);
+            throw new IllegalStateException("broker %d failed: %s".formatted(id, why), why);
         }
     }
 
@@ -171,7 +170,7 @@ public final class EmbeddedBroker {
         List<String> lines = new ArrayList<>(log.lines());
         if (mostBytes - files.usedBytes() < TestSettings.RESERVE_BYTES + LARGE_BATCH_BYTES) {
             lines.add(
-                    "This broker has no room for more records: it may have %d MB of them, since the brokers of a test share a quarter of the heap. Give the tests a larger one by -Xmx."
+                    "This broker is out of space for records. Its limit is %d MB, because the brokers of a test share a quarter of the heap. Increase the heap of the test JVM with -Xmx."
                             .formatted(mostBytes >> 20));
         }
         return lines;

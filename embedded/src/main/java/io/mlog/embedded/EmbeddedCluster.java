@@ -57,12 +57,13 @@ public final class EmbeddedCluster {
         Optional<TopicImage> found = image.topic(topic);
         if (found.isEmpty()) {
             throw new IllegalArgumentException(
-                    "there is no topic '%s': begin with it, or write to it first".formatted(topic));
+                    "topic '%s' does not exist: create it at startup, or produce to it first"
+                            .formatted(topic));
         }
         List<PartitionImage> all = found.get().partitions();
         if (partition < 0 || partition >= all.size()) {
             throw new IllegalArgumentException(
-                    "topic '%s' has no partition %d: give 0 to %d"
+                    "topic '%s' has no partition %d: the highest partition number is %d"
                             .formatted(topic, partition, all.size() - 1));
         }
         return all.get(partition);
@@ -73,7 +74,7 @@ public final class EmbeddedCluster {
             return Optional.empty();
         }
         String why =
-                "partition %d of '%s' has no leader: restart the brokers that have all its records, %s"
+                "partition %d of '%s' has no leader: restart its last in-sync replicas, %s"
                         .formatted(partition.partition(), topic, partition.lastSet());
         if (running(partition.replicas()).isEmpty()) {
             throw new IllegalStateException(why);
@@ -104,7 +105,7 @@ public final class EmbeddedCluster {
             return Optional.empty();
         }
         String behind =
-                "partition %d of '%s' is in sync on brokers %s, and %s run: their log() may say why"
+                "partition %d of '%s' has the ISR %s, but its running replicas are %s: check the log() of these brokers"
                         .formatted(partition.partition(), topic, partition.isr(), running);
         return Optional.of(whyNotLed(topic, partition).orElse(behind));
     }
@@ -124,13 +125,14 @@ public final class EmbeddedCluster {
                 return image;
             }
             if (System.nanoTime() - deadline > 0) {
-                throw new IllegalStateException("after %d s %s".formatted(WAIT_SECONDS, why.get()));
+                throw new IllegalStateException(
+                        "timed out after %d s: %s".formatted(WAIT_SECONDS, why.get()));
             }
             try {
                 Thread.sleep(LOOK_MS);
             } catch (InterruptedException e) {
                 Thread.currentThread().interrupt();
-                throw new IllegalStateException("interrupted while " + why.get(), e);
+                throw new IllegalStateException("interrupted while waiting: " + why.get(), e);
             }
         }
     }

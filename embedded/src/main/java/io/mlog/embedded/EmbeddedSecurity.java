@@ -51,7 +51,7 @@ public final class EmbeddedSecurity {
     private void addUser(String user, String password) {
         if (password.isEmpty()) {
             throw new IllegalArgumentException(
-                    "user '" + user + "' has an empty password: give one");
+                    "user '" + user + "' has an empty password: specify a password");
         }
         for (ScramMechanism mechanism : ScramMechanism.values()) {
             byte[] salt = ScramMechanism.randomText().getBytes(UTF_8);
@@ -99,16 +99,16 @@ public final class EmbeddedSecurity {
                     certificates
                             .orElseThrow(() ->
                                     new IllegalArgumentException(
-                                            "the certificate of "
+                                            "a client certificate for "
                                                     + user
-                                                    + " needs brokers with tls"))
+                                                    + " requires TLS: start the brokers with tls"))
                             .client(user.substring("CN=".length())));
             return settings;
         }
         String password = passwords.get(user);
         if (password == null) {
             throw new IllegalArgumentException(
-                    "the brokers began without a user '%s': give one of %s"
+                    "the brokers were started without the user '%s': use one of %s"
                             .formatted(user, passwords.keySet()));
         }
         Map<String, String> settings = transport("SASL_");

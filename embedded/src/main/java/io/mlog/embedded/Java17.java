@@ -175,7 +175,7 @@ public final class Java17 {
         try {
             return InetAddress.getByName(address);
         } catch (UnknownHostException e) {
-            throw new IllegalArgumentException("'" + address + "' is no IP address", e);
+            throw new IllegalArgumentException("'" + address + "' is not an IP address", e);
         }
     }
 

@@ -64,6 +64,6 @@ record TestCertificates(Authority authority, Path ca, Path node) {
 
     private static IllegalStateException failed(IOException cause) {
         return new IllegalStateException(
-                "no certificate for the test: " + cause.getMessage(), cause);
+                "cannot create a test certificate: " + cause.getMessage(), cause);
     }
 }

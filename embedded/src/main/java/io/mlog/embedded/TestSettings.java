@@ -75,16 +75,16 @@ final class TestSettings {
 
     private static String checked(String name) {
         if (name.equals("rpc-port")) {
-            throw new IllegalArgumentException("rpc-port is no setting here: use port(…)");
+            throw new IllegalArgumentException("rpc-port cannot be set as a setting: use port(…)");
         }
         if (FIXED.contains(name)) {
             throw new IllegalArgumentException(
                     name
-                            + " cannot be chosen: the brokers of a test are in memory, on 127.0.0.1, and find each other");
+                            + " cannot be set: test brokers keep their data in memory, listen on 127.0.0.1 and discover each other automatically");
         }
         if (Settings.named(name).isEmpty()) {
             throw new IllegalArgumentException(
-                    "a broker has no setting '%s': docs/reference/settings.md of mlog lists them"
+                    "unknown broker setting '%s': see docs/reference/settings.md in the mlog manual"
                             .formatted(name));
         }
         return name;

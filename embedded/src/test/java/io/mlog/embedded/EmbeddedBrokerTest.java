@@ -29,7 +29,7 @@ class EmbeddedBrokerTest {
                                 "linger.ms", "0"),
                         new ByteArraySerializer(),
                         new ByteArraySerializer())) {
-            assertThat(broker.log()).noneMatch(line -> line.contains("no room for more records"));
+            assertThat(broker.log()).noneMatch(line -> line.contains("out of space for records"));
 
             assertThatThrownBy(
                             () -> {
@@ -42,7 +42,7 @@ class EmbeddedBrokerTest {
             assertThat(broker.log())
                     .last()
                     .asString()
-                    .contains("no room for more records", "6 MB", "-Xmx");
+                    .contains("out of space for records", "6 MB", "-Xmx");
         } finally {
             broker.stop();
         }

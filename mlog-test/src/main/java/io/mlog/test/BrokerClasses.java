@@ -42,14 +42,14 @@ final class BrokerClasses extends ClassLoader {
             URLConnection place = self == null ? null : self.openConnection();
             if (!(place instanceof JarURLConnection inJar)) {
                 throw new IllegalStateException(
-                        "mlog-test runs from its jar, which has the broker inside, and not from "
+                        "mlog-test must be loaded from its jar, which contains the broker, but was loaded from "
                                 + self);
             }
             // An own one, which nobody else can close.
             inJar.setUseCaches(false);
             jar = inJar.getJarFile();
         } catch (IOException e) {
-            throw new UncheckedIOException("the jar of mlog-test cannot be read", e);
+            throw new UncheckedIOException("cannot read the mlog-test jar", e);
         }
     }
 
@@ -96,7 +96,7 @@ final class BrokerClasses extends ClassLoader {
         } catch (InvocationTargetException e) {
             throw known(e.getCause());
         } catch (ReflectiveOperationException e) {
-            throw new IllegalStateException("the jar of mlog-test is damaged: " + e, e);
+            throw new IllegalStateException("the mlog-test jar is corrupt: " + e, e);
         } finally {
             thread.setContextClassLoader(before);
         }

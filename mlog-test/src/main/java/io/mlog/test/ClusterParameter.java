@@ -17,7 +17,7 @@ final class ClusterParameter implements ParameterResolver {
         MlogCluster cluster = MlogExtension.clusterOf(context);
         if (cluster.brokers().size() == 1) {
             throw new ParameterResolutionException(
-                    "this test has one broker: write @MlogTest(brokers = 3), or ask for a MlogBroker");
+                    "this test has only one broker: use @MlogTest(brokers = 3), or declare a MlogBroker parameter");
         }
         return cluster;
     }

@@ -7,8 +7,8 @@ import java.util.Map;
 import java.util.Optional;
 
 /**
- * A broker in this JVM that speaks Kafka's protocol, on a port of 127.0.0.1, with its records in
- * memory. Every test can have its own:
+ * A Kafka-compatible broker that runs in this JVM, listens on 127.0.0.1 and keeps its records in
+ * memory. Each test can start its own:
  *
  * <pre>{@code
  * try (var kafka = MlogBroker.start()) {
@@ -16,7 +16,7 @@ import java.util.Optional;
  * }
  * }</pre>
  *
- * <p>It is alone, or one of a {@link MlogCluster}. Any thread.
+ * <p>A broker is either standalone or part of a {@link MlogCluster}. Thread-safe.
  */
 public final class MlogBroker implements AutoCloseable {
     private final Engine engine;
@@ -31,17 +31,17 @@ public final class MlogBroker implements AutoCloseable {
         port = engine.start();
     }
 
-    /** Starts an empty broker on a free port; a topic is created when a client first names it. */
+    /** Starts an empty broker on a free port. Topics are created automatically on first use. */
     public static MlogBroker start() {
         return with().start();
     }
 
-    /** What a broker begins with, in place of the defaults. */
+    /** Returns a builder for a broker or cluster with custom topics, settings or security. */
     public static Builder with() {
         return new Builder();
     }
 
-    /** The choices for a broker, or for all of a cluster. One thread. */
+    /** The options for a broker, or for every broker of a cluster. Not thread-safe. */
     public static final class Builder {
         private static final int MOST_BROKERS = 9;
         private static final int LAST_PORT = 65535;
@@ -55,42 +55,45 @@ public final class MlogBroker implements AutoCloseable {
 
         private Builder() {}
 
-        /** Begins with a topic of one partition. */
+        /** Creates a topic with one partition at startup. */
         public Builder topic(String name) {
             return topic(name, 1);
         }
 
-        /** Begins with a topic. */
+        /** Creates a topic at startup. */
         public Builder topic(String name, int partitions) {
             if (partitions < 1) {
                 throw new IllegalArgumentException(
-                        "topic '%s' has %d partitions: give at least 1"
+                        "topic '%s' cannot have %d partitions: specify at least 1"
                                 .formatted(name, partitions));
             }
             topics.put(name, partitions);
             return this;
         }
 
-        /** Listens on this port and no other; further brokers of a cluster on the next ones. */
+        /** Listens on a fixed port. The other brokers of a cluster use the following ports. */
         public Builder port(int fixed) {
             if (fixed < 1 || fixed > LAST_PORT) {
                 throw new IllegalArgumentException(
-                        "port %d does not exist: give 1 to 65535, or none for a free one"
+                        "invalid port %d: use 1 to 65535, or omit the port to get a free one"
                                 .formatted(fixed));
             }
             port = fixed;
             return this;
         }
 
-        /** Takes TLS only, with a certificate that {@link MlogBroker#clientSettings()} trusts. */
+        /**
+         * Accepts only TLS connections, with a certificate that {@link MlogBroker#clientSettings()}
+         * trusts.
+         */
         public Builder tls() {
             tls = true;
             return this;
         }
 
         /**
-         * Begins with a user for SCRAM and PLAIN. Everybody has to log in then; {@code admin} may
-         * do everything.
+         * Creates a user for SCRAM and PLAIN at startup. All clients must then authenticate. The
+         * user {@code admin} has all permissions.
          */
         public Builder user(String name, String password) {
             users.put(name, password);
@@ -98,17 +101,17 @@ public final class MlogBroker implements AutoCloseable {
         }
 
         /**
-         * Begins with an ACL, and refuses whatever none allows.
+         * Creates an ACL at startup. Every operation that no ACL allows is then denied.
          *
-         * @param rule such as {@code allow alice read,write topic orders}, {@code deny * read group
-         *     team-*} or {@code allow CN=shop describe cluster}
+         * @param rule for example {@code allow alice read,write topic orders}, {@code deny * read
+         *     group team-*} or {@code allow CN=shop describe cluster}
          */
         public Builder acl(String rule) {
             acls.add(rule);
             return this;
         }
 
-        /** Sets one of mlog's settings for brokers, such as {@code default-partitions}. */
+        /** Sets an mlog broker setting, such as {@code default-partitions}. */
         public Builder setting(String name, String value) {
             settings.put(name, value);
             return this;
@@ -117,28 +120,30 @@ public final class MlogBroker implements AutoCloseable {
         /**
          * Starts the broker.
          *
-         * @throws IllegalArgumentException when a topic or a setting is refused
-         * @throws IllegalStateException when the port is taken
+         * @throws IllegalArgumentException if a topic or setting is invalid
+         * @throws IllegalStateException if the port is in use
          */
         public MlogBroker start() {
             return startCluster(1).broker(1);
         }
 
         /**
-         * Starts 1 to 9 brokers as a cluster. Its topics have a replica on each, three at most.
+         * Starts a cluster of 1 to 9 brokers. The default replication factor is the number of
+         * brokers, up to 3.
          *
-         * @throws IllegalArgumentException when the number, a topic or a setting is refused
-         * @throws IllegalStateException when a port is taken
+         * @throws IllegalArgumentException if the number of brokers, a topic or a setting is
+         *     invalid
+         * @throws IllegalStateException if a port is in use
          */
         public MlogCluster startCluster(int brokers) {
             if (brokers < 1 || brokers > MOST_BROKERS) {
                 throw new IllegalArgumentException(
-                        "a cluster cannot have %d brokers: give 1 to %d"
+                        "a cluster cannot have %d brokers: specify 1 to %d"
                                 .formatted(brokers, MOST_BROKERS));
             }
             if (port + brokers - 1 > LAST_PORT) {
                 throw new IllegalArgumentException(
-                        "there are no %d ports from %d on: give a lower one, or none for free ones"
+                        "%d consecutive ports starting at %d would exceed 65535: use a lower port, or omit the port to get free ones"
                                 .formatted(brokers, port));
             }
             SecurityEngine security = BrokerClasses.newSecurity(tls, users, acls);
@@ -150,27 +155,27 @@ public final class MlogBroker implements AutoCloseable {
         }
     }
 
-    /** The number that clients know it by: 1, or its place in its cluster. */
+    /** The broker ID. IDs start at 1. */
     public int id() {
         return id;
     }
 
-    /** The address for the clients' setting {@code bootstrap.servers}. */
+    /** The address to use as {@code bootstrap.servers}. */
     public String bootstrapServers() {
         return "127.0.0.1:" + port;
     }
 
     /**
-     * Address, TLS and login for a Kafka client that may do everything, in a new map that takes
-     * more.
+     * Returns a new, modifiable map of Kafka client settings: the address, TLS and credentials with
+     * all permissions.
      */
     public Map<String, Object> clientSettings() {
         return security.clientSettings(bootstrapServers(), Optional.empty());
     }
 
     /**
-     * The same as a user that the broker began with; a name such as {@code CN=shop} gets a client
-     * certificate.
+     * Like {@link #clientSettings()}, for a user created at startup. A name such as {@code CN=shop}
+     * gets a client certificate instead.
      */
     public Map<String, Object> clientSettings(String user) {
         return security.clientSettings(bootstrapServers(), Optional.of(user));
@@ -182,40 +187,41 @@ public final class MlogBroker implements AutoCloseable {
     }
 
     /**
-     * Stops the broker as an operator would: in a cluster it hands its partitions over first.
-     * Clients of a broker alone see an outage until {@link #restart}.
+     * Shuts the broker down gracefully. In a cluster, it first transfers the leadership of its
+     * partitions. Clients of a standalone broker see an outage until {@link #restart}.
      */
     public void stop() {
         engine.stop();
     }
 
     /**
-     * Ends the broker as {@code kill -9} would: what it had acknowledged is there afterwards, and
-     * nothing that it was about to do. Clients see an outage until {@link #restart}, or until other
-     * brokers of its cluster have taken over.
+     * Simulates {@code kill -9}. Acknowledged writes are kept, and pending work is discarded.
+     * Clients see an outage until {@link #restart}, or until other brokers in the cluster take
+     * over.
      */
     public void kill() {
         engine.kill();
     }
 
     /**
-     * Goes on after {@link #stop} or {@link #kill}, with the same port, topics, records and
-     * consumer groups. A broker that runs is stopped first.
+     * Restarts the broker after {@link #stop} or {@link #kill}, with the same port, topics, records
+     * and consumer groups. A running broker is stopped first.
      */
     public void restart() {
         engine.stop();
         engine.start();
     }
 
-    /** The last lines that the broker has logged. It prints nothing by itself. */
+    /** The most recent lines of the broker's log. The broker does not print them. */
     public List<String> log() {
         return engine.log();
     }
 
     /**
-     * Stops the broker for good and frees its port.
+     * Stops the broker permanently and frees its port.
      *
-     * @throws IllegalStateException when it had failed during the test, with the reason
+     * @throws IllegalStateException if the broker failed during the test; the message gives the
+     *     reason
      */
     @Override
     public void close() {

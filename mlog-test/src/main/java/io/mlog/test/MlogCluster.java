@@ -7,7 +7,7 @@ import java.util.Optional;
 import java.util.stream.Collectors;
 
 /**
- * Several brokers in this JVM that copy each other's records, and take over when one is away:
+ * A cluster of brokers in this JVM, with replication and leader failover:
  *
  * <pre>{@code
  * try (var kafka = MlogBroker.with().topic("orders").startCluster(3)) {
@@ -16,7 +16,7 @@ import java.util.stream.Collectors;
  * }
  * }</pre>
  *
- * <p>Their metadata is kept once, in this JVM, and needs no majority of them. Any thread.
+ * <p>The brokers share one in-memory copy of the metadata, so no quorum is needed. Thread-safe.
  */
 public final class MlogCluster implements AutoCloseable {
     private final ClusterEngine engine;
@@ -39,64 +39,67 @@ public final class MlogCluster implements AutoCloseable {
         }
     }
 
-    /** Starts empty brokers on free ports; {@link MlogBroker#with} has the choices. */
+    /** Starts empty brokers on free ports. Use {@link MlogBroker#with} for more options. */
     public static MlogCluster start(int brokers) {
         return MlogBroker.with().startCluster(brokers);
     }
 
-    /** The addresses of all brokers, for the clients' setting {@code bootstrap.servers}. */
+    /** The addresses of all brokers, to use as {@code bootstrap.servers}. */
     public String bootstrapServers() {
         return brokers.stream().map(MlogBroker::bootstrapServers).collect(Collectors.joining(","));
     }
 
-    /** As {@link MlogBroker#clientSettings()}, with the addresses of all. */
+    /** Like {@link MlogBroker#clientSettings()}, with the addresses of all brokers. */
     public Map<String, Object> clientSettings() {
         return security.clientSettings(bootstrapServers(), Optional.empty());
     }
 
-    /** As {@link MlogBroker#clientSettings(String)}, with the addresses of all. */
+    /** Like {@link MlogBroker#clientSettings(String)}, with the addresses of all brokers. */
     public Map<String, Object> clientSettings(String user) {
         return security.clientSettings(bootstrapServers(), Optional.of(user));
     }
 
-    /** All brokers, whether they run or not, in the order of their ids. */
+    /** All brokers, running or stopped, sorted by ID. */
     public List<MlogBroker> brokers() {
         return List.copyOf(brokers);
     }
 
-    /** The broker that clients know by this id, from 1. */
+    /** The broker with this ID. IDs start at 1. */
     public MlogBroker broker(int id) {
         if (id < 1 || id > brokers.size()) {
             throw new IllegalArgumentException(
-                    "there is no broker %d: give 1 to %d".formatted(id, brokers.size()));
+                    "broker %d does not exist: use an ID from 1 to %d"
+                            .formatted(id, brokers.size()));
         }
         return brokers.get(id - 1);
     }
 
     /**
-     * The running broker that leads a partition. Waits while one is elected.
+     * Returns the running leader of a partition, waiting for an election if necessary.
      *
-     * @throws IllegalArgumentException when there is no such partition
-     * @throws IllegalStateException when no broker with a replica runs, or none leads after 30 s
+     * @throws IllegalArgumentException if the partition does not exist
+     * @throws IllegalStateException if no broker with a replica is running, or no leader is elected
+     *     within 30 s
      */
     public MlogBroker leaderOf(String topic, int partition) {
         return broker(engine.leaderOf(topic, partition));
     }
 
     /**
-     * Waits until the replicas on all running brokers are in sync, and no others: after the restart
-     * of one broker, the next one can go then.
+     * Waits until the ISR of every partition consists of exactly the replicas on running brokers.
+     * Call it after restarting one broker and before stopping the next.
      *
-     * @throws IllegalStateException after 30 s, with a partition that is not
+     * @throws IllegalStateException after 30 s; the message names a partition that is not in sync
      */
     public void awaitInSync() {
         engine.awaitInSync();
     }
 
     /**
-     * Stops all brokers for good and frees their ports.
+     * Stops all brokers permanently and frees their ports.
      *
-     * @throws IllegalStateException when one had failed during the test, with the reason
+     * @throws IllegalStateException if a broker failed during the test; the message gives the
+     *     reason
      */
     @Override
     public void close() {

@@ -15,8 +15,9 @@ import org.junit.jupiter.api.extension.ParameterResolver;
 import org.junit.jupiter.api.extension.TestInstancePostProcessor;
 
 /**
- * What JUnit runs for {@link MlogTest}. Whatever is started or set is in the store of the context
- * that it is for, which JUnit closes. Written for JUnit 5 and 6: hence what is deprecated in 6.
+ * The JUnit extension behind {@link MlogTest}. Brokers and system properties are registered in the
+ * store of their extension context, so JUnit cleans them up. The extension supports JUnit 5 and 6,
+ * and therefore uses methods that are deprecated in JUnit 6.
  */
 @SuppressWarnings("deprecation")
 public final class MlogExtension
@@ -62,7 +63,7 @@ public final class MlogExtension
         }
     }
 
-    /** For JUnit. */
+    /** Called by JUnit. */
     public MlogExtension() {}
 
     @Override
@@ -70,7 +71,10 @@ public final class MlogExtension
         tellApplication(tests);
     }
 
-    /** A class with one instance for all of its tests has it before {@link #beforeAll}. */
+    /**
+     * With the per-class lifecycle, JUnit creates the test instance before it calls {@link
+     * #beforeAll}.
+     */
     @Override
     public void postProcessTestInstance(Object instance, ExtensionContext tests) {
         tellApplication(tests);
@@ -112,7 +116,7 @@ public final class MlogExtension
         List<MlogBroker> brokers = clusterOf(context).brokers();
         if (brokers.size() > 1) {
             throw new ParameterResolutionException(
-                    "this test has %d brokers: ask for a MlogCluster, which has them"
+                    "this test has %d brokers: declare a MlogCluster parameter instead of a MlogBroker"
                             .formatted(brokers.size()));
         }
         return brokers.get(0);
@@ -129,14 +133,14 @@ public final class MlogExtension
                 .cluster();
     }
 
-    /** Prints what the brokers of a failed test have to say. */
+    /** Prints the broker logs if the test failed. */
     @Override
     public void afterEach(ExtensionContext test) {
         Running running = test.getStore(OURS).get(Running.class, Running.class);
         if (running != null && test.getExecutionException().isPresent()) {
             for (MlogBroker broker : running.cluster().brokers()) {
                 System.err.printf(
-                        "%s failed; its broker on %s said:%n  %s%n",
+                        "%s failed; log of the broker at %s:%n  %s%n",
                         test.getDisplayName(),
                         broker.bootstrapServers(),
                         String.join(System.lineSeparator() + "  ", broker.log()));

@@ -9,9 +9,10 @@ import java.lang.annotation.Target;
 import org.junit.jupiter.api.extension.ExtendWith;
 
 /**
- * Gives the tests of a JUnit class a {@link MlogBroker} as a parameter. What asks for one decides
- * how long it lives: a test, {@code @BeforeEach} and {@code @AfterEach} have an empty one of their
- * own; one that {@code @BeforeAll} or the constructor asks for is the whole class's.
+ * Injects a {@link MlogBroker} as a parameter into the tests of a JUnit class. Where the parameter
+ * is declared determines the broker's lifetime. A test method, with its {@code @BeforeEach} and
+ * {@code @AfterEach} methods, gets its own empty broker. A broker injected into {@code @BeforeAll}
+ * or the constructor is shared by the whole class.
  *
  * <p>When a test fails, the log of its broker is printed.
  */
@@ -21,30 +22,38 @@ import org.junit.jupiter.api.extension.ExtendWith;
 @Target(ElementType.TYPE)
 @ExtendWith({MlogExtension.class, ClusterParameter.class})
 public @interface MlogTest {
-    /** Topics to begin with: {@code "orders"}, or {@code "orders:3"} with three partitions. */
+    /**
+     * Topics to create at startup: {@code "orders"}, or {@code "orders:3"} for three partitions.
+     */
     String[] topics() default {};
 
-    /** How many brokers there are. With more than one the parameter is a {@link MlogCluster}. */
+    /**
+     * The number of brokers. With more than one, declare the parameter as a {@link MlogCluster}.
+     */
     int brokers() default 1;
 
-    /** Whether they take TLS only; clients then need {@link MlogBroker#clientSettings()}. */
+    /**
+     * Whether the brokers accept only TLS. Clients must then use {@link
+     * MlogBroker#clientSettings()}.
+     */
     boolean tls() default false;
 
     /**
-     * Users to begin with, each as {@code "NAME:PASSWORD"}; see {@link MlogBroker.Builder#user}.
+     * Users to create at startup, each as {@code "NAME:PASSWORD"}; see {@link
+     * MlogBroker.Builder#user}.
      */
     String[] users() default {};
 
-    /** ACLs to begin with; see {@link MlogBroker.Builder#acl}. */
+    /** ACLs to create at startup; see {@link MlogBroker.Builder#acl}. */
     String[] acls() default {};
 
     /**
-     * A system property that has the broker's address before the class's application starts, such
-     * as {@code spring.kafka.bootstrap-servers}.
+     * A system property to set to the broker's address before the application starts, such as
+     * {@code spring.kafka.bootstrap-servers}.
      *
-     * <p>Write this annotation above the framework's. Frameworks keep an application from one test
-     * class to the next. So there is one broker then for all classes with the same topics, brokers
-     * and property, until the JVM ends.
+     * <p>Put this annotation above the framework's annotation. Frameworks reuse an application
+     * across test classes, so all classes with the same topics, brokers and property share one
+     * broker until the JVM exits.
      */
     String property() default "";
 }

@@ -50,7 +50,7 @@ record WantedBroker(
         int colon = user.indexOf(':');
         if (colon < 0) {
             throw new IllegalArgumentException(
-                    "@MlogTest(users = \"%s\"): write NAME:PASSWORD".formatted(user));
+                    "@MlogTest(users = \"%s\"): expected NAME:PASSWORD".formatted(user));
         }
         broker.user(user.substring(0, colon), user.substring(colon + 1));
     }
@@ -60,7 +60,7 @@ record WantedBroker(
             return Integer.parseInt(topic.substring(colon + 1));
         } catch (NumberFormatException e) {
             throw new IllegalArgumentException(
-                    "@MlogTest(topics = \"%s\"): write NAME or NAME:PARTITIONS".formatted(topic),
+                    "@MlogTest(topics = \"%s\"): expected NAME or NAME:PARTITIONS".formatted(topic),
                     e);
         }
     }

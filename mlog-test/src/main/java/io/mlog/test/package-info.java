@@ -1,7 +1,7 @@
 /**
- * A real broker inside a JVM test, for everything that speaks Kafka's protocol: {@link
- * io.mlog.test.MlogBroker}, and for JUnit {@link io.mlog.test.MlogTest}. Imports nothing of mlog;
- * the broker is behind a class loader.
+ * A real Kafka-compatible broker for JVM tests. Use {@link io.mlog.test.MlogBroker} directly, or
+ * {@link io.mlog.test.MlogTest} with JUnit. This package imports no other mlog package; the broker
+ * runs in its own class loader.
  */
 @NullMarked
 package io.mlog.test;

@@ -80,7 +80,7 @@ class MlogBrokerTest {
             assertThatThrownBy(() -> MlogBroker.with().port(port).start())
                     .isInstanceOf(IllegalStateException.class)
                     .hasMessage(
-                            "port %d is taken: stop what uses it, give another one, or none for a free one"
+                            "port %d is already in use: stop the process that uses it, choose another port, or omit the port to get a free one"
                                     .formatted(port));
         }
     }
@@ -93,7 +93,7 @@ class MlogBrokerTest {
         refused(MlogBroker.with().topic("or ders"), "topic 'or ders' cannot be created");
         refused(MlogBroker.with().setting("default-partition", "3"), "'default-partition'");
         refused(MlogBroker.with().setting("default-partitions", "many"), "many");
-        refused(MlogBroker.with().setting("data-dir", "/srv"), "data-dir cannot be chosen");
+        refused(MlogBroker.with().setting("data-dir", "/srv"), "data-dir cannot be set");
         refused(MlogBroker.with().setting("rpc-port", "9092"), "use port(…)");
     }
 

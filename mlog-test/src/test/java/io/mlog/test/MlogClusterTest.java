@@ -146,7 +146,7 @@ class MlogClusterTest {
         try (ServerSocket taken = portBehindAFreeOne()) {
             first = taken.getLocalPort() - 1;
             assertThatThrownBy(() -> MlogBroker.with().port(first).startCluster(2))
-                    .hasMessageStartingWith("port %d is taken", first + 1);
+                    .hasMessageStartingWith("port %d is already in use", first + 1);
         }
         try (MlogCluster kafka = MlogBroker.with().port(first).startCluster(2)) {
             assertThat(kafka.bootstrapServers())
@@ -171,12 +171,14 @@ class MlogClusterTest {
 
     @Test
     void whatCannotBeIsRefusedInTheWordsOfThisApi() {
-        refused(() -> MlogCluster.start(0), "cannot have 0 brokers: give 1 to 9");
+        refused(() -> MlogCluster.start(0), "cannot have 0 brokers: specify 1 to 9");
         refused(() -> MlogCluster.start(10), "cannot have 10 brokers");
-        refused(() -> MlogBroker.with().port(65535).startCluster(2), "no 2 ports from 65535 on");
+        refused(
+                () -> MlogBroker.with().port(65535).startCluster(2),
+                "2 consecutive ports starting at 65535 would exceed");
         try (MlogCluster kafka = threeWithOrders()) {
-            refused(() -> kafka.broker(0), "no broker 0: give 1 to 3");
-            refused(() -> kafka.leaderOf("bills", 0), "no topic 'bills'");
+            refused(() -> kafka.broker(0), "broker 0 does not exist: use an ID from 1 to 3");
+            refused(() -> kafka.leaderOf("bills", 0), "topic 'bills' does not exist");
             refused(() -> kafka.leaderOf("orders", 1), "no partition 1");
         }
     }

@@ -132,8 +132,8 @@ class MlogExtensionTest {
         assertThat(ran.getFailures())
                 .map(failure -> failure.getException().getMessage())
                 .containsExactlyInAnyOrder(
-                        "this test has 3 brokers: ask for a MlogCluster, which has them",
-                        "this test has one broker: write @MlogTest(brokers = 3), or ask for a MlogBroker");
+                        "this test has 3 brokers: declare a MlogCluster parameter instead of a MlogBroker",
+                        "this test has only one broker: use @MlogTest(brokers = 3), or declare a MlogBroker parameter");
     }
 
     /** Starts the application when Spring would. */
@@ -196,7 +196,9 @@ class MlogExtensionTest {
             System.setErr(before);
         }
         assertThat(printed.toString(StandardCharsets.UTF_8))
-                .contains("fails(MlogBroker) failed; its broker on 127.0.0.1:", "is in service")
+                .contains(
+                        "fails(MlogBroker) failed; log of the broker at 127.0.0.1:",
+                        "is in service")
                 .doesNotContain("works(MlogBroker)");
     }
 }

@@ -48,7 +48,7 @@ class SecureBrokersTest {
             assertThatThrownBy(() -> kafka.clientSettings("bob"))
                     .hasMessageContaining("[admin, alice]");
             assertThatThrownBy(() -> kafka.clientSettings("CN=bob"))
-                    .hasMessageContaining("needs brokers with tls");
+                    .hasMessageContaining("requires TLS: start the brokers with tls");
         }
     }
 
@@ -63,9 +63,9 @@ class SecureBrokersTest {
     @Test
     void aMistakeIsRefusedWithItsRemedy() {
         Map.of(
-                        "write allow or deny",
+                        "expected allow or deny",
                         MlogBroker.with().acl("alice may read"),
-                        "no operation 'fly'",
+                        "unknown ACL operation 'fly'",
                         MlogBroker.with().acl("allow alice fly cluster"),
                         "empty password",
                         MlogBroker.with().user("alice", ""),

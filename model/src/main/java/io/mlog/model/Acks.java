@@ -1,14 +1,14 @@
 package io.mlog.model;
 
-/** What a producer waits for. */
+/** The acknowledgement that a producer waits for. */
 public enum Acks {
-    /** Nothing: no reply is sent. */
+    /** The producer does not wait, and the broker sends no response. */
     NONE,
-    /** The leader's append to its own log. */
+    /** The producer waits until the leader has appended the batch to its log. */
     LEADER,
     /**
-     * The high watermark passing the batch: with {@code --flush=group}, on disk on every in-sync
-     * replica.
+     * The producer waits until the high watermark passes the batch. With {@code --flush=group}, the
+     * batch is then on disk on every in-sync replica.
      */
     ALL
 }

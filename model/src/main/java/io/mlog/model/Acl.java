@@ -3,11 +3,11 @@ package io.mlog.model;
 import java.util.Comparator;
 
 /**
- * A rule that allows or denies one operation. The constructor refuses a rule that could never
- * match, with {@link MlogException} INVALID_REQUEST.
+ * A rule that allows or denies one operation. The constructor throws {@link MlogException}
+ * INVALID_REQUEST for a rule that could never match.
  *
- * @param name of the resource; {@link #ANY} for all of the type
- * @param prefixed whether it holds for all names that begin with {@code name}
+ * @param name the resource name, or {@link #ANY} for every resource of the type
+ * @param prefixed whether the rule applies to all names that start with {@code name}
  * @param principal {@code User:NAME}, or {@link #ANY_USER}
  * @param host {@link #ANY}, an IP address, or a range such as {@code 10.0.0.0/8}
  */
@@ -23,7 +23,7 @@ public record Acl(
     /** Every name, or every host. */
     public static final String ANY = "*";
 
-    /** Everybody, logged in or not. */
+    /** Every principal, authenticated or not. */
     public static final String ANY_USER = Principals.ofUser(ANY);
 
     private static final int MAX_LENGTH = 512;
@@ -45,12 +45,12 @@ public record Acl(
         }
         if (!host.equals(ANY) && AddressRange.parse(host).isEmpty()) {
             throw invalid(
-                    "the host '%s' is none of *, an IP address, or a range such as 10.0.0.0/8"
+                    "invalid host '%s': use *, an IP address, or a range such as 10.0.0.0/8"
                             .formatted(host));
         }
         if (resourceType == ResourceType.CLUSTER && !name.equals(ResourceType.CLUSTER_NAME)) {
             throw invalid(
-                    "the cluster is named %s in ACLs, not '%s'"
+                    "the cluster resource in an ACL must be named %s, not '%s'"
                             .formatted(ResourceType.CLUSTER_NAME, name));
         }
     }
@@ -58,7 +58,7 @@ public record Acl(
     private static void bounded(String what, String text) {
         if (text.isEmpty() || text.length() > MAX_LENGTH) {
             throw invalid(
-                    "the %s of an ACL has %d characters, 1 to %d are allowed"
+                    "the %s of an ACL has %d characters, but must have between 1 and %d"
                             .formatted(what, text.length(), MAX_LENGTH));
         }
     }

@@ -6,10 +6,10 @@ import java.util.Set;
 import java.util.regex.Pattern;
 
 /**
- * A network address as people write it.
+ * A host and port.
  *
- * @param host a name or an IP address, without brackets
- * @param port 0 to 65535; 0 only where a free port is asked for
+ * @param host a host name or an IP address, without brackets
+ * @param port 0 to 65535; 0 is used only to request a free port
  */
 public record HostPort(String host, int port) {
     /** Schemes of a connection without encryption or login. */
@@ -22,7 +22,11 @@ public record HostPort(String host, int port) {
         Objects.requireNonNull(host);
         if (host.isEmpty() || port < 0 || port > 65535) {
             throw new IllegalArgumentException(
-                    "'" + host + "' port " + port + " is not an address (port 0 to 65535)");
+                    "invalid address with host '"
+                            + host
+                            + "' and port "
+                            + port
+                            + ": the host must not be empty and the port must be between 0 and 65535");
         }
     }
 
@@ -48,8 +52,8 @@ public record HostPort(String host, int port) {
     }
 
     /**
-     * Reads an address as people type it or copy it from elsewhere: as {@link #parse} does, and
-     * with a scheme such as {@code PLAINTEXT://} before it or a slash after it.
+     * Parses an address entered by a user. Accepts the forms of {@link #parse}, optionally with a
+     * scheme such as {@code PLAINTEXT://} and a trailing slash.
      *
      * @throws IllegalArgumentException with the text, the cause and the expected form
      */
@@ -60,7 +64,7 @@ public record HostPort(String host, int port) {
             String bare = address.substring(scheme + 3);
             if (!PLAIN.contains(address.substring(0, scheme).toLowerCase(Locale.ROOT))) {
                 throw new IllegalArgumentException(
-                        "'%s' asks for %s, but TLS and login have settings of their own: write %s"
+                        "'%s' has the scheme %s, but TLS and authentication are configured with separate settings: use %s"
                                 .formatted(text, address.substring(0, scheme), bare));
             }
             address = bare.endsWith("/") ? bare.substring(0, bare.length() - 1) : bare;
@@ -72,7 +76,7 @@ public record HostPort(String host, int port) {
         return parsed;
     }
 
-    /** Whether the host stands for every address of a machine: to listen on, not to connect to. */
+    /** Whether the host is a wildcard address, which can be listened on but not connected to. */
     public static boolean isEveryAddress(String host) {
         return host.equals("0.0.0.0") || host.matches("[0:]*::[0:]*|0(:0){7}");
     }

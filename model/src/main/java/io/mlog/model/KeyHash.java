@@ -1,8 +1,8 @@
 package io.mlog.model;
 
 /**
- * Chooses the partition of a key exactly as Kafka's Java clients do (murmur2 with their seed), so
- * that both languages put a key into the same partition. No state: any thread.
+ * Chooses the partition for a key exactly as Kafka's Java client does (murmur2 with the same seed),
+ * so a key maps to the same partition in both protocols. Stateless and thread-safe.
  */
 public final class KeyHash {
     private static final int SEED = 0x9747b28c;
@@ -18,7 +18,8 @@ public final class KeyHash {
      */
     public static int partition(byte[] key, int partitions) {
         if (partitions < 1) {
-            throw new IllegalArgumentException("no partition among " + partitions);
+            throw new IllegalArgumentException(
+                    "the partition count must be at least 1, not " + partitions);
         }
         return (murmur2(key) & Integer.MAX_VALUE) % partitions;
     }

@@ -4,24 +4,27 @@ import java.util.Objects;
 import java.util.concurrent.CompletionException;
 
 /**
- * A request that was refused, with the code and the sentence the client is told. The sentence says
- * what was asked, what holds instead and what to do.
+ * A failed request, with the error code and message for the client. The message says what happened
+ * and what to do.
  *
- * <p>It carries no stack trace: it is an answer, not a bug. A broken invariant of ours is an {@link
- * IllegalStateException} or an {@link AssertionError} instead.
+ * <p>The exception has no stack trace, because it reports an expected error and not a bug. A
+ * violated internal invariant causes an {@link IllegalStateException} or an {@link AssertionError}
+ * instead.
  */
 public final class MlogException extends RuntimeException {
     private static final long serialVersionUID = 1L;
 
     private final ErrorCode code;
 
-    /** Refuses with {@code code}, telling the client {@code message}. */
+    /** Creates an exception with the error code and the message for the client. */
     public MlogException(ErrorCode code, String message) {
         super(Objects.requireNonNull(message), null, false, false);
         this.code = Objects.requireNonNull(code);
     }
 
-    /** What a future has failed with, without what further stages have wrapped around it. */
+    /**
+     * Returns the cause of a future's failure, without any {@link CompletionException} wrappers.
+     */
     public static Throwable causeOf(Throwable failure) {
         Throwable cause = failure;
         while (cause instanceof CompletionException && cause.getCause() != null) {
@@ -30,12 +33,12 @@ public final class MlogException extends RuntimeException {
         return cause;
     }
 
-    /** What kind of refusal it is; never {@link ErrorCode#NONE}. */
+    /** The error code; never {@link ErrorCode#NONE}. */
     public ErrorCode code() {
         return code;
     }
 
-    /** The sentence for the client. */
+    /** The error message; never null. */
     public String reason() {
         return Objects.requireNonNull(getMessage());
     }

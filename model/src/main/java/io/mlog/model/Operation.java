@@ -3,7 +3,9 @@ package io.mlog.model;
 import java.util.Optional;
 import java.util.stream.Stream;
 
-/** What an {@link Acl} allows or denies; Kafka's operations with their numbers. */
+/**
+ * The operations that an {@link Acl} allows or denies. Names and codes are the same as in Kafka.
+ */
 public enum Operation {
     ALL(2),
     READ(3),
@@ -12,7 +14,7 @@ public enum Operation {
     DELETE(6),
     ALTER(7),
     DESCRIBE(8),
-    /** What brokers ask of each other. */
+    /** Inter-broker requests. */
     CLUSTER_ACTION(9),
     DESCRIBE_CONFIGS(10),
     ALTER_CONFIGS(11),

@@ -4,11 +4,11 @@ import java.util.Comparator;
 import java.util.Objects;
 
 /**
- * A node's data directory as a member of the metadata quorum: a node that lost its disk is another
- * peer under its old name, and neither votes nor counts as what it was.
+ * Identifies a member of the metadata quorum by its node ID and data directory. A broker that lost
+ * its disk is a new peer with the same node ID, and does not inherit the old peer's vote.
  *
- * @param nodeId the operator's name for the node
- * @param directoryId random name of its data directory
+ * @param nodeId the node ID chosen by the operator
+ * @param directoryId the random ID of the data directory
  */
 public record PeerId(String nodeId, String directoryId) implements Comparable<PeerId> {
     private static final char SEPARATOR = '@';
@@ -19,7 +19,7 @@ public record PeerId(String nodeId, String directoryId) implements Comparable<Pe
         Objects.requireNonNull(nodeId);
         if (nodeId.isEmpty() || directoryId.isEmpty() || directoryId.indexOf(SEPARATOR) >= 0) {
             throw new IllegalArgumentException(
-                    "node '%s' with directory '%s' names no peer: both must be given, the directory without '@'"
+                    "invalid peer with node ID '%s' and directory ID '%s': both are required, and the directory ID must not contain '@'"
                             .formatted(nodeId, directoryId));
         }
     }

@@ -2,14 +2,14 @@ package io.mlog.model;
 
 import java.util.List;
 
-/** The names by which ACLs know clients: {@code User:} and the name of the user. */
+/** Principal names as used in ACLs: {@code User:} followed by the user name. */
 public final class Principals {
     private static final String PREFIX = "User:";
 
-    /** Whoever has not logged in. */
+    /** The principal of unauthenticated clients. */
     public static final String ANONYMOUS = PREFIX + "ANONYMOUS";
 
-    /** The brokers, and whoever else has the cluster key. */
+    /** The principal of brokers and of any client that authenticates with the cluster key. */
     public static final String NODE = PREFIX + "mlog-node";
 
     private Principals() {}
@@ -29,7 +29,7 @@ public final class Principals {
         return text.startsWith(PREFIX) && text.length() > PREFIX.length();
     }
 
-    /** Whether no person or program may have that name. */
+    /** Whether the name is reserved and cannot be given to a user. */
     public static boolean isReserved(String user) {
         return List.of(ANONYMOUS, NODE, Acl.ANY_USER).contains(ofUser(user));
     }

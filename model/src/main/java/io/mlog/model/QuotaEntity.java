@@ -6,12 +6,12 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /**
- * Whom a quota is for: a user, a client id, or a client id of a user. Either may be {@link
- * #DEFAULT}. The constructor refuses with {@link MlogException} INVALID_REQUEST.
+ * The target of a quota: a user, a client ID, or both. Either may be {@link #DEFAULT}. The
+ * constructor throws {@link MlogException} INVALID_REQUEST if both are empty.
  */
 public record QuotaEntity(Optional<String> user, Optional<String> clientId)
         implements Comparable<QuotaEntity> {
-    /** In place of a name: each one that has no quota of its own. */
+    /** Matches every user or client ID that has no quota of its own. */
     public static final String DEFAULT = "<default>";
 
     private static final Comparator<Optional<String>> NAMES =
@@ -25,7 +25,7 @@ public record QuotaEntity(Optional<String> user, Optional<String> clientId)
         if (user.isEmpty() && clientId.isEmpty()) {
             throw new MlogException(
                     ErrorCode.INVALID_REQUEST,
-                    "a quota is for a user, a client id or both: name one");
+                    "a quota applies to a user, a client ID or both: specify at least one");
         }
     }
 

@@ -5,17 +5,18 @@ import java.util.stream.Stream;
 
 /** What a quota limits, on each broker. */
 public enum QuotaKey {
-    /** Bytes of produce requests in a second. */
+    /** Bytes of produce requests per second. */
     PRODUCER_BYTE_RATE,
-    /** Bytes of records fetched in a second. */
+    /** Bytes of records fetched per second. */
     CONSUMER_BYTE_RATE,
     /** Time spent on requests, in percent of one thread. */
     REQUEST_PERCENTAGE;
 
     /**
-     * The key of that name.
+     * Returns the key with the given name.
      *
-     * @throws MlogException INVALID_REQUEST, naming those that there are
+     * @throws MlogException INVALID_REQUEST if the name is unknown; the message lists the valid
+     *     names
      */
     public static QuotaKey ofKafkaName(String name) {
         for (QuotaKey key : values()) {
@@ -25,7 +26,7 @@ public enum QuotaKey {
         }
         throw new MlogException(
                 ErrorCode.INVALID_REQUEST,
-                "there is no quota '%s'; there are %s"
+                "unknown quota '%s': use one of %s"
                         .formatted(name, Stream.of(values()).map(QuotaKey::kafkaName).toList()));
     }
 

@@ -3,7 +3,7 @@ package io.mlog.model;
 import java.util.Optional;
 import java.util.stream.Stream;
 
-/** The kinds of things that an {@link Acl} is about, with Kafka's numbers. */
+/** The types of resource that an {@link Acl} applies to, with Kafka's codes. */
 public enum ResourceType {
     TOPIC(2, ErrorCode.TOPIC_AUTHORIZATION_FAILED),
     GROUP(3, ErrorCode.GROUP_AUTHORIZATION_FAILED),
@@ -31,7 +31,7 @@ public enum ResourceType {
         return kafkaCode;
     }
 
-    /** The error for an operation that is not allowed on such a resource. */
+    /** The error returned when an operation on this type of resource is denied. */
     public ErrorCode refusal() {
         return refusal;
     }

@@ -14,17 +14,17 @@ import javax.crypto.spec.PBEKeySpec;
 import javax.crypto.spec.SecretKeySpec;
 
 /**
- * The two kinds of SCRAM, with the functions of RFC 5802, section 2.2 and 3. As in Kafka a password
- * is its UTF-8 bytes, not normalized.
+ * The two SCRAM mechanisms, with the functions of RFC 5802, sections 2.2 and 3. As in Kafka,
+ * passwords are encoded in UTF-8 and are not normalized.
  */
 public enum ScramMechanism {
     SHA_256(1, 256),
     SHA_512(2, 512);
 
-    /** Fewest iterations of a credential, and the usual number. */
+    /** The minimum and default iteration count of a credential. */
     public static final int MIN_ITERATIONS = 4096;
 
-    /** Most iterations of a credential. */
+    /** The maximum iteration count of a credential. */
     public static final int MAX_ITERATIONS = 16384;
 
     private static final int RANDOM_BITS = 130;
@@ -47,12 +47,15 @@ public enum ScramMechanism {
         return Stream.of(values()).filter(each -> each.saslName().equals(name)).findAny();
     }
 
-    /** A fresh nonce; its bytes also make a salt. */
+    /** Returns a new random nonce, whose bytes can also be used as a salt. */
     public static String randomText() {
         return text(new BigInteger(RANDOM_BITS, new SecureRandom()));
     }
 
-    /** A salt that always follows from secret and purpose, and looks like a random one. */
+    /**
+     * Derives a deterministic salt from the secret and the purpose. It is indistinguishable from a
+     * random salt.
+     */
     public byte[] derivedSalt(byte[] secret, String purpose) {
         return text(new BigInteger(1, hmac(secret, purpose.getBytes(UTF_8)))
                         .shiftRight(bits - RANDOM_BITS))
@@ -71,7 +74,7 @@ public enum ScramMechanism {
         return kafkaCode;
     }
 
-    /** Such as {@code SCRAM-SHA-256}. */
+    /** The SASL name, such as {@code SCRAM-SHA-256}. */
     public String saslName() {
         return "SCRAM-SHA-" + bits;
     }
@@ -81,7 +84,7 @@ public enum ScramMechanism {
         return bits / Byte.SIZE;
     }
 
-    /** The slow step, some milliseconds. */
+    /** Computes SaltedPassword, which takes a few milliseconds. */
     public byte[] saltedPassword(String password, byte[] salt, int iterations) {
         try {
             return SecretKeyFactory.getInstance("PBKDF2WithHmacSHA" + bits)
@@ -92,12 +95,12 @@ public enum ScramMechanism {
         }
     }
 
-    /** What a client proves that it has; the broker keeps its {@link #hash}. */
+    /** Computes ClientKey, which the client proves it has. The broker stores its {@link #hash}. */
     public byte[] clientKey(byte[] saltedPassword) {
         return hmac(saltedPassword, "Client Key".getBytes(UTF_8));
     }
 
-    /** What the broker proves that it has. */
+    /** Computes ServerKey, which the broker proves it has. */
     public byte[] serverKey(byte[] saltedPassword) {
         return hmac(saltedPassword, "Server Key".getBytes(UTF_8));
     }
@@ -111,7 +114,7 @@ public enum ScramMechanism {
         return masked;
     }
 
-    /** The keyed hash. */
+    /** Computes the HMAC of {@code bytes}. */
     public byte[] hmac(byte[] key, byte[] bytes) {
         try {
             Mac mac = Mac.getInstance("HmacSHA" + bits);
@@ -122,7 +125,7 @@ public enum ScramMechanism {
         }
     }
 
-    /** The hash. */
+    /** Computes the hash of {@code bytes}. */
     public byte[] hash(byte[] bytes) {
         try {
             return MessageDigest.getInstance("SHA-" + bits).digest(bytes);
@@ -132,6 +135,6 @@ public enum ScramMechanism {
     }
 
     private IllegalStateException missing(GeneralSecurityException cause) {
-        return new IllegalStateException("this Java runtime cannot compute " + saslName(), cause);
+        return new IllegalStateException("this Java runtime does not support " + saslName(), cause);
     }
 }

@@ -28,7 +28,11 @@ public record TopicId(long mostSignificantBits, long leastSignificantBits) {
         byte[] bytes = Base64.getUrlDecoder().decode(Objects.requireNonNull(text));
         if (bytes.length != 16) {
             throw new IllegalArgumentException(
-                    "topic id '" + text + "' has " + bytes.length + " bytes, not 16");
+                    "topic ID '"
+                            + text
+                            + "' has "
+                            + Plural.of(bytes.length, "byte")
+                            + ", but must have 16");
         }
         ByteBuffer buffer = ByteBuffer.wrap(bytes);
         return new TopicId(buffer.getLong(), buffer.getLong());

@@ -4,11 +4,11 @@ import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A partition of a topic by the topic's permanent identity: unlike {@link TopicPartition} it never
- * means a topic that was deleted and created again.
+ * A partition identified by topic ID. Unlike a {@link TopicPartition}, it never refers to a later
+ * topic with the same name.
  *
- * @param topicId the topic
- * @param partition index within the topic
+ * @param topicId the topic ID
+ * @param partition the partition number
  */
 public record TopicIdPartition(TopicId topicId, int partition) {
     @Override

@@ -1,6 +1,6 @@
 package io.mlog.model;
 
-/** The rule for topic names: Kafka's, so that every client's own check agrees with ours. */
+/** Validates topic names by the same rules as Kafka. */
 public final class TopicName {
     /**
      * The longest topic name, in characters (file systems allow 255 with the partition's suffix).
@@ -10,24 +10,24 @@ public final class TopicName {
     private TopicName() {}
 
     /**
-     * Returns {@code name} when it may name a topic.
+     * Returns {@code name} if it is a valid topic name.
      *
-     * @throws MlogException INVALID_TOPIC, with the rule that is broken
+     * @throws MlogException INVALID_TOPIC, with the rule that is violated
      */
     public static String check(String name) {
         if (name.isEmpty()) {
-            throw new MlogException(ErrorCode.INVALID_TOPIC, "a topic's name may not be empty");
+            throw new MlogException(ErrorCode.INVALID_TOPIC, "a topic name must not be empty");
         }
         if (name.equals(".") || name.equals("..")) {
             throw new MlogException(
-                    ErrorCode.INVALID_TOPIC, "a topic may not be named '" + name + "'");
+                    ErrorCode.INVALID_TOPIC, "a topic cannot be named '" + name + "'");
         }
         if (name.length() > MAX_LENGTH) {
             throw new MlogException(
                     ErrorCode.INVALID_TOPIC,
-                    "a topic's name may have "
+                    "a topic name can have at most "
                             + MAX_LENGTH
-                            + " characters, this one has "
+                            + " characters, but this one has "
                             + name.length());
         }
         for (int i = 0; i < name.length(); i++) {
@@ -36,9 +36,9 @@ public final class TopicName {
                         ErrorCode.INVALID_TOPIC,
                         "topic name '"
                                 + name
-                                + "' has a character at index "
+                                + "' has an invalid character at index "
                                 + i
-                                + " that is none of a-z A-Z 0-9 . _ -");
+                                + ": use only a-z A-Z 0-9 . _ -");
             }
         }
         return name;

@@ -24,7 +24,7 @@ public record TopicPartition(String topic, int partition) implements Comparable<
         return byTopic != 0 ? byTopic : Integer.compare(partition, other.partition);
     }
 
-    /** The partition's name as a directory has it, such as {@code orders-0}. */
+    /** The topic name and partition number, such as {@code orders-0}. */
     @Override
     public String toString() {
         return topic + "-" + partition;
@@ -40,8 +40,8 @@ public record TopicPartition(String topic, int partition) implements Comparable<
     }
 
     /**
-     * The hashes of names like {@code orders-1} and {@code orders-2} are neighbours, so they are
-     * spread first.
+     * Spreads the topic's hash first, because names such as {@code orders-1} and {@code orders-2}
+     * have adjacent hashes.
      */
     @Override
     public int hashCode() {

@@ -1,6 +1,6 @@
 /**
- * The glossary as types: the words every module shares. Imports nothing of mlog; anything may
- * import it.
+ * The basic types shared by all mlog modules. This package imports no other mlog package, and any
+ * package may import it.
  */
 @NullMarked
 package io.mlog.model;

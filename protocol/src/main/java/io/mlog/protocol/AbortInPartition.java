@@ -3,8 +3,8 @@ package io.mlog.protocol;
 import java.io.IOException;
 
 /**
- * Aborts a transaction in one partition, past its coordinator: only for one that no coordinator
- * knows.
+ * Aborts a hanging transaction in one partition, bypassing the coordinator. Use it only for a
+ * transaction that no coordinator knows.
  */
 public final class AbortInPartition {
     private AbortInPartition() {}
@@ -53,9 +53,9 @@ public final class AbortInPartition {
     }
 
     /**
-     * The marker is committed.
+     * The abort marker has been committed.
      *
-     * @param producerId whose transaction it was
+     * @param producerId the producer that owned the transaction
      */
     public record Response(long producerId) implements RpcResponse {
         @Override

@@ -2,7 +2,10 @@ package io.mlog.protocol;
 
 import java.io.IOException;
 
-/** Aborts the ongoing transaction of an id in all its partitions, as its time-out would. */
+/**
+ * Aborts the ongoing transaction of a transactional ID in all its partitions, as if it had timed
+ * out.
+ */
 public final class AbortTransaction {
     private AbortTransaction() {}
 
@@ -36,9 +39,9 @@ public final class AbortTransaction {
     }
 
     /**
-     * The abort is decided.
+     * The coordinator has decided to abort the transaction.
      *
-     * @param success true
+     * @param success always true
      */
     public record Response(boolean success) implements RpcResponse {
         @Override

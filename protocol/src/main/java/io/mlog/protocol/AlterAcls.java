@@ -8,7 +8,7 @@ import java.util.List;
 public final class AlterAcls {
     private AlterAcls() {}
 
-    /** All changes are made or none, the removals first. */
+    /** The request. The changes are applied atomically, removals first. */
     public record Request(List<Acl> add, List<Acl> remove) implements RpcRequest<Response> {
         public Request {
             add = List.copyOf(add);
@@ -45,7 +45,7 @@ public final class AlterAcls {
         }
     }
 
-    /** The change is made; {@code inUse} as in {@link ListAcls.Response}. */
+    /** The changes have been applied. See {@link ListAcls.Response} for {@code inUse}. */
     public record Response(boolean inUse) implements RpcResponse {
         @Override
         public String type() {

@@ -4,16 +4,17 @@ import java.io.IOException;
 import java.util.Map;
 import java.util.Optional;
 
-/** Changes settings of running nodes, or the configs of a group. */
+/** Changes settings of running brokers, or the configs of a group. */
 public final class AlterConfigs {
     private AlterConfigs() {}
 
     /**
-     * The request: all changes are made, or none.
+     * The request. The changes are applied atomically.
      *
-     * @param node the node whose settings change; empty: all nodes, if {@code group} is empty, too
-     * @param group the group whose configs change
-     * @param configs new values by name; an empty value goes back to what holds otherwise
+     * @param node the node ID of the broker to change; if both this and {@code group} are empty,
+     *     all brokers are changed
+     * @param group the group whose configs to change
+     * @param configs the new values by name; an empty value removes the override
      */
     public record Request(
             Optional<String> node, Optional<String> group, Map<String, Optional<String>> configs)
@@ -56,9 +57,10 @@ public final class AlterConfigs {
     }
 
     /**
-     * The changes are in force on the node that answers; other nodes follow within moments.
+     * The changes are in effect on the responding broker. Other brokers apply them shortly
+     * afterwards.
      *
-     * @param configs everything that is set for the node, all nodes or the group
+     * @param configs all overrides for the broker, the cluster or the group
      */
     public record Response(Map<String, String> configs) implements RpcResponse {
         public Response {

@@ -6,11 +6,11 @@ import java.io.IOException;
 import java.util.List;
 import java.util.Map;
 
-/** Sets and removes the limits of a user or client. */
+/** Sets and removes the quotas of a user or client ID. */
 public final class AlterQuota {
     private AlterQuota() {}
 
-    /** All changes are made or none, the removals first. */
+    /** The request. The changes are applied atomically, removals first. */
     public record Request(QuotaEntity entity, Map<QuotaKey, Double> set, List<QuotaKey> remove)
             implements RpcRequest<Response> {
         public Request {
@@ -51,7 +51,7 @@ public final class AlterQuota {
         }
     }
 
-    /** The brokers in service act on the change. */
+    /** The change is in effect on all online brokers. */
     public record Response(boolean success) implements RpcResponse {
         @Override
         public String type() {

@@ -12,8 +12,8 @@ public final class AlterTopic {
     /**
      * The request.
      *
-     * @param partitions the new total, more than before; empty: unchanged
-     * @param configs new values by name; an empty value goes back to the default
+     * @param partitions the new, higher partition count; empty to leave it unchanged
+     * @param configs the new values by name; an empty value restores the default
      */
     public record Request(
             String topic, OptionalInt partitions, Map<String, Optional<String>> configs)

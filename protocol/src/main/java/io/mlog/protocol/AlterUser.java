@@ -6,14 +6,17 @@ import io.mlog.model.ScramMechanism;
 import java.io.IOException;
 import java.util.List;
 
-/** Makes a user, replaces its password, or deletes it. */
+/** Creates a user, replaces a user's password, or deletes a user. */
 public final class AlterUser {
     private AlterUser() {}
 
-    /** A password as SCRAM has salted it (RFC 5802, section 3): still enough to log in. */
+    /**
+     * A salted SCRAM password (RFC 5802, section 3). Keep it secret: it is sufficient to
+     * authenticate.
+     */
     public record Salted(
             ScramMechanism mechanism, Bytes salt, int iterations, Bytes saltedPassword) {
-        /** With a fresh salt; computes for some milliseconds. */
+        /** Salts a password with a new random salt, which takes a few milliseconds. */
         public static Salted of(ScramMechanism mechanism, String password) {
             if (password.isEmpty()) {
                 throw new MlogException(
@@ -65,7 +68,7 @@ public final class AlterUser {
         }
     }
 
-    /** These credentials replace all that the user has; none deletes it. */
+    /** The request. The credentials replace all existing ones; an empty list deletes the user. */
     public record Request(String user, List<Salted> credentials) implements RpcRequest<Response> {
         public Request {
             credentials = List.copyOf(credentials);
@@ -101,7 +104,7 @@ public final class AlterUser {
         }
     }
 
-    /** The brokers in service act on the change. */
+    /** The change is in effect on all online brokers. */
     public record Response(boolean existed) implements RpcResponse {
         @Override
         public String type() {

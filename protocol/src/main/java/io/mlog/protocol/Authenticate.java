@@ -4,11 +4,14 @@ import java.io.IOException;
 import java.util.Map;
 import java.util.Optional;
 
-/** One step of a connection's login by SASL. Nothing else is sent until the login is complete. */
+/**
+ * One step of SASL authentication on a connection. No other request may be sent until
+ * authentication is complete.
+ */
 public final class Authenticate {
     private Authenticate() {}
 
-    /** Whom a broker acts for: the connection then is that principal's, from that IP address. */
+    /** The principal and IP address on whose behalf a broker uses the connection. */
     public record OnBehalfOf(String principal, String host) {
         static OnBehalfOf read(JsonReader in) throws IOException {
             Map<String, String> fields = in.stringMap();
@@ -22,7 +25,7 @@ public final class Authenticate {
      * The request.
      *
      * @param mechanism such as {@code SCRAM-SHA-256}, the same in every step
-     * @param onBehalfOf only for {@link NodeLogin}; in any step
+     * @param onBehalfOf allowed only with {@link NodeLogin}; may be sent in any step
      */
     public record Request(String mechanism, Bytes token, Optional<OnBehalfOf> onBehalfOf)
             implements RpcRequest<Response> {
@@ -67,7 +70,7 @@ public final class Authenticate {
                     in.required("mechanism", mechanism), in.required("token", token), onBehalfOf);
         }
 
-        /** Without the token, which may be a password. */
+        /** Omits the token, which may contain a password. */
         @Override
         public String toString() {
             return "Authenticate by " + mechanism;
@@ -75,10 +78,11 @@ public final class Authenticate {
     }
 
     /**
-     * The broker's step.
+     * The broker's response to one step.
      *
-     * @param principal who the connection is now
-     * @param lifetimeMs time within which it must log in again; 0 for never
+     * @param principal the connection's current principal
+     * @param lifetimeMs the time within which the client must reauthenticate; 0 if the session
+     *     never expires
      */
     public record Response(Bytes token, boolean complete, String principal, long lifetimeMs)
             implements RpcResponse {

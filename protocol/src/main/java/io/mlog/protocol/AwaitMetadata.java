@@ -3,11 +3,11 @@ package io.mlog.protocol;
 import java.io.IOException;
 
 /**
- * Waits until a broker has acted on a change of the metadata. Brokers send it to each other, so
- * that a topic is only announced as created when every live broker has it.
+ * Waits until a broker has applied a metadata change. Brokers send it to each other so that a topic
+ * is reported as created only when every online broker has it.
  */
 public final class AwaitMetadata {
-    /** Longest wait, in ms. */
+    /** The maximum wait, in ms. */
     public static final int MAX_WAIT_MS = 60_000;
 
     private AwaitMetadata() {}
@@ -55,9 +55,9 @@ public final class AwaitMetadata {
     }
 
     /**
-     * The broker has acted on the change.
+     * The broker has applied the change.
      *
-     * @param index of the last change that it has acted on, at least the requested one
+     * @param index the index of the last applied change, at least the requested index
      */
     public record Response(long index) implements RpcResponse {
         @Override

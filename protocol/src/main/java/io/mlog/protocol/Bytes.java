@@ -7,12 +7,12 @@ import java.util.Arrays;
 import java.util.Objects;
 
 /**
- * A run of bytes with value equality: a record's key or value.
+ * A byte sequence with value equality, used for record keys and values.
  *
- * <p>The bytes are not copied on the way in; the caller must not change the array from then on.
+ * <p>The array is not copied, so the caller must not modify it afterwards.
  */
 public final class Bytes {
-    /** No bytes at all. */
+    /** The empty byte sequence. */
     public static final Bytes EMPTY = new Bytes(new byte[0], 0, 0);
 
     private final byte[] array;
@@ -50,7 +50,7 @@ public final class Bytes {
         return length;
     }
 
-    /** The array that holds the bytes, from {@link #offset} on; to be read only. */
+    /** The backing array, in which the bytes start at {@link #offset}. Do not modify it. */
     public byte[] array() {
         return array;
     }

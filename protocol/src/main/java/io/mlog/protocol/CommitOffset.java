@@ -10,11 +10,11 @@ public final class CommitOffset {
     /**
      * The request.
      *
-     * @param partition 0 when it is left out
-     * @param consumerId the consumer; the same names as Kafka's consumer groups
+     * @param partition 0 if omitted
+     * @param consumerId the consumer ID, which shares its namespace with Kafka's group IDs
      * @param offset the next offset to read, 0 or more
-     * @param member the membership for the commit; empty for a consumer without a group, which is
-     *     refused while the group has members
+     * @param member the committing member; empty for a standalone consumer, whose commit is
+     *     rejected while the group has members
      */
     public record Request(
             String topic,
@@ -87,9 +87,9 @@ public final class CommitOffset {
     }
 
     /**
-     * A membership of a group, from the answer to a heartbeat.
+     * A group membership, as returned in a heartbeat response.
      *
-     * @param epoch the member's epoch
+     * @param epoch the member epoch
      */
     public record Membership(String memberId, int epoch) {}
 

@@ -15,10 +15,9 @@ public final class CreateTopic {
      * The request.
      *
      * @param topic 1 to 249 of the characters a-z A-Z 0-9 . _ -
-     * @param replicaCount copies of each partition, the leader's included; empty: as many as there
-     *     are brokers, 3 at most
+     * @param replicaCount the replication factor; if empty, the number of brokers, up to 3
      * @param partitions empty for 1
-     * @param configs by name, see the table of topic configurations
+     * @param configs the topic configs by name
      */
     public record Request(
             String topic,
@@ -71,7 +70,7 @@ public final class CreateTopic {
     /**
      * The topic; it accepts records now.
      *
-     * @param topicId the topic's permanent identity
+     * @param topicId the topic ID
      */
     public record Response(String topic, TopicId topicId, List<Placement> partitions)
             implements RpcResponse {
@@ -111,10 +110,10 @@ public final class CreateTopic {
     }
 
     /**
-     * The nodes of a partition.
+     * The replica assignment of a partition.
      *
-     * @param leader node id of the leader, empty while there is none
-     * @param replicas node ids, the preferred leader first
+     * @param leader the leader's node ID; empty if there is no leader
+     * @param replicas the node IDs of the replicas, preferred leader first
      */
     public record Placement(int partition, Optional<String> leader, List<String> replicas) {
         public Placement {

@@ -36,9 +36,9 @@ public final class DeleteGroup {
     }
 
     /**
-     * The group is gone.
+     * The group has been deleted.
      *
-     * @param success true
+     * @param success always true
      */
     public record Response(boolean success) implements RpcResponse {
         @Override

@@ -9,7 +9,7 @@ public final class DeleteRecords {
     /**
      * The request.
      *
-     * @param partition 0 when it is left out
+     * @param partition 0 if omitted
      * @param beforeOffset the first offset to keep, at most the high watermark
      */
     public record Request(String topic, int partition, long beforeOffset)

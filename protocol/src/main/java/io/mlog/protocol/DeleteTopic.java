@@ -35,7 +35,7 @@ public final class DeleteTopic {
         }
     }
 
-    /** The topic is gone. */
+    /** The topic has been deleted. */
     public record Response(String topic) implements RpcResponse {
         @Override
         public String type() {

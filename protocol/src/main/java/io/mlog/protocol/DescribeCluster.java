@@ -6,7 +6,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.OptionalLong;
 
-/** Describes the nodes of the cluster. */
+/** Describes the brokers of the cluster. */
 public final class DescribeCluster {
     private DescribeCluster() {}
 
@@ -34,7 +34,7 @@ public final class DescribeCluster {
     /**
      * The cluster.
      *
-     * @param clusterId its permanent name
+     * @param clusterId the permanent cluster ID
      */
     public record Response(String clusterId, List<Node> nodes, Raft raft) implements RpcResponse {
         public Response {
@@ -75,19 +75,19 @@ public final class DescribeCluster {
     /**
      * A broker.
      *
-     * @param id node id
-     * @param brokerId number that Kafka clients see
-     * @param addr address at which this client reaches it
+     * @param id the node ID
+     * @param brokerId the numeric ID that Kafka clients see
+     * @param addr the address at which this client can reach the broker
      * @param state up, fenced, stopping or failed
-     * @param version of mlog, as registered
+     * @param version the mlog version that the broker registered
      * @param roles such as broker and voter
-     * @param replicas number of partitions of which it has a replica
-     * @param leads number of them that it leads
-     * @param outOfSync number of them in which its replica is not in sync
-     * @param lag the largest number of records that it lacks in any partition that the answering
-     *     node leads; empty when it follows none of those
-     * @param problems the problems that it reports itself; empty when it was not asked or did not
-     *     answer
+     * @param replicas the number of replicas on the broker
+     * @param leads the number of partitions that the broker leads
+     * @param outOfSync the number of its replicas that are not in the ISR
+     * @param lag its highest replication lag, in records, among the partitions led by the
+     *     responding broker; empty if it follows none of them
+     * @param problems the problems that the broker reports; empty if it was not queried or did not
+     *     respond
      */
     public record Node(
             String id,
@@ -197,9 +197,9 @@ public final class DescribeCluster {
     /**
      * The metadata quorum.
      *
-     * @param leader node id, empty while there is none
-     * @param term number of the present leadership
-     * @param voters node ids
+     * @param leader the controller's node ID; empty if there is no controller
+     * @param term the current Raft term
+     * @param voters the node IDs of the voters
      */
     public record Raft(Optional<String> leader, long term, List<String> voters) {
         public Raft {

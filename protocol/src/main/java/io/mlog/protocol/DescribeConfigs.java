@@ -4,14 +4,14 @@ import java.io.IOException;
 import java.util.List;
 import java.util.Optional;
 
-/** Tells the settings of the node that answers, or the configs of a group. */
+/** Describes the settings of the responding broker, or the configs of a group. */
 public final class DescribeConfigs {
     private DescribeConfigs() {}
 
     /**
      * The request.
      *
-     * @param group the group, empty for the node's settings
+     * @param group the group, empty for the broker's settings
      */
     public record Request(Optional<String> group) implements RpcRequest<Response> {
         @Override
@@ -42,9 +42,9 @@ public final class DescribeConfigs {
     }
 
     /**
-     * Every value in force.
+     * All effective values.
      *
-     * @param node the node that answers
+     * @param node the node ID of the responding broker
      */
     public record Response(String node, List<Config> configs) implements RpcResponse {
         public Response {
@@ -77,14 +77,14 @@ public final class DescribeConfigs {
     }
 
     /**
-     * A value.
+     * A setting or config.
      *
-     * @param value empty when there is none
-     * @param source where it comes from: {@code group}, {@code node} or {@code cluster} when it was
-     *     changed for that group, this node or all nodes; {@code start} when the node was started
-     *     with it; {@code default}
-     * @param changeable whether it can be changed without a restart
-     * @param meaning a sentence for people
+     * @param value empty if no value is set
+     * @param source {@code group}, {@code node} or {@code cluster} for an override on that group,
+     *     this broker or all brokers; {@code start} for a value given at startup; otherwise {@code
+     *     default}
+     * @param changeable whether the value can be changed without a restart
+     * @param meaning a human-readable description
      */
     public record Config(
             String name,

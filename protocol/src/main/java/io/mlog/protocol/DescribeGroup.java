@@ -5,7 +5,7 @@ import java.io.IOException;
 import java.util.List;
 import java.util.Optional;
 
-/** Tells everything about a consumer group; its coordinator answers. */
+/** Describes a consumer group. The request is served by the group's coordinator. */
 public final class DescribeGroup {
     private DescribeGroup() {}
 
@@ -41,14 +41,14 @@ public final class DescribeGroup {
     /**
      * The group.
      *
-     * @param coordinatorNodeId the answering node
+     * @param coordinatorNodeId the responding broker
      * @param groupType classic, consumer (KIP-848) or streams (KIP-1071)
      * @param state as Kafka names it, such as Stable or Empty
-     * @param protocolType kind of its members, such as consumer or connect
+     * @param protocolType the type of its members, such as consumer or connect
      * @param epoch generation of a classic group, group epoch of any other
      * @param assignor the assignment strategy; empty when there is none
      * @param offsets the committed offsets
-     * @param events its events, oldest first, as far as its coordinator still has them
+     * @param events the events that the coordinator has retained, oldest first
      */
     public record Response(
             String group,
@@ -128,13 +128,13 @@ public final class DescribeGroup {
     }
 
     /**
-     * A member.
+     * A group member.
      *
-     * @param instanceId its permanent name when it is a static member
-     * @param clientId its client's own name
-     * @param host its client's address
-     * @param epoch the generation in a classic group, otherwise the member's own epoch
-     * @param assigned the partitions that it reads
+     * @param instanceId the instance ID of a static member
+     * @param clientId the member's client ID
+     * @param host the client's address
+     * @param epoch the generation in a classic group, otherwise the member epoch
+     * @param assigned the assigned partitions
      */
     public record Member(
             String memberId,
@@ -227,12 +227,12 @@ public final class DescribeGroup {
     }
 
     /**
-     * An event in the life of the group.
+     * An event in the group's history.
      *
      * @param atMs ms since the epoch
      * @param kind such as JOINED, LEFT, EXPIRED, REBALANCED, OFFSETS_RESET
      * @param epoch generation or group epoch after it; -1 when it has none
-     * @param what a sentence
+     * @param what a human-readable description
      */
     public record Event(long atMs, String kind, int epoch, String what) {
         static Event read(JsonReader in) throws IOException {

@@ -5,10 +5,11 @@ import java.util.List;
 import java.util.OptionalLong;
 
 /**
- * What waits for readers at given offsets, and since when, in the partitions that the node leads.
+ * Returns the lag, in records and in time, at given offsets of the partitions that the broker
+ * leads.
  */
 public final class DescribeLag {
-    /** Most offsets of one request. */
+    /** The maximum number of offsets per request. */
     public static final int MAX_OFFSETS = 1000;
 
     private DescribeLag() {}
@@ -19,7 +20,7 @@ public final class DescribeLag {
             offsets = List.copyOf(offsets);
             Range.check(
                     !offsets.isEmpty() && offsets.size() <= MAX_OFFSETS,
-                    "field 'offsets' has %d elements, not 1 to %d"
+                    "field 'offsets' has %d elements, but must have between 1 and %d"
                             .formatted(offsets.size(), MAX_OFFSETS));
         }
 
@@ -50,7 +51,7 @@ public final class DescribeLag {
         }
     }
 
-    /** The answers for the partitions that the node leads and can read. */
+    /** The responses for the partitions that the broker leads and can read. */
     public record Response(List<Lag> lags) implements RpcResponse {
         public Response {
             lags = List.copyOf(lags);
@@ -79,13 +80,15 @@ public final class DescribeLag {
     }
 
     /**
-     * What waits at an offset.
+     * The lag at one offset.
      *
      * @param start the log start offset
      * @param end the high watermark
-     * @param records offsets up to the end; 0 when only markers and aborted records lie there
-     * @param nextMs timestamp of the next record to read; empty when there is none or it has none
-     * @param heldBack whether an open transaction keeps the reader from going on
+     * @param records the number of offsets up to the high watermark; 0 if only transaction markers
+     *     and aborted records remain
+     * @param nextMs the timestamp of the next record to read; empty if there is no such record or
+     *     it has no timestamp
+     * @param heldBack whether an open transaction blocks the consumer
      */
     public record Lag(
             PartitionOffset at,

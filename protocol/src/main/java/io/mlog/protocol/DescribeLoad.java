@@ -3,7 +3,7 @@ package io.mlog.protocol;
 import java.io.IOException;
 import java.util.List;
 
-/** The size of every topic, as far as the node leads it. */
+/** Returns the size of every topic, counting only the partitions that the broker leads. */
 public final class DescribeLoad {
 
     private DescribeLoad() {}
@@ -61,11 +61,11 @@ public final class DescribeLoad {
     /**
      * A topic.
      *
-     * @param partitions number of all its partitions
-     * @param led number of those that the sums are of
-     * @param records offsets between log starts and high watermarks
-     * @param written sum of the high watermarks
-     * @param bytes size of the leaders' logs
+     * @param partitions the total number of partitions
+     * @param led the number of partitions included in the sums
+     * @param records the number of offsets between the log start offsets and the high watermarks
+     * @param written the sum of the high watermarks
+     * @param bytes the size of the leaders' logs
      */
     public record Topic(
             String name,

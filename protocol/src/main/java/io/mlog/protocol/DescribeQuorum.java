@@ -5,15 +5,15 @@ import java.io.IOException;
 import java.util.List;
 import java.util.OptionalLong;
 
-/** Describes the quorum that keeps the metadata, with how far each member is. */
+/** Describes the metadata quorum and the replication progress of each member. */
 public final class DescribeQuorum {
     private DescribeQuorum() {}
 
     /**
      * The request.
      *
-     * @param leaderOnly whether a node that does not lead the quorum refuses with NOT_CONTROLLER;
-     *     otherwise it asks the leader
+     * @param leaderOnly if true, a broker that is not the controller returns NOT_CONTROLLER;
+     *     otherwise it forwards the request to the controller
      */
     public record Request(boolean leaderOnly) implements RpcRequest<Response> {
         @Override
@@ -44,11 +44,11 @@ public final class DescribeQuorum {
     }
 
     /**
-     * The quorum as its leader knows it.
+     * The quorum as seen by the controller.
      *
-     * @param leader node id
-     * @param term number of the present leadership
-     * @param committed last entry of the metadata log that is on a majority
+     * @param leader the controller's node ID
+     * @param term the current Raft term
+     * @param committed the index of the last metadata log entry that is stored on a majority
      */
     public record Response(String leader, long term, long committed, List<Member> members)
             implements RpcResponse {
@@ -92,14 +92,15 @@ public final class DescribeQuorum {
     }
 
     /**
-     * A member.
+     * A quorum member.
      *
-     * @param node its id
-     * @param directory random name of its data directory
-     * @param addr where its Raft transport listens
-     * @param voter whether it counts towards the majority
-     * @param index last entry of the log that is on its disk; empty when it has not answered yet
-     * @param silentMs since its last answer; empty when it has not answered yet
+     * @param node the node ID
+     * @param directory the random ID of the member's data directory
+     * @param addr the member's Raft address
+     * @param voter whether the member counts towards the majority
+     * @param index the index of the last log entry on the member's disk; empty if it has not
+     *     responded yet
+     * @param silentMs the time since the member's last response; empty if it has not responded yet
      */
     public record Member(
             String node,

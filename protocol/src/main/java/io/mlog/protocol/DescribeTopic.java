@@ -7,7 +7,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.OptionalLong;
 
-/** Tells everything about a topic. */
+/** Describes a topic's partitions and configs. */
 public final class DescribeTopic {
     private DescribeTopic() {}
 
@@ -51,8 +51,8 @@ public final class DescribeTopic {
     /**
      * The topic.
      *
-     * @param topicId its permanent identity
-     * @param replicas copies of each partition, the leader's included
+     * @param topicId the topic ID
+     * @param replicas the replication factor
      * @param configs every effective configuration value, by name
      * @param partitions by index: element i is partition i
      */
@@ -144,10 +144,10 @@ public final class DescribeTopic {
      *
      * @param leaderNodeId empty while there is no leader
      * @param leaderAddr address at which this client reaches the leader, empty while there is none
-     * @param leaderEpoch number of the present leadership
+     * @param leaderEpoch the current leader epoch
      * @param replicas node ids, the preferred leader first
      * @param isr node ids of the in-sync replicas
-     * @param log the log of the answering node's replica, empty when it has none
+     * @param log the log of the responding broker's replica, empty when it has none
      * @param candidates while there is no leader: the replicas that were in sync or have reported
      *     their logs
      */
@@ -235,10 +235,9 @@ public final class DescribeTopic {
     /**
      * A replica of a leaderless partition.
      *
-     * @param wasInSync whether it had everything committed when the last leader was lost
-     * @param log its reported log, empty while it has not reported it, or when its copy cannot be
-     *     used
-     * @param usable false when it has reported that its copy cannot be used
+     * @param wasInSync whether the replica had every committed record when the last leader was lost
+     * @param log the replica's log; empty if it has not been reported or is unusable
+     * @param usable false if the replica has reported that its log is unusable
      */
     public record Candidate(
             String nodeId, boolean wasInSync, boolean usable, Optional<Extent> log) {
@@ -276,12 +275,12 @@ public final class DescribeTopic {
     }
 
     /**
-     * The range of a log.
+     * The offset range of a log.
      *
-     * @param lastEpoch leader epoch of its last record, -1 when it has none
-     * @param startOffset first offset that it has
-     * @param endOffset the offset after its last
-     * @param highWatermark the replica knew that everything below it was committed
+     * @param lastEpoch the leader epoch of the last record, or -1 if the log is empty
+     * @param startOffset the log start offset
+     * @param endOffset the log end offset
+     * @param highWatermark the last high watermark known to the replica
      */
     public record Extent(int lastEpoch, long startOffset, long endOffset, long highWatermark) {
         static Extent read(JsonReader in) throws IOException {
@@ -327,10 +326,10 @@ public final class DescribeTopic {
      * @param sizeBytes bytes of its segments
      * @param followers state of the other replicas while it leads, otherwise empty
      * @param online false once the log is offline; {@code problem} then says why
-     * @param refusals refused requests, the latest kind first
-     * @param lastStableOffset first offset that readers of committed records cannot read yet; empty
-     *     while the partition has seen no transaction
-     * @param openTransactions the oldest few, the oldest first
+     * @param refusals rejected requests by error code, most recent first
+     * @param lastStableOffset first offset that {@code read_committed} consumers cannot read yet;
+     *     empty while the partition has seen no transaction
+     * @param openTransactions the oldest open transactions, oldest first
      */
     public record Log(
             long logStartOffset,
@@ -378,7 +377,7 @@ public final class DescribeTopic {
                     List.of());
         }
 
-        /** Whether a transaction keeps readers of committed records below the high watermark. */
+        /** Whether a transaction holds the last stable offset below the high watermark. */
         public boolean isHeldBack() {
             return lastStableOffset.orElse(highWatermark) < highWatermark;
         }
@@ -451,12 +450,12 @@ public final class DescribeTopic {
     }
 
     /**
-     * Requests that were refused for one reason.
+     * Requests that were rejected with the same error code.
      *
-     * @param code the error
-     * @param count number of requests
-     * @param lastMs time of the last one, ms since the epoch
-     * @param message the message of the last one
+     * @param code the error code
+     * @param count the number of requests
+     * @param lastMs the time of the latest rejection, in ms since the epoch
+     * @param message the message of the latest rejection
      */
     public record Refusals(String code, long count, long lastMs, String message) {
         static Refusals read(JsonReader in) throws IOException {
@@ -495,7 +494,7 @@ public final class DescribeTopic {
      * The leader's view of another replica.
      *
      * @param lag number of records that the replica is not known to have
-     * @param sinceCurrentMs how long ago it was last seen to keep up
+     * @param sinceCurrentMs the time since the replica was last caught up
      */
     public record Follower(String nodeId, boolean inSync, long lag, long sinceCurrentMs) {
         static Follower read(JsonReader in) throws IOException {
@@ -533,8 +532,8 @@ public final class DescribeTopic {
     /**
      * A transaction that has records in a log and no marker yet.
      *
-     * @param sinceMs when the node wrote its first record, or found it after a crash; ms since the
-     *     epoch
+     * @param sinceMs when the broker wrote its first record, or found it after a crash; ms since
+     *     the epoch
      */
     public record OpenTransaction(long producerId, long firstOffset, long sinceMs) {
         static OpenTransaction read(JsonReader in) throws IOException {

@@ -2,7 +2,7 @@ package io.mlog.protocol;
 
 import java.io.IOException;
 
-/** Asks the coordinator of a transactional id about it. */
+/** Describes a transactional ID. The request is served by its coordinator. */
 public final class DescribeTransaction {
     private DescribeTransaction() {}
 
@@ -38,7 +38,8 @@ public final class DescribeTransaction {
     /**
      * The result.
      *
-     * @param transaction once it is decided, with only the partitions that lack their marker
+     * @param transaction the transaction; once its outcome is decided, it lists only the partitions
+     *     whose marker has not been written
      */
     public record Response(TransactionStatus transaction) implements RpcResponse {
         @Override

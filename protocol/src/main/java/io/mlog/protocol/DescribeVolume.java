@@ -6,11 +6,11 @@ import java.util.OptionalInt;
 import java.util.OptionalLong;
 
 /**
- * How much was written when: offsets at points of time, in the partitions of a topic that the node
- * leads.
+ * Returns the offsets at given times in the partitions of a topic that the broker leads. Used to
+ * show write volume over time.
  */
 public final class DescribeVolume {
-    /** Most times of one request. */
+    /** The maximum number of timestamps per request. */
     public static final int MAX_TIMES = 100;
 
     private DescribeVolume() {}
@@ -18,9 +18,10 @@ public final class DescribeVolume {
     /**
      * The request.
      *
-     * @param timesMs ms since the epoch, rising; {@link #MAX_TIMES} at most
-     * @param stamps whether the first and the latest timestamp are wanted
-     * @param fromPartition lower partitions are left out
+     * @param timesMs at most {@link #MAX_TIMES} timestamps in ascending order, in ms since the
+     *     epoch
+     * @param stamps whether to return the first and the latest timestamp of each log
+     * @param fromPartition the lowest partition to include
      */
     public record Request(String topic, List<Long> timesMs, boolean stamps, int fromPartition)
             implements RpcRequest<Response> {
@@ -78,8 +79,8 @@ public final class DescribeVolume {
     /**
      * The logs that could be read.
      *
-     * @param partitions number of all partitions of the topic
-     * @param nextPartition where to go on, when the time did not suffice for all
+     * @param partitions the topic's total number of partitions
+     * @param nextPartition the partition at which to continue if the broker ran out of time
      */
     public record Response(int partitions, List<Log> logs, OptionalInt nextPartition)
             implements RpcResponse {

@@ -5,25 +5,25 @@ import java.util.List;
 import java.util.Optional;
 import java.util.OptionalInt;
 
-/** Elects the leaders of partitions again. */
+/** Triggers leader elections for partitions. */
 public final class ElectLeaders {
     private ElectLeaders() {}
 
     /**
      * The request.
      *
-     * @param topic empty: every partition of the cluster that needs it
-     * @param partition one partition of the topic; empty: all of them
-     * @param unclean whether a leaderless partition gets any live replica as leader, and loses the
-     *     records that only other replicas have; otherwise the first replica becomes leader, if it
-     *     is in sync
+     * @param topic empty for every partition in the cluster that needs an election
+     * @param partition one partition of the topic; empty for all
+     * @param unclean if true, a leaderless partition gets any online replica as its leader and
+     *     loses the records that only other replicas have; otherwise the preferred leader is
+     *     elected if it is in sync
      */
     public record Request(Optional<String> topic, OptionalInt partition, boolean unclean)
             implements RpcRequest<Response> {
         public Request {
             if (partition.isPresent()) {
                 Range.check("partition", partition.getAsInt(), 0, Integer.MAX_VALUE);
-                Range.check(topic.isPresent(), "field 'partition' needs a 'topic'");
+                Range.check(topic.isPresent(), "field 'partition' requires field 'topic'");
             }
         }
 

@@ -155,7 +155,7 @@ final class Envelope implements AutoCloseable {
                 }
             }
             if (type == null) {
-                throw in.refuse("field 'type' is missing: the name of the request");
+                throw in.refuse("field 'type' is missing: set it to the name of the request");
             }
         }
     }

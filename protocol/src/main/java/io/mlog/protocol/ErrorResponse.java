@@ -8,12 +8,12 @@ import java.util.Objects;
 import java.util.Optional;
 
 /**
- * A refusal, in place of any response.
+ * An error, which can be returned instead of any response.
  *
- * @param code kind of error; a code that this version does not know is read as UNKNOWN_SERVER_ERROR
- * @param message the request, the actual state, and the remedy
- * @param leader with NOT_LEADER the leader's address, with NOT_COORDINATOR the address of the
- *     group's coordinator, if known
+ * @param code the error code; a code unknown to this version is read as UNKNOWN_SERVER_ERROR
+ * @param message what happened and what to do
+ * @param leader the leader's address for NOT_LEADER, or the coordinator's address for
+ *     NOT_COORDINATOR, if known
  * @param retriable whether the same request may succeed later
  */
 public record ErrorResponse(
@@ -23,12 +23,12 @@ public record ErrorResponse(
         Objects.requireNonNull(message);
     }
 
-    /** The refusal with the code's own {@code retriable} and no leader. */
+    /** Creates an error without a leader address. The code determines whether it is retriable. */
     public static ErrorResponse of(ErrorCode code, String message) {
         return new ErrorResponse(code, message, Optional.empty(), code.retriable());
     }
 
-    /** The refusal with the exception's code and message. */
+    /** Creates an error with the exception's code and message. */
     public static ErrorResponse of(MlogException refusal) {
         return of(refusal.code(), refusal.reason());
     }

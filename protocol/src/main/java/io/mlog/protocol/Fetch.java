@@ -12,14 +12,14 @@ public final class Fetch {
     /**
      * The request.
      *
-     * @param partition 0 when it is left out
+     * @param partition 0 if omitted
      * @param offset the first offset to read; empty: the committed offset of {@code consumerId}, or
      *     the log start if there is none
      * @param consumerId consumer whose committed offset is used; needed only without an offset;
      *     nothing is committed
      * @param maxWaitMs how long to wait when there is no record yet, 0 to a day
-     * @param allowFollower whether a follower may answer from its replica
-     * @param uncommitted whether records of open and of aborted transactions count, too
+     * @param allowFollower whether a follower may serve the request from its replica
+     * @param uncommitted whether records of open and of aborted transactions are included
      */
     public record Request(
             String topic,
@@ -36,11 +36,11 @@ public final class Fetch {
             Range.check("offset", offset.orElse(0), 0, Long.MAX_VALUE);
             Range.check(
                     offset.isPresent() || consumerId.isPresent(),
-                    "field 'offset' is missing; only with a consumerId may it be left out");
+                    "field 'offset' is missing: it is required unless 'consumerId' is set");
             Range.check("maxWaitMs", maxWaitMs, 0, Range.MAX_WAIT_MS);
         }
 
-        /** A request about committed records. */
+        /** Creates a request with {@code read_committed} isolation. */
         public Request(
                 String topic,
                 int partition,

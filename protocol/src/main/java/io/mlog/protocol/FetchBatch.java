@@ -8,10 +8,13 @@ import java.util.Optional;
 
 /** Reads several records of a partition. */
 public final class FetchBatch {
-    /** Most records of one response; higher values count as this one. */
+    /** The maximum number of records in a response. Higher requested values are reduced to this. */
     public static final int MAX_COUNT = 100_000;
 
-    /** Most bytes of keys, values and headers in one response, unless one record has more. */
+    /**
+     * The maximum size of the keys, values and headers in a response, unless a single record is
+     * larger.
+     */
     public static final int MAX_BYTES = 32 << 20;
 
     /** Default of {@code maxBytes}: 1 MiB. */
@@ -22,14 +25,14 @@ public final class FetchBatch {
     /**
      * The request.
      *
-     * @param partition 0 when it is left out
+     * @param partition 0 if omitted
      * @param offset the first offset to read
-     * @param maxCount most records, 1 or more; higher values count as {@link #MAX_COUNT}
-     * @param maxBytes most bytes of keys, values and headers, 1 or more, except that one record is
-     *     always returned; higher values count as {@link #MAX_BYTES}
+     * @param maxCount the maximum number of records, at least 1; capped at {@link #MAX_COUNT}
+     * @param maxBytes the maximum size of the keys, values and headers, at least 1; one record is
+     *     returned even if it is larger; capped at {@link #MAX_BYTES}
      * @param maxWaitMs how long to wait when there is no record yet, 0 to a day
-     * @param allowFollower whether a follower may answer from its replica
-     * @param uncommitted whether records of open and of aborted transactions count, too
+     * @param allowFollower whether a follower may serve the request from its replica
+     * @param uncommitted whether records of open and of aborted transactions are included
      */
     public record Request(
             String topic,
@@ -52,7 +55,7 @@ public final class FetchBatch {
             maxBytes = Math.min(maxBytes, MAX_BYTES);
         }
 
-        /** A request about committed records. */
+        /** Creates a request with {@code read_committed} isolation. */
         public Request(
                 String topic,
                 int partition,
@@ -128,9 +131,8 @@ public final class FetchBatch {
      *     entry where compaction or transactions left gaps
      * @param highWatermark first offset that cannot be read yet
      * @param logStartOffset first offset that can still be read
-     * @param topicId the topic's permanent identity: another one than before means that it was
-     *     deleted and made anew, so that offsets count from the beginning; empty from brokers
-     *     before 0.2.0
+     * @param topicId the topic ID; a changed ID means that the topic was deleted and recreated, so
+     *     its offsets restarted at 0; empty from brokers before 0.2.0
      */
     public record Response(
             List<FetchedRecord> entries,
@@ -143,7 +145,7 @@ public final class FetchBatch {
             entries = List.copyOf(entries);
         }
 
-        /** A result without the topic's identity. */
+        /** Creates a result without a topic ID. */
         public Response(
                 List<FetchedRecord> entries,
                 long nextOffset,

@@ -10,7 +10,7 @@ public final class FetchOffset {
     /**
      * The request.
      *
-     * @param partition 0 when it is left out
+     * @param partition 0 if omitted
      * @param consumerId the consumer
      */
     public record Request(String topic, int partition, String consumerId)

@@ -9,7 +9,7 @@ import org.jspecify.annotations.Nullable;
  *
  * @param timestampMs ms since the epoch, -1 when the record has none
  * @param key null for none
- * @param value null marks the key as deleted
+ * @param value null for a tombstone
  * @param headers in order
  */
 public record FetchedRecord(

@@ -3,7 +3,7 @@ package io.mlog.protocol;
 import io.mlog.model.HostPort;
 import java.io.IOException;
 
-/** Finds the node that leads the metadata quorum. */
+/** Finds the controller, which is the leader of the metadata quorum. */
 public final class FindRaftLeader {
     private FindRaftLeader() {}
 
@@ -29,9 +29,9 @@ public final class FindRaftLeader {
     }
 
     /**
-     * The leader; without one the answer is LEADER_NOT_AVAILABLE.
+     * The controller. If there is none, the broker returns LEADER_NOT_AVAILABLE instead.
      *
-     * @param raftLeaderAddr address at which this client reaches it
+     * @param raftLeaderAddr the address at which this client can reach the controller
      */
     public record Response(String raftLeaderNodeId, HostPort raftLeaderAddr)
             implements RpcResponse {

@@ -3,14 +3,14 @@ package io.mlog.protocol;
 import io.mlog.model.HostPort;
 import java.io.IOException;
 
-/** Finds the node that leads a partition. */
+/** Finds the broker that leads a partition. */
 public final class FindTopicLeader {
     private FindTopicLeader() {}
 
     /**
      * The request.
      *
-     * @param partition 0 when it is left out
+     * @param partition 0 if omitted
      */
     public record Request(String topic, int partition) implements RpcRequest<Response> {
         public Request {
@@ -48,9 +48,9 @@ public final class FindTopicLeader {
     }
 
     /**
-     * The leader; without one the answer is LEADER_NOT_AVAILABLE.
+     * The leader. If there is none, the broker returns LEADER_NOT_AVAILABLE instead.
      *
-     * @param leaderAddr address at which this client reaches it
+     * @param leaderAddr the address at which this client can reach the leader
      */
     public record Response(String leaderNodeId, HostPort leaderAddr) implements RpcResponse {
         @Override

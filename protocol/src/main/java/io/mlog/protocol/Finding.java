@@ -3,24 +3,24 @@ package io.mlog.protocol;
 import java.io.IOException;
 
 /**
- * One cause of trouble, however many partitions feel it.
+ * One cause of a problem, reported once for all the partitions that it affects.
  *
  * @param level {@link #PROBLEM}, {@link #WARNING} or {@link #NOTE}
- * @param cause such as BROKER_AWAY; docs/guides/console.md lists them
+ * @param cause a code such as BROKER_AWAY; the manual lists them
  * @param about cluster, broker, topic or group
- * @param name of that thing
- * @param partitions number of those that feel it; 0 when they are not counted
- * @param sentence for people
+ * @param name the name of the cluster, broker, topic or group
+ * @param partitions the number of affected partitions; 0 if they are not counted
+ * @param sentence a human-readable description
  */
 public record Finding(
         String level, String cause, String about, String name, int partitions, String sentence) {
     /** Something cannot be read or written. */
     public static final String PROBLEM = "problem";
 
-    /** Somebody should look. */
+    /** Something needs an operator's attention. */
     public static final String WARNING = "warning";
 
-    /** An explanation that asks for nothing. */
+    /** Information that requires no action. */
     public static final String NOTE = "note";
 
     static void write(JsonWriter out, Finding element) throws IOException {

@@ -4,22 +4,22 @@ import io.mlog.model.ErrorCode;
 import io.mlog.model.MlogException;
 
 /**
- * The rule for frames, which JSON RPC and Kafka share: a length of four bytes, big-endian, and as
- * many bytes of payload.
+ * The framing shared by the JSON RPC and the Kafka protocol: a four-byte big-endian length followed
+ * by that many bytes of payload.
  *
  * <pre>
- * byte 0..3   length of the payload, 1 to max.frame.bytes
+ * byte 0..3   length of the payload, 1 to max-frame-bytes
  * byte 4..    payload: a JSON object ('{' first) or a Kafka request (0x00 first)
  * </pre>
  *
- * <p>The first byte of a length is therefore never above 0x06, which tells a frame from TLS (0x16)
- * and from an HTTP method (0x44 and up).
+ * <p>With the default limit, the first byte of the length is never above 0x06, which distinguishes
+ * a frame from TLS (0x16) and from an HTTP method (0x44 and up).
  */
 public final class Frame {
     /** Bytes of the length field. */
     public static final int LENGTH_BYTES = 4;
 
-    /** Default of {@code max.frame.bytes}: 100 MiB. */
+    /** The default of {@code max-frame-bytes}: 100 MiB. */
     public static final int DEFAULT_MAX_BYTES = 100 << 20;
 
     /** First length that looks like a TLS record; every limit is below it. */
@@ -28,10 +28,10 @@ public final class Frame {
     private Frame() {}
 
     /**
-     * Checks a length from outside; call it before allocating memory for the frame.
+     * Validates a length received from the network. Call it before allocating memory for the frame.
      *
      * @param length as read from the wire
-     * @param maxBytes the present limit, 1 to {@link #LENGTH_CEILING} - 1
+     * @param maxBytes the current limit, 1 to {@link #LENGTH_CEILING} - 1
      * @return {@code length}
      * @throws MlogException INVALID_REQUEST when the length is not 1 to {@code maxBytes}; the
      *     stream cannot be read any further
@@ -42,9 +42,9 @@ public final class Frame {
                     ErrorCode.INVALID_REQUEST,
                     "frame length "
                             + Integer.toUnsignedString(length)
-                            + " is not 1 to "
+                            + " must be between 1 and "
                             + maxBytes
-                            + " (max.frame.bytes)");
+                            + " (max-frame-bytes)");
         }
         return length;
     }
@@ -57,7 +57,10 @@ public final class Frame {
     public static int checkLimit(int maxBytes) {
         if (maxBytes < 1 || maxBytes >= LENGTH_CEILING) {
             throw new IllegalArgumentException(
-                    "max.frame.bytes " + maxBytes + " is not 1 to " + (LENGTH_CEILING - 1));
+                    "the maximum frame size is "
+                            + maxBytes
+                            + ", but must be between 1 and "
+                            + (LENGTH_CEILING - 1));
         }
         return maxBytes;
     }

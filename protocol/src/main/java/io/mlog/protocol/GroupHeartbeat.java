@@ -6,8 +6,8 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * A member's heartbeat. With it the member also joins a consumer group, gets its assigned
- * partitions, reports those that it reads, and leaves: Kafka's KIP-848 in JSON.
+ * A group member's heartbeat. The member also uses it to join the group, receive its assignment,
+ * report the partitions that it owns, and leave. This is the JSON form of Kafka's KIP-848 protocol.
  */
 public final class GroupHeartbeat {
     private GroupHeartbeat() {}
@@ -18,18 +18,19 @@ public final class GroupHeartbeat {
     /** The epoch to leave with. */
     public static final int LEAVE = -1;
 
-    /** Default time within which a member must give up partitions. */
+    /** The default time within which a member must release revoked partitions. */
     public static final int DEFAULT_REBALANCE_TIMEOUT_MS = 60_000;
 
     /**
      * The request.
      *
-     * @param memberId chosen by the member, the same for its whole life
+     * @param memberId chosen by the member and constant for its lifetime
      * @param memberEpoch {@value #JOIN} to join, {@value #LEAVE} to leave, otherwise the epoch from
-     *     the last answer
-     * @param rebalanceTimeoutMs how long the member may take to give up partitions
+     *     the last response
+     * @param rebalanceTimeoutMs how long the member may take to release revoked partitions
      * @param topics the topics to read; required to join, later empty when unchanged
-     * @param owned the partitions that it reads now; required to join and after every change
+     * @param owned the partitions that the member currently owns; required to join and after every
+     *     change
      */
     public record Request(
             String group,
@@ -44,7 +45,7 @@ public final class GroupHeartbeat {
             Range.check("rebalanceTimeoutMs", rebalanceTimeoutMs, 1, Range.MAX_WAIT_MS);
             Range.check(
                     memberEpoch != JOIN || topics.isPresent(),
-                    "field 'topics' is missing: who joins (memberEpoch 0) says what it wants to read");
+                    "field 'topics' is missing: it is required when joining a group (memberEpoch 0)");
             topics = topics.map(List::copyOf);
             owned = owned.map(List::copyOf);
         }

@@ -2,7 +2,7 @@ package io.mlog.protocol;
 
 import java.io.IOException;
 
-/** Requests a producer id, with which retries of a producer store no record twice. */
+/** Requests a producer ID, which lets brokers deduplicate the producer's retries. */
 public final class InitProducer {
     private InitProducer() {}
 
@@ -30,7 +30,7 @@ public final class InitProducer {
     /**
      * The producer's new identity.
      *
-     * @param producerId never given out before
+     * @param producerId a new, unique producer ID
      * @param producerEpoch 0 for a new id
      */
     public record Response(long producerId, short producerEpoch) implements RpcResponse {

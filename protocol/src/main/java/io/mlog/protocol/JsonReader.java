@@ -49,14 +49,14 @@ final class JsonReader {
     /** Expects that the whole text is an object; its fields come next. */
     void wholeObject() {
         if (parser.currentToken() != JsonToken.START_OBJECT) {
-            throw refuse("this must be a JSON object, not " + found());
+            throw refuse("expected a JSON object, not " + found());
         }
     }
 
     /** Expects that nothing follows the whole object. */
     void end() throws IOException {
         if (parser.nextToken() != null) {
-            throw refuse("something follows the JSON object");
+            throw refuse("unexpected content after the JSON object");
         }
     }
 
@@ -125,7 +125,7 @@ final class JsonReader {
                 .findAny()
                 .orElseThrow(() ->
                         refuse(
-                                "field '%s' is '%s', not one of %s"
+                                "field '%s' is '%s', but must be one of %s"
                                         .formatted(
                                                 path(),
                                                 text,
@@ -135,7 +135,15 @@ final class JsonReader {
     long int64(long min, long max) throws IOException {
         long value = int64();
         if (value < min || value > max) {
-            throw refuse("field '" + path() + "' is " + value + ", not " + min + " to " + max);
+            throw refuse(
+                    "field '"
+                            + path()
+                            + "' is "
+                            + value
+                            + ", but must be between "
+                            + min
+                            + " and "
+                            + max);
         }
         return value;
     }
@@ -176,8 +184,7 @@ final class JsonReader {
                 ErrorCode.INVALID_REQUIRED_ACKS,
                 "acks "
                         + number
-                        + " is none of 0 (no reply), 1 (the leader has it), 2 (all in-sync"
-                        + " replicas have it)");
+                        + " is invalid: use 0 (no response), 1 (leader only) or 2 (all in-sync replicas)");
     }
 
     OptionalLong optionalInt64() throws IOException {
@@ -287,7 +294,7 @@ final class JsonReader {
             case VALUE_NULL -> "null";
             case START_OBJECT -> "an object";
             case START_ARRAY -> "an array";
-            case null, default -> "the end";
+            case null, default -> "the end of the input";
         };
     }
 }

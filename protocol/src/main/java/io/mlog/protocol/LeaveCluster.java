@@ -3,15 +3,15 @@ package io.mlog.protocol;
 import java.io.IOException;
 
 /**
- * Removes a node from the cluster for good. Each request continues the removal as far as possible;
- * repeat it until the node has left. Each one may go to another node.
+ * Decommissions a broker. Each request advances the process as far as possible; repeat it until the
+ * broker has left the cluster. Each request may be sent to a different broker.
  */
 public final class LeaveCluster {
     private LeaveCluster() {}
 
-    /** The phases of the removal. */
+    /** The phases of decommissioning. */
     public enum Phase {
-        /** Other nodes copy the node's replicas. */
+        /** The broker's replicas are being reassigned to other brokers. */
         MOVING("moving"),
         /** The node is not a broker any more, but still a member of the metadata quorum. */
         LEAVING("leaving"),
@@ -31,16 +31,16 @@ public final class LeaveCluster {
                     return phase;
                 }
             }
-            throw in.refuse("field 'phase' is '" + word + "', none of moving, leaving and left");
+            throw in.refuse("field 'phase' is '" + word + "', but must be moving, leaving or left");
         }
     }
 
     /**
      * The request.
      *
-     * @param node id of the node that is to leave
-     * @param fewerReplicas whether partitions may end up with fewer replicas when no other node can
-     *     take one
+     * @param node the node ID of the broker to decommission
+     * @param fewerReplicas whether a partition's replication factor may be reduced if no other
+     *     broker can take the replica
      */
     public record Request(String node, boolean fewerReplicas) implements RpcRequest<Response> {
         @Override
@@ -76,7 +76,7 @@ public final class LeaveCluster {
     /**
      * The progress.
      *
-     * @param partitions how many still have a replica on the node
+     * @param partitions the number of partitions that still have a replica on the broker
      */
     public record Response(String node, Phase phase, int partitions) implements RpcResponse {
         @Override

@@ -29,7 +29,7 @@ public final class ListAcls {
         }
     }
 
-    /** All rules, and whether the answering broker looks at them, if only on trial. */
+    /** All ACLs, and whether the responding broker evaluates them, including in trial mode. */
     public record Response(List<Acl> acls, boolean inUse) implements RpcResponse {
         public Response {
             acls = List.copyOf(acls);

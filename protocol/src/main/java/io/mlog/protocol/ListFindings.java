@@ -6,8 +6,8 @@ import java.util.Optional;
 import java.util.OptionalInt;
 
 /**
- * What the node knows to be wrong: from the metadata, with itself, and in the partitions that it
- * leads.
+ * Lists the problems that a broker knows of: in the metadata, on the broker itself, and in the
+ * partitions that it leads.
  */
 public final class ListFindings {
 
@@ -16,15 +16,16 @@ public final class ListFindings {
     /**
      * The request.
      *
-     * @param topic only what concerns this topic
-     * @param partition only what concerns this partition of it
-     * @param stop whether {@code againstStop} is wanted
+     * @param topic limits the findings to this topic
+     * @param partition limits the findings to this partition of the topic
+     * @param stop whether to return {@code againstStop}
      */
     public record Request(Optional<String> topic, OptionalInt partition, boolean stop)
             implements RpcRequest<Response> {
         public Request {
             Range.check(
-                    partition.isEmpty() || topic.isPresent(), "field 'partition' needs a 'topic'");
+                    partition.isEmpty() || topic.isPresent(),
+                    "field 'partition' requires field 'topic'");
         }
 
         @Override
@@ -63,7 +64,7 @@ public final class ListFindings {
     /**
      * The findings.
      *
-     * @param againstStop what would be missing without this node
+     * @param againstStop the reasons why this broker is not safe to stop
      */
     public record Response(List<Finding> findings, List<String> againstStop)
             implements RpcResponse {

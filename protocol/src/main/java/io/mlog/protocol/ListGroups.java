@@ -3,7 +3,10 @@ package io.mlog.protocol;
 import java.io.IOException;
 import java.util.List;
 
-/** Lists the consumer groups that the answering node coordinates; every node has its own. */
+/**
+ * Lists the consumer groups that the responding broker coordinates. Query every broker to get all
+ * groups.
+ */
 public final class ListGroups {
     private ListGroups() {}
 
@@ -28,7 +31,7 @@ public final class ListGroups {
         }
     }
 
-    /** The node's groups, by name. */
+    /** The broker's groups, by name. */
     public record Response(List<Group> groups) implements RpcResponse {
         public Response {
             groups = List.copyOf(groups);
@@ -61,8 +64,8 @@ public final class ListGroups {
      *
      * @param groupType classic, consumer (KIP-848) or streams (KIP-1071)
      * @param state as Kafka names it, such as Stable or Empty
-     * @param protocolType kind of its members, such as consumer or connect; empty when it has only
-     *     offsets
+     * @param protocolType the type of its members, such as consumer or connect; empty when it has
+     *     only offsets
      */
     public record Group(String group, String groupType, String state, String protocolType) {
         static Group read(JsonReader in) throws IOException {

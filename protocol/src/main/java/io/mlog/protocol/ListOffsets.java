@@ -3,17 +3,17 @@ package io.mlog.protocol;
 import java.io.IOException;
 import java.util.OptionalLong;
 
-/** Finds an offset of a partition by place or time. */
+/** Looks up a partition's earliest or latest offset, or the offset at a given time. */
 public final class ListOffsets {
     private ListOffsets() {}
 
     /**
      * The request.
      *
-     * @param partition 0 when it is left out
-     * @param at the requested place or time
-     * @param allowFollower whether a follower may answer from its replica
-     * @param uncommitted whether records of open and of aborted transactions count, too
+     * @param partition 0 if omitted
+     * @param at the requested position or time
+     * @param allowFollower whether a follower may serve the request from its replica
+     * @param uncommitted whether records of open and of aborted transactions are included
      */
     public record Request(
             String topic, int partition, At at, boolean allowFollower, boolean uncommitted)
@@ -22,7 +22,7 @@ public final class ListOffsets {
             Range.check("partition", partition, 0, Integer.MAX_VALUE);
         }
 
-        /** A request about committed records. */
+        /** Creates a request with {@code read_committed} isolation. */
         public Request(String topic, int partition, At at, boolean allowFollower) {
             this(topic, partition, at, allowFollower, false);
         }
@@ -74,7 +74,7 @@ public final class ListOffsets {
     /**
      * The result.
      *
-     * @param offset empty when no record is that young
+     * @param offset empty when no record is at or after the requested time
      * @param timestampMs of the record found by time, ms since the epoch; otherwise empty
      */
     public record Response(OptionalLong offset, OptionalLong timestampMs) implements RpcResponse {
@@ -109,8 +109,8 @@ public final class ListOffsets {
         record Earliest() implements At {}
 
         /**
-         * The end for readers: where the oldest open transaction begins; without one, or with
-         * {@code uncommitted}, the high watermark.
+         * The last stable offset, or the high watermark if {@code uncommitted} is set or no
+         * transaction is open.
          */
         record Latest() implements At {}
 
@@ -137,7 +137,7 @@ public final class ListOffsets {
                         throw in.refuse(
                                 "field 'at' is '"
                                         + text
-                                        + "', not earliest, latest or ms since the epoch");
+                                        + "', but must be earliest, latest or a time in ms since the epoch");
             };
         }
 

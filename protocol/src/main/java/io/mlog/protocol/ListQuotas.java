@@ -10,7 +10,7 @@ import java.util.Map;
 public final class ListQuotas {
     private ListQuotas() {}
 
-    /** The limits of a user or client on each broker. */
+    /** The quotas of a user or client ID, which apply per broker. */
     public record Quota(QuotaEntity entity, Map<QuotaKey, Double> limits) {
         public Quota {
             limits = Map.copyOf(limits);

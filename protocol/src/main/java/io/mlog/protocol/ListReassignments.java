@@ -4,7 +4,7 @@ import java.io.IOException;
 import java.util.List;
 import java.util.Optional;
 
-/** Lists the partitions that are moving. */
+/** Lists the partition reassignments in progress. */
 public final class ListReassignments {
     private ListReassignments() {}
 
@@ -42,9 +42,9 @@ public final class ListReassignments {
     }
 
     /**
-     * The moves.
+     * The reassignments.
      *
-     * @param moves in the order of names and numbers
+     * @param moves sorted by topic and partition
      */
     public record Response(List<Move> moves) implements RpcResponse {
         public Response {
@@ -74,12 +74,12 @@ public final class ListReassignments {
     }
 
     /**
-     * A partition that is moving.
+     * A partition that is being reassigned.
      *
-     * @param replicas node ids of all that have a replica or are getting one
-     * @param isr those of them that are in sync
-     * @param adding those of them that still copy
-     * @param removing those of them that are removed once the others are in sync
+     * @param replicas the node IDs of all current and new replicas
+     * @param isr the in-sync replicas
+     * @param adding the new replicas that are still catching up
+     * @param removing the replicas that will be removed when the new ones are in sync
      */
     public record Move(
             String topic,

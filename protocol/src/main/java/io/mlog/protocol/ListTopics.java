@@ -61,10 +61,10 @@ public final class ListTopics {
     /**
      * A short description of a topic.
      *
-     * @param topicId its permanent identity
+     * @param topicId the topic ID
      * @param partitions number of partitions
-     * @param replicas copies of each partition, the leader's included
-     * @param leaderNodeId node that leads partition 0, empty while there is none
+     * @param replicas the replication factor
+     * @param leaderNodeId the broker that leads partition 0, empty while there is none
      */
     public record Topic(
             String name,

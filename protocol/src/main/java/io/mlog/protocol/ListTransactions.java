@@ -4,7 +4,7 @@ import io.mlog.model.TopicPartition;
 import java.io.IOException;
 import java.util.List;
 
-/** Lists the open transactions that the answering node coordinates. */
+/** Lists the open transactions that the responding broker coordinates. */
 public final class ListTransactions {
     private ListTransactions() {}
 
@@ -44,9 +44,10 @@ public final class ListTransactions {
     /**
      * The result.
      *
-     * @param transactions open ones first, and the oldest first
-     * @param omitted how many more there are than fit into a response, or than the caller may see
-     * @param coordinated the partitions of {@code __transaction_state} that this answer is for
+     * @param transactions open transactions first, then oldest first
+     * @param omitted the number of transactions omitted because of the response size limit or
+     *     missing permissions
+     * @param coordinated the partitions of {@code __transaction_state} that this response covers
      */
     public record Response(
             List<TransactionStatus> transactions, int omitted, List<TopicPartition> coordinated)

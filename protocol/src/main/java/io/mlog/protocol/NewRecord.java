@@ -11,9 +11,9 @@ import org.jspecify.annotations.Nullable;
  *
  * @param key determines the partition when none is given, and which records compaction keeps; null
  *     for none
- * @param value null deletes the key in a compacted topic
+ * @param value null for a tombstone, which deletes the key in a compacted topic
  * @param headers in order
- * @param timestampMs ms since the epoch, -1 for a record without a time; empty: the broker's clock
+ * @param timestampMs ms since the epoch, -1 for no timestamp, or empty to use the broker's clock
  */
 public record NewRecord(
         @Nullable Bytes key,
@@ -25,27 +25,27 @@ public record NewRecord(
         Range.check("timestampMs", timestampMs.orElse(0), -1, Long.MAX_VALUE);
     }
 
-    /** A record with the time at which the broker gets it. */
+    /** Creates a record that the broker timestamps on arrival. */
     public NewRecord(@Nullable Bytes key, @Nullable Bytes value, List<RecordHeader> headers) {
         this(key, value, headers, OptionalLong.empty());
     }
 
-    /** A record of a value alone. */
+    /** Creates a record without a key. */
     public static NewRecord of(Bytes value) {
         return new NewRecord(null, Objects.requireNonNull(value), List.of());
     }
 
-    /** A record of a key and a value. */
+    /** Creates a record with a key and a value. */
     public static NewRecord of(Bytes key, Bytes value) {
         return new NewRecord(Objects.requireNonNull(key), Objects.requireNonNull(value), List.of());
     }
 
-    /** A record of a text, in UTF-8. */
+    /** Creates a record without a key, encoding the value in UTF-8. */
     public static NewRecord of(String value) {
         return of(Bytes.utf8(value));
     }
 
-    /** A record of a key and a text, both in UTF-8. */
+    /** Creates a record, encoding the key and the value in UTF-8. */
     public static NewRecord of(String key, String value) {
         return of(Bytes.utf8(key), Bytes.utf8(value));
     }

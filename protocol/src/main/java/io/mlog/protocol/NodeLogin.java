@@ -8,14 +8,14 @@ import java.util.Arrays;
 import java.util.List;
 
 /**
- * The login of brokers: SCRAM with the cluster key for a password. A broker accepts the first of
- * its keys, and its salt tells the other side which one that is.
+ * Inter-broker authentication: SCRAM with the cluster key as the password. A broker accepts only
+ * its first key, and its salt tells the other side which key that is.
  */
 public final class NodeLogin {
-    /** The user's name. */
+    /** The user name of brokers. */
     public static final String USER = Principals.userOf(Principals.NODE);
 
-    /** What brokers use. */
+    /** The mechanism that brokers use. */
     public static final ScramMechanism MECHANISM = ScramMechanism.SHA_256;
 
     private NodeLogin() {}
@@ -25,7 +25,10 @@ public final class NodeLogin {
         return MECHANISM.derivedSalt(clusterKey.getBytes(UTF_8), "the salt of mlog-node");
     }
 
-    /** The key that the salt stands for; without one the first, with which the login then fails. */
+    /**
+     * Returns the key that matches the salt. If none matches, returns the first key, and
+     * authentication then fails.
+     */
     public static String keyOf(byte[] salt, List<String> clusterKeys) {
         return clusterKeys.stream()
                 .filter(key -> Arrays.equals(salt(key), salt))

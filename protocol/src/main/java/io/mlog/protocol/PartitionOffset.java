@@ -4,9 +4,9 @@ import io.mlog.model.TopicPartition;
 import java.io.IOException;
 
 /**
- * Where a reader stands.
+ * A consumer's position in a partition.
  *
- * @param offset the next one to read
+ * @param offset the next offset to read
  */
 public record PartitionOffset(String topic, int partition, long offset) {
     public PartitionOffset {

@@ -10,16 +10,16 @@ import java.util.OptionalLong;
 
 /** Appends one record. */
 public final class Produce {
-    /** Default wait of an {@code acks} 2 request, in ms. */
+    /** The default timeout of a request with {@code acks} 2, in ms. */
     public static final int DEFAULT_TIMEOUT_MS = 30_000;
 
     private Produce() {}
 
     /**
-     * The request. With {@code acks} 0 there is no reply at all, not even a refusal.
+     * The request. With {@code acks} 0 the broker sends no response, even on error.
      *
      * @param topic created with the defaults when it is unknown and the broker allows it
-     * @param record the record; its fields are beside the others in the JSON
+     * @param record the record; in the JSON, its fields are at the top level of the request
      * @param partition empty: chosen by the key's hash, or sticky without a key
      * @param acks which replicas to wait for; NONE, LEADER, ALL are 0, 1, 2 in the JSON
      * @param timeoutMs with ALL: how long to wait for the replicas, 0 to a day
@@ -86,7 +86,7 @@ public final class Produce {
     }
 
     /**
-     * The place of the record.
+     * The partition and offset of the record.
      *
      * @param timestampMs the record's timestamp, ms since the epoch
      */

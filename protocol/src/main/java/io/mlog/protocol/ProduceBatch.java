@@ -7,14 +7,14 @@ import java.util.Objects;
 import java.util.Optional;
 import java.util.OptionalInt;
 
-/** Appends several records to one partition, as one batch: all of them or none. */
+/** Atomically appends a batch of records to one partition. */
 public final class ProduceBatch {
     private ProduceBatch() {}
 
     /**
      * The request. In the JSON the records are {@code values} (base64 or null each), {@code texts}
-     * or {@code records} (objects with key and headers): one of the three. With {@code acks} 0
-     * there is no reply at all, not even a refusal.
+     * or {@code records} (objects with key and headers): one of the three. With {@code acks} 0 the
+     * broker sends no response, even on error.
      *
      * @param topic created with the defaults when it is unknown and the broker allows it
      * @param records one or more
@@ -36,7 +36,7 @@ public final class ProduceBatch {
         public Request {
             Objects.requireNonNull(topic);
             records = List.copyOf(records);
-            Range.check(!records.isEmpty(), "there are no records in the batch; give at least one");
+            Range.check(!records.isEmpty(), "the batch has no records: include at least one");
             Target.check(partition, timeoutMs, stamp);
         }
 
@@ -73,7 +73,9 @@ public final class ProduceBatch {
                     case "values", "texts", "records" -> {
                         if (records != null) {
                             throw in.refuse(
-                                    "field '" + field + "': give values, texts or records once");
+                                    "field '"
+                                            + field
+                                            + "': specify only one of values, texts and records");
                         }
                         records = readRecords(field, in);
                     }
@@ -102,7 +104,7 @@ public final class ProduceBatch {
         }
     }
 
-    /** The place of the records: {@code baseOffset} to {@code lastOffset}, in the given order. */
+    /** The records were stored at {@code baseOffset} to {@code lastOffset}, in the given order. */
     public record Response(int partition, long baseOffset, long lastOffset) implements RpcResponse {
         @Override
         public String type() {

@@ -7,18 +7,18 @@ import java.util.OptionalLong;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The fields that make a produce request idempotent: its producer, and its place in the order of
- * that producer's records for the partition.
+ * The fields that make a produce request idempotent: the producer ID, the producer epoch and the
+ * sequence number within the partition.
  *
  * @param producerId from InitProducer, 0 or more
  * @param producerEpoch from InitProducer, 0 or more
- * @param sequence of the first record, 0 or more; after 2^31-1 comes 0
+ * @param sequence of the first record, 0 or more; wraps to 0 after 2^31-1
  */
 public record ProducerStamp(long producerId, short producerEpoch, int sequence) {
     public ProducerStamp {
         if (producerId < 0 || producerEpoch < 0 || sequence < 0) {
             throw new IllegalArgumentException(
-                    "producer %d, epoch %d, sequence %d: none may be negative"
+                    "producer %d, epoch %d, sequence %d: these values must not be negative"
                             .formatted(producerId, producerEpoch, sequence));
         }
     }
@@ -67,8 +67,7 @@ public record ProducerStamp(long producerId, short producerEpoch, int sequence) 
                 throw in.refuse(
                         "field '"
                                 + missing
-                                + "' is missing: producerId, producerEpoch and sequence go"
-                                + " together");
+                                + "' is missing: producerId, producerEpoch and sequence must be set together");
             }
             return Optional.empty();
         }

@@ -14,7 +14,14 @@ final class Range {
         if (value < min || value > max) {
             throw new MlogException(
                     ErrorCode.INVALID_REQUEST,
-                    "field '" + field + "' is " + value + ", not " + min + " to " + max);
+                    "field '"
+                            + field
+                            + "' is "
+                            + value
+                            + ", but must be between "
+                            + min
+                            + " and "
+                            + max);
         }
     }
 

@@ -6,15 +6,15 @@ import java.util.Optional;
 import java.util.OptionalInt;
 import java.util.stream.Stream;
 
-/** Moves the replicas of partitions to other nodes, or changes their number. */
+/** Reassigns the replicas of partitions to other brokers, or changes the replication factor. */
 public final class ReassignPartitions {
     private ReassignPartitions() {}
 
     /**
      * The request.
      *
-     * @param partition one partition; empty: all of the topic
-     * @param target the new place of the replicas
+     * @param partition one partition; empty for all partitions of the topic
+     * @param target the new replica assignment
      */
     public record Request(String topic, OptionalInt partition, Target target)
             implements RpcRequest<Response> {
@@ -70,37 +70,41 @@ public final class ReassignPartitions {
                             .toList();
             Range.check(
                     given.size() == 1,
-                    "one of 'replicas', 'replicaCount' and 'cancel' is needed, %d are given"
+                    "exactly one of 'replicas', 'replicaCount' and 'cancel' is required, but %d are set"
                             .formatted(given.size()));
             return new Request(in.required("topic", topic), partition, given.getFirst());
         }
     }
 
-    /** The new place of replicas. */
+    /** The new replica assignment. */
     public sealed interface Target {
-        /** On these nodes, the preferred leader first. */
+        /** Assigns the replicas to the brokers with these node IDs, preferred leader first. */
         record Nodes(List<String> nodes) implements Target {
             public Nodes {
                 nodes = List.copyOf(nodes);
-                Range.check(!nodes.isEmpty(), "field 'replicas' names no node");
+                Range.check(
+                        !nodes.isEmpty(), "field 'replicas' is empty: list at least one node ID");
             }
         }
 
-        /** On this many nodes, which the cluster chooses; nodes that have a replica keep it. */
+        /**
+         * Sets the replication factor and lets the cluster choose the brokers. Existing replicas
+         * stay where they are.
+         */
         record Count(int count) implements Target {
             public Count {
                 Range.check("replicaCount", count, 1, Integer.MAX_VALUE);
             }
         }
 
-        /** On their nodes before the move that is under way. */
+        /** Cancels the reassignment in progress and restores the previous assignment. */
         record Cancel() implements Target {}
     }
 
     /**
-     * The decided moves; the copying continues after the answer.
+     * The accepted reassignments. Replication continues after the response.
      *
-     * @param partitions in the order of their numbers
+     * @param partitions sorted by partition number
      */
     public record Response(String topic, List<Moved> partitions) implements RpcResponse {
         public Response {
@@ -135,10 +139,10 @@ public final class ReassignPartitions {
     /**
      * A partition after the request.
      *
-     * @param replicas node ids of all that have a replica or are getting one
-     * @param adding those of them that still copy
-     * @param removing those of them that are removed once the others are in sync
-     * @param error why nothing was changed; the lists are empty then
+     * @param replicas the node IDs of all current and new replicas
+     * @param adding the new replicas that are still catching up
+     * @param removing the replicas that will be removed when the new ones are in sync
+     * @param error why the partition was not changed; the lists are then empty
      */
     public record Moved(
             int partition,

@@ -6,15 +6,16 @@ import java.util.OptionalLong;
 import java.util.function.Predicate;
 
 /**
- * What a record must have to be found: all that is given. It compares and executes nothing.
+ * The conditions of a search. A record must match every condition that is set. Conditions are plain
+ * comparisons; nothing is executed.
  *
- * @param key the whole key
- * @param contains a text in the key, the value or the value of a header; A to Z match a to z
+ * @param key the exact key
+ * @param contains text in the key, the value or a header value; case-insensitive for ASCII letters
  * @param header {@code NAME} or {@code NAME=VALUE}
- * @param field {@code PATH} or {@code PATH=VALUE} in a value that is JSON, such as {@code
- *     ship.city=Lyon}; of an array any element counts
- * @param sinceMs the earliest timestamp
- * @param beforeMs the timestamp after the latest
+ * @param field {@code PATH} or {@code PATH=VALUE} in a JSON value, such as {@code ship.city=Lyon};
+ *     an array matches if any element does
+ * @param sinceMs the earliest timestamp, inclusive
+ * @param beforeMs the latest timestamp, exclusive
  */
 public record RecordFilter(
         Optional<Bytes> key,
@@ -31,7 +32,7 @@ public record RecordFilter(
         Range.check("beforeMs", beforeMs.orElse(0), 0, Long.MAX_VALUE);
         Range.check(
                 sinceMs.orElse(0) <= beforeMs.orElse(Long.MAX_VALUE),
-                "the time 'since' lies after the time 'before': swap them");
+                "the time 'since' is later than the time 'before': swap them");
     }
 
     /** Finds every record. */
@@ -52,7 +53,10 @@ public record RecordFilter(
                 Optional.of(key), ALL.contains, ALL.header, ALL.field, ALL.sinceMs, ALL.beforeMs);
     }
 
-    /** The test of a record, which takes time in proportion to the record's size. Any thread. */
+    /**
+     * Returns a thread-safe predicate for this filter. Its running time is linear in the size of
+     * the record.
+     */
     public Predicate<FetchedRecord> matcher() {
         return RecordMatchers.of(this);
     }
@@ -61,7 +65,8 @@ public record RecordFilter(
         int length = text.map(String::length).orElse(1);
         Range.check(
                 length >= 1 && length <= MAX_CHARS,
-                "'%s' has %d characters, not 1 to %d".formatted(name, length, MAX_CHARS));
+                "'%s' has %d characters, but must have between 1 and %d"
+                        .formatted(name, length, MAX_CHARS));
     }
 
     static void write(JsonWriter out, RecordFilter element) throws IOException {

@@ -15,26 +15,27 @@ import java.util.OptionalLong;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A record as commands print and read it, a JSON object on a line: {@code
- * {"partition":0,"offset":5,"timestampMs":1764000000000,"key":"k","value":"text"}}. Unlike in the
- * messages of the protocol, bytes are text; those that are not UTF-8 are in base64, in a field with
- * {@code Base64} added to its name. Unknown fields are refused, since a wrong name would lose data.
+ * A record in the one-line JSON format that commands print and read: {@code
+ * {"partition":0,"offset":5,"timestampMs":1764000000000,"key":"k","value":"text"}}. Unlike in
+ * protocol messages, keys and values are plain text. Bytes that are not valid UTF-8 are
+ * base64-encoded, in a field whose name ends in {@code Base64}. Unknown fields are rejected,
+ * because a misspelled name would lose data.
  *
- * @param partition where it was, or is to go; empty when the line does not say
+ * @param partition the source or target partition; empty if the line has none
  */
 public record RecordLine(OptionalInt partition, NewRecord record) {
     /**
      * Reads a line.
      *
      * @return empty when the line is blank
-     * @throws MlogException INVALID_REQUEST, naming the field or the place that is wrong
+     * @throws MlogException INVALID_REQUEST, naming the invalid field or position
      */
     public static Optional<RecordLine> read(Bytes line) {
         try (JsonParser parser =
                 Json.FACTORY.createParser(line.array(), line.offset(), line.length())) {
             JsonReader in = new JsonReader(parser);
             if (isUtf16(line)) {
-                throw in.refuse("the line is in UTF-16: give UTF-8");
+                throw in.refuse("the line is encoded in UTF-16: convert the input to UTF-8");
             }
             try {
                 return parser.nextToken() == null ? Optional.empty() : Optional.of(read(in));
@@ -101,7 +102,7 @@ public record RecordLine(OptionalInt partition, NewRecord record) {
     }
 
     private static MlogException unknown(String field, String known, JsonReader in) {
-        return in.refuse("there is no field '" + field + "'; there are " + known);
+        return in.refuse("unknown field '" + field + "': the valid fields are " + known);
     }
 
     /** A field that is text under its name, and base64 under the longer one. */
@@ -121,7 +122,7 @@ public record RecordLine(OptionalInt partition, NewRecord record) {
                 return false;
             }
             if (present) {
-                throw in.refuse("field '" + name + "' is given twice");
+                throw in.refuse("field '" + name + "' appears twice");
             }
             present = true;
             bytes = text ? utf8(in) : in.bytesOrNull();
@@ -130,7 +131,7 @@ public record RecordLine(OptionalInt partition, NewRecord record) {
 
         @Nullable Bytes required(JsonReader in) {
             if (!present) {
-                throw in.refuse("field '" + name + "' is missing: a text, or null for none");
+                throw in.refuse("field '" + name + "' is missing: set it to a string or null");
             }
             return bytes;
         }
@@ -145,7 +146,7 @@ public record RecordLine(OptionalInt partition, NewRecord record) {
                         StandardCharsets.UTF_8.newEncoder().encode(CharBuffer.wrap(text));
                 return Bytes.of(encoded.array(), encoded.arrayOffset(), encoded.remaining());
             } catch (CharacterCodingException e) {
-                throw in.refuse("field '" + in.path() + "' has half of a surrogate pair");
+                throw in.refuse("field '" + in.path() + "' contains an unpaired surrogate");
             }
         }
     }

@@ -5,10 +5,10 @@ import java.io.IOException;
 import java.util.Optional;
 
 /**
- * Why one part of a request was not done, while others may have been.
+ * The error for one part of a request whose other parts may have succeeded.
  *
- * @param code kind of error; a code that this version does not know is read as UNKNOWN_SERVER_ERROR
- * @param message the request, the actual state, and the remedy
+ * @param code the error code; a code unknown to this version is read as UNKNOWN_SERVER_ERROR
+ * @param message what happened and what to do
  */
 public record Refusal(ErrorCode code, String message) {
     static Refusal read(JsonReader in) throws IOException {

@@ -7,14 +7,14 @@ import java.io.IOException;
 import java.io.OutputStream;
 import java.util.OptionalLong;
 
-/** Converts requests to JSON and back. Stateless; any thread. */
+/** Converts requests to JSON and back. Stateless and thread-safe. */
 public final class RequestCodec {
     private RequestCodec() {}
 
     /** The result of reading a payload. */
     public sealed interface Decoded {}
 
-    /** A valid request; its answer must have the same {@code id}. */
+    /** A valid request; its response must have the same {@code id}. */
     public record Accepted(long id, RpcRequest<?> request) implements Decoded {}
 
     /** An invalid request; the connection can still be used. */
@@ -38,7 +38,7 @@ public final class RequestCodec {
                         envelope.id(),
                         ErrorResponse.of(
                                 ErrorCode.INVALID_REQUEST,
-                                "field 'id' is missing: an integer that the response repeats"));
+                                "field 'id' is missing: set it to an integer, which is returned in the response"));
             }
             try {
                 RpcRequest<?> request = envelope.read(RpcRequest.Reading::read);

@@ -6,7 +6,7 @@ import java.io.IOException;
 import java.io.OutputStream;
 import java.util.OptionalLong;
 
-/** Converts responses to JSON and back. Stateless; any thread. */
+/** Converts responses to JSON and back. Stateless and thread-safe. */
 public final class ResponseCodec {
     private ResponseCodec() {}
 

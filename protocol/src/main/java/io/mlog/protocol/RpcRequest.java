@@ -8,8 +8,8 @@ import java.io.IOException;
  * A request of the JSON RPC. Every message type has a file in this package with the request and its
  * response; an {@link ErrorResponse} may be sent instead of the response.
  *
- * <p>Constructors refuse values out of range with {@code MlogException} INVALID_REQUEST, naming the
- * field, on the sending and on the receiving side alike.
+ * <p>Constructors reject out-of-range values with {@code MlogException} INVALID_REQUEST, naming the
+ * field, on both the sending and the receiving side.
  *
  * @param <R> the response
  */
@@ -118,9 +118,9 @@ public sealed interface RpcRequest<R extends RpcResponse> extends Message
                 default ->
                         throw new MlogException(
                                 ErrorCode.UNKNOWN_TYPE,
-                                "type '"
+                                "unknown request type '"
                                         + type
-                                        + "' is none of those in docs/reference/json-rpc.md");
+                                        + "': see docs/reference/json-rpc.md for the valid types");
             };
         }
     }

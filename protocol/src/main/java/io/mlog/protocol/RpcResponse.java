@@ -4,7 +4,10 @@ import io.mlog.model.ErrorCode;
 import io.mlog.model.MlogException;
 import java.io.IOException;
 
-/** A response of the JSON RPC; it carries the {@code id} of its request and may overtake others. */
+/**
+ * A response of the JSON RPC. It carries the {@code id} of its request, because responses can
+ * arrive out of order.
+ */
 public sealed interface RpcResponse extends Message
         permits AbortInPartition.Response,
                 AbortTransaction.Response,

@@ -13,9 +13,9 @@ import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The client's side of one SCRAM login (RFC 5802): {@link #first}, {@link #proof}, {@link #verify}.
- * A broker's token that is wrong gives {@link MlogException} SASL_AUTHENTICATION_FAILED. One
- * thread.
+ * The client side of one SCRAM exchange (RFC 5802). Call {@link #first}, {@link #proof} and {@link
+ * #verify} in that order. An invalid token from the broker causes {@link MlogException}
+ * SASL_AUTHENTICATION_FAILED. Not thread-safe.
  */
 public final class ScramClient {
     private static final Pattern CHALLENGE =
@@ -32,7 +32,10 @@ public final class ScramClient {
     private final String opening;
     private byte @Nullable [] expected;
 
-    /** A login as {@code user}, with the password that the function gives for the broker's salt. */
+    /**
+     * Creates an exchange for {@code user}. The function returns the password for the broker's
+     * salt.
+     */
     public ScramClient(
             ScramMechanism mechanism, String user, Function<byte[], String> passwordBySalt) {
         this(mechanism, user, passwordBySalt, ScramMechanism.randomText());
@@ -54,16 +57,16 @@ public final class ScramClient {
         return (HEADER + opening).getBytes(UTF_8);
     }
 
-    /** The second token, from the answer to the first. Computes for some milliseconds. */
+    /** Computes the second token from the broker's challenge, which takes a few milliseconds. */
     public byte[] proof(byte[] challenge) {
         Matcher parts = CHALLENGE.matcher(new String(challenge, UTF_8));
         if (!parts.matches() || !parts.group(1).startsWith(nonce)) {
-            throw failed("its challenge is no answer to this login");
+            throw failed("its SCRAM challenge does not match this authentication attempt");
         }
         int iterations = Integer.parseInt(parts.group(3));
         if (iterations < ScramMechanism.MIN_ITERATIONS
                 || iterations > ScramMechanism.MAX_ITERATIONS) {
-            throw failed("it asks for " + iterations + " iterations");
+            throw failed("it requested an unsupported SCRAM iteration count of " + iterations);
         }
         byte[] salt = salt(parts.group(2));
         byte[] salted = mechanism.saltedPassword(passwordBySalt.apply(salt), salt, iterations);
@@ -74,10 +77,10 @@ public final class ScramClient {
         return token(closing + ",p=", mechanism.masked(key, mechanism.hash(key), conversation));
     }
 
-    /** Checks by the answer to the second token that the broker knows the password too. */
+    /** Verifies the broker's signature, which proves that the broker also knows the credentials. */
     public void verify(byte[] signature) {
         if (expected == null || !MessageDigest.isEqual(expected, signature)) {
-            throw failed("it does not know this user's credential");
+            throw failed("it could not prove that it knows this user's credentials");
         }
     }
 
@@ -85,7 +88,7 @@ public final class ScramClient {
         try {
             return Base64.getDecoder().decode(base64);
         } catch (IllegalArgumentException e) {
-            throw failed("its salt is not base 64");
+            throw failed("its SCRAM salt is not valid base64");
         }
     }
 

@@ -7,14 +7,14 @@ import java.util.OptionalInt;
 import java.util.OptionalLong;
 
 /**
- * One step of a search for committed records in the partitions of a topic that the node leads, the
- * newest first.
+ * One step of a search for committed records, newest first, in the partitions of a topic that the
+ * broker leads.
  */
 public final class Search {
-    /** Most records of one answer. */
+    /** The maximum number of records in a response. */
     public static final int MAX_COUNT = 500;
 
-    /** Most spans of one request. */
+    /** The maximum number of spans per request. */
     public static final int MAX_SPANS = 100_000;
 
     private Search() {}
@@ -22,10 +22,11 @@ public final class Search {
     /**
      * The request.
      *
-     * @param spans what is to be searched, one for each partition at most; empty for everything
-     * @param maxCount 1 to {@link #MAX_COUNT}
-     * @param cutBytes keys and values are cut to this length and headers left out; empty for whole
-     *     records
+     * @param spans the offset ranges to search, at most one per partition; empty to search
+     *     everything
+     * @param maxCount the maximum number of matches, 1 to {@link #MAX_COUNT}
+     * @param cutBytes if present, keys and values are truncated to this length and headers are
+     *     omitted
      */
     public record Request(
             String topic, RecordFilter filter, List<Span> spans, int maxCount, OptionalInt cutBytes)
@@ -39,7 +40,7 @@ public final class Search {
                     "field 'spans' has more than " + MAX_SPANS + " elements");
             Range.check(
                     spans.stream().map(Span::partition).distinct().count() == spans.size(),
-                    "field 'spans' names a partition twice");
+                    "field 'spans' lists a partition twice");
         }
 
         @Override
@@ -83,9 +84,10 @@ public final class Search {
     }
 
     /**
-     * What was found, and how far the search got.
+     * The matches and the progress of the search.
      *
-     * @param rest what is left of each span that the node leads: the spans of the next step
+     * @param rest the unsearched part of each span that the broker leads; send these spans in the
+     *     next step
      */
     public record Response(List<Match> matches, List<Span> rest) implements RpcResponse {
         public Response {
@@ -119,12 +121,12 @@ public final class Search {
     }
 
     /**
-     * Offsets of a partition.
+     * An offset range in a partition.
      *
-     * @param from the first one
-     * @param to the one after the last
-     * @param atMs the time at which the search stands; empty before it has begun
-     * @param error why the search cannot go on here
+     * @param from the first offset, inclusive
+     * @param to the last offset, exclusive
+     * @param atMs the timestamp that the search has reached; empty before the search starts
+     * @param error why the search cannot continue in this partition
      */
     public record Span(
             int partition, long from, long to, OptionalLong atMs, Optional<Refusal> error) {

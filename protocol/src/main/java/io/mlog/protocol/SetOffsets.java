@@ -3,9 +3,9 @@ package io.mlog.protocol;
 import java.io.IOException;
 import java.util.List;
 
-/** Sets offsets of a group without members in one step. */
+/** Sets the committed offsets of a group that has no members, in one step. */
 public final class SetOffsets {
-    /** Most offsets of one request. */
+    /** The maximum number of offsets per request. */
     public static final int MAX_OFFSETS = 1000;
 
     private SetOffsets() {}
@@ -13,7 +13,7 @@ public final class SetOffsets {
     /**
      * The request.
      *
-     * @param dryRun whether it is only checked
+     * @param dryRun whether to validate the request without changing any offset
      */
     public record Request(String group, List<PartitionOffset> offsets, boolean dryRun)
             implements RpcRequest<Response> {
@@ -21,7 +21,7 @@ public final class SetOffsets {
             offsets = List.copyOf(offsets);
             Range.check(
                     !offsets.isEmpty() && offsets.size() <= MAX_OFFSETS,
-                    "field 'offsets' has %d elements, not 1 to %d"
+                    "field 'offsets' has %d elements, but must have between 1 and %d"
                             .formatted(offsets.size(), MAX_OFFSETS));
         }
 
@@ -59,9 +59,9 @@ public final class SetOffsets {
     }
 
     /**
-     * The way back.
+     * The previous offsets, which can be used to undo the change.
      *
-     * @param before what the group had committed for these partitions
+     * @param before the group's previously committed offsets for these partitions
      */
     public record Response(List<PartitionOffset> before) implements RpcResponse {
         public Response {

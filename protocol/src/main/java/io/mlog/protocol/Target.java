@@ -15,8 +15,7 @@ record Target(OptionalInt partition, Acks acks, int timeoutMs, Optional<Producer
         Range.check("timeoutMs", timeoutMs, 0, Range.MAX_WAIT_MS);
         Range.check(
                 stamp.isEmpty() || partition.isPresent(),
-                "field 'partition' is missing: sequences count per partition, so an idempotent"
-                        + " request names it");
+                "field 'partition' is missing: an idempotent request requires it, because sequence numbers are tracked per partition");
     }
 
     void write(JsonWriter out) throws IOException {

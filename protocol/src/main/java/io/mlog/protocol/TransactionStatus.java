@@ -10,8 +10,8 @@ import java.util.OptionalLong;
  *
  * @param state Empty, Ongoing, PrepareCommit, PrepareAbort, CompleteCommit or CompleteAbort
  * @param startMs when the transaction began, ms since the epoch; empty before the first one
- * @param timeoutMs so long after its start an ongoing transaction is aborted
- * @param partitions those of an open transaction
+ * @param timeoutMs the time after its start at which an ongoing transaction is aborted
+ * @param partitions the partitions in the open transaction
  */
 public record TransactionStatus(
         String transactionalId,

@@ -27,7 +27,7 @@ final class ValueField {
 
     private void checkFirst(JsonReader in) {
         if (present) {
-            throw in.refuse("fields 'value' and 'text' are given both; give one");
+            throw in.refuse("fields 'value' and 'text' are both set: keep one");
         }
         present = true;
     }

@@ -1,7 +1,7 @@
 /**
- * The common parts of server and client of the JSON RPC: frames, the messages as records, and their
- * JSON form. Reads and writes JSON as a stream, without reflection and without trees; knows no
- * sockets. Imports only {@code io.mlog.model}.
+ * The JSON RPC types shared by the broker and the client: frames, messages and their JSON encoding.
+ * JSON is read and written as a stream, without reflection or trees. This package does no network
+ * I/O and imports only {@code io.mlog.model}.
  */
 @NullMarked
 package io.mlog.protocol;

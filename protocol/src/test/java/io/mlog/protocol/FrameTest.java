@@ -15,7 +15,7 @@ class FrameTest {
         assertThatThrownBy(() -> Frame.checkLength(length, 100))
                 .isInstanceOf(MlogException.class)
                 .hasMessage(
-                        "frame length %s is not 1 to 100 (max.frame.bytes)",
+                        "frame length %s must be between 1 and 100 (max-frame-bytes)",
                         Integer.toUnsignedString(length));
     }
 

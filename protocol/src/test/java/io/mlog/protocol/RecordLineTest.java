@@ -37,17 +37,17 @@ final class RecordLineTest {
             value = {
                 "{}|field 'value' is missing",
                 "{\"value\":5}|field 'value' must be a string, not an integer",
-                "{\"value\":\"a\",\"valueBase64\":\"YQ==\"}|field 'value' is given twice",
+                "{\"value\":\"a\",\"valueBase64\":\"YQ==\"}|field 'value' appears twice",
                 "{\"valueBase64\":\"!\"}|field 'valueBase64': ",
-                "{\"value\":\"\\uD800\"}|field 'value' has half of a surrogate pair",
-                "{\"value\":\"a\",\"payload\":1}|there is no field 'payload'",
+                "{\"value\":\"\\uD800\"}|field 'value' contains an unpaired surrogate",
+                "{\"value\":\"a\",\"payload\":1}|unknown field 'payload'",
                 "{\"value\":\"a\",\"partition\":-1}|field 'partition' is -1",
                 "{\"value\":\"a\",\"timestampMs\":-2}|field 'timestampMs' is -2",
                 "{\"value\":\"a\",\"headers\":[{\"key\":\"h\"}]}|field 'value' is missing",
                 "{\"value\":\"a\",\"headers\":[{\"value\":\"h\"}]}|field 'key' is missing",
                 "{\"value\":\"a\"|(at byte 12)",
-                "{\"value\":\"a\"} {}|something follows the JSON object",
-                "[1]|this must be a JSON object, not an array",
+                "{\"value\":\"a\"} {}|unexpected content after the JSON object",
+                "[1]|expected a JSON object, not an array",
                 "hello|Unrecognized token 'hello'",
             })
     void whatIsNoRecordIsRefusedWithTheCause(String line, String message) {

@@ -36,8 +36,8 @@ class RequestCodecTest {
                 "\"topic\":null|field 'topic' must be a string, not null",
                 "\"acks\":\"2\"|field 'acks' must be an integer, not a string",
                 "\"acks\":1.5|field 'acks' must be an integer, not a decimal number",
-                "\"partition\":-1|field 'partition' is -1, not 0 to 2147483647",
-                "\"partition\":3000000000|field 'partition' is 3000000000, not 0 to 2147483647",
+                "\"partition\":-1|field 'partition' is -1, but must be between 0 and 2147483647",
+                "\"partition\":3000000000|field 'partition' is 3000000000, but must be between 0 and 2147483647",
                 "\"partition\":99999999999999999999|field 'partition': ",
                 "\"timeoutMs\":true|field 'timeoutMs' must be an integer, not a boolean",
                 "\"value\":\"!!\"|field 'value': ",
@@ -46,7 +46,7 @@ class RequestCodecTest {
                 "\"headers\":[{\"key\":\"a\"},{\"key\":3}]|field 'headers[1].key' must be a string",
                 "\"headers\":[{}]|field 'key' is missing",
                 "\"producerId\":1|field 'producerEpoch' is missing",
-                "\"value\":\"aGk=\",\"text\":\"hi\"|'value' and 'text' are given both",
+                "\"value\":\"aGk=\",\"text\":\"hi\"|'value' and 'text' are both set",
                 "\"topic\":\"t\"|field 'value' (base64) or 'text' is missing",
             })
     void aFieldThatIsWrongIsRefusedByNameAndTheIdEchoed(String fields, String message) {
@@ -86,7 +86,7 @@ class RequestCodecTest {
                 "{\"id\":1}|'type' is missing",
                 "{\"type\":\"ListTopics\"}|'id' is missing",
                 "{\"id\":\"a\",\"type\":\"ListTopics\"}|field 'id' must be an integer",
-                "{\"id\":1,\"type\":\"ListTopics\"}{|something follows",
+                "{\"id\":1,\"type\":\"ListTopics\"}{|unexpected content after",
                 "{\"id\":1,\"type\":\"ListTopics\"}x|Unrecognized token",
                 "{\"id\":1,\"type\" \"ListTopics\"}|colon",
             })

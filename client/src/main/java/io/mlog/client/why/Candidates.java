@@ -1,5 +1,6 @@
 package io.mlog.client.why;
 
+import io.mlog.model.Plural;
 import io.mlog.protocol.DescribeTopic.Candidate;
 import io.mlog.protocol.DescribeTopic.Extent;
 import io.mlog.protocol.DescribeTopic.Partition;
@@ -26,7 +27,7 @@ public final class Candidates {
     private static String sentence(Candidate candidate) {
         String was = candidate.wasInSync() ? "was in sync" : "was not in sync";
         if (!candidate.usable()) {
-            return "%s %s, but its copy cannot be used.".formatted(candidate.nodeId(), was);
+            return "%s %s, but its replica is unusable.".formatted(candidate.nodeId(), was);
         }
         return candidate
                 .log()
@@ -34,12 +35,11 @@ public final class Candidates {
                         "%s has %s, up to offset %d; it %s."
                                 .formatted(
                                         candidate.nodeId(),
-                                        Phrases.count(
-                                                log.endOffset() - log.startOffset(), "record"),
+                                        Plural.of(log.endOffset() - log.startOffset(), "record"),
                                         log.endOffset(),
                                         was))
                 .orElseGet(() ->
-                        "%s %s, and has not come back to say what it has."
+                        "%s %s, but has not reported its log yet."
                                 .formatted(candidate.nodeId(), was));
     }
 
@@ -62,8 +62,8 @@ public final class Candidates {
         List<String> losses = new ArrayList<>();
         if (readable > end) {
             losses.add(
-                    "%s from offset %d on that consumers could read"
-                            .formatted(Phrases.count(readable - end, "record"), end));
+                    "%s that consumers could already read (from offset %d)"
+                            .formatted(Plural.of(readable - end, "record"), end));
         }
         List<String> silent =
                 partition.candidates().stream()
@@ -71,11 +71,11 @@ public final class Candidates {
                         .map(Candidate::nodeId)
                         .toList();
         if (!silent.isEmpty()) {
-            losses.add("whatever only %s has".formatted(Phrases.list(silent)));
+            losses.add("any records stored only on %s".formatted(Phrases.list(silent)));
         }
-        return "An unclean election makes %s lead; lost is then: %s."
+        return "An unclean election would make %s the leader and lose %s."
                 .formatted(
                         longest.nodeId(),
-                        losses.isEmpty() ? "nothing that is known of" : Phrases.list(losses));
+                        losses.isEmpty() ? "no known records" : Phrases.list(losses));
     }
 }

@@ -6,17 +6,17 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * Describes in sentences a leader that is the only in-sync replica and has a damaged log, and what
- * an unclean election would cost.
+ * Explains the state of a leader that is the only in-sync replica and has a corrupt log, and what
+ * an unclean election would lose.
  */
 public final class DamagedLeader {
     private DamagedLeader() {}
 
     /**
-     * The records of its followers, and the remedy; empty when another replica is in sync, or the
-     * log is not damaged.
+     * Describes the followers' logs and the remedy. Returns an empty list if another replica is in
+     * sync or the log is not corrupt.
      *
-     * @param partition as its leader describes it
+     * @param partition the partition as described by its leader
      */
     public static List<String> sentences(Partition partition) {
         Optional<DescribeTopic.Log> log =
@@ -34,10 +34,10 @@ public final class DamagedLeader {
                                 "%s up to offset %d".formatted(each.nodeId(), end - each.lag()))
                         .toList();
         return List.of(
-                "%s is alone in sync, its log ends at offset %d and is not whole: %s."
+                "%s is the only in-sync replica, and its log, which ends at offset %d, is corrupt: %s."
                         .formatted(leader, end, log.get().problem().orElseThrow()),
-                "The others: %s.".formatted(Phrases.list(others)),
-                "An unclean election (mlog topic elect --unclean) makes %s give way to the longest of them; lost is then what only %s has."
+                "Records on the followers: %s.".formatted(Phrases.list(others)),
+                "An unclean election (mlog topic elect --unclean) would replace %s with the follower that has the longest log, and lose any records stored only on %s."
                         .formatted(leader, leader));
     }
 }

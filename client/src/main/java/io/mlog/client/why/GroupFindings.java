@@ -1,5 +1,6 @@
 package io.mlog.client.why;
 
+import io.mlog.model.Plural;
 import io.mlog.protocol.DescribeGroup;
 import io.mlog.protocol.DescribeLag;
 import io.mlog.protocol.Finding;
@@ -137,7 +138,7 @@ final class GroupFindings {
         String where =
                 felt.size() == 1
                         ? felt.getFirst().partition().toString()
-                        : Phrases.count(felt.size(), "partition");
+                        : Plural.of(felt.size(), "partition");
         String who =
                 Phrases.some(
                         felt.stream()
@@ -148,27 +149,29 @@ final class GroupFindings {
                         MOST_NAMED);
         return switch (cause) {
             case OFFSET_BEYOND_END ->
-                    "it stands beyond the end of %s, as after a topic was made anew; set it back"
+                    "the committed offset is past the end of the log in %s, for example because the topic was recreated; reset it with mlog group seek"
                             .formatted(where);
             case RECORDS_DELETED ->
-                    "records of %s were deleted before it had read them".formatted(where);
+                    "records in %s were deleted before the group read them".formatted(where);
             case REBALANCING ->
-                    "it is in the state %s, and waits for its members to take their partitions"
+                    "the group is rebalancing (state %s) and is waiting for its members to accept their partitions"
                             .formatted(lag.group().state());
             case MEMBER_STALLED ->
-                    "signs of life come from %s, but no commit for %s; such a member does not poll, is still busy with what it polled, or does not commit"
+                    "heartbeats are arriving from %s, but there has been no commit for %s; the consumer is not polling, is still processing records, or does not commit offsets"
                             .formatted(who, silence);
             case NO_READER ->
-                    "no member reads %s; the last commit was %s ago".formatted(where, silence);
+                    "no member is assigned to %s; the last commit was %s ago"
+                            .formatted(where, silence);
             case AT_TRANSACTION ->
-                    "in %s it stands at an open transaction, and goes on when that has ended"
+                    "the group is blocked by an open transaction in %s and will continue when the transaction ends"
                             .formatted(where);
             case BEHIND ->
-                    "commits come from %s, but have not caught up in %s".formatted(who, where);
+                    "offsets are being committed by %s, but the group has not caught up in %s"
+                            .formatted(who, where);
             case LEADER_SILENT ->
-                    "its lag in %s is unknown, since no leader told it".formatted(where);
+                    "the lag in %s is unknown because no leader reported it".formatted(where);
             case NOTHING_COMMITTED ->
-                    "its lag in %s is unknown, since no commit has come from %s"
+                    "the lag in %s is unknown because no offset has been committed by %s"
                             .formatted(where, who);
         };
     }

@@ -12,10 +12,10 @@ import java.util.Map;
 import java.util.Set;
 
 /**
- * How far a group is behind, in records and in time, and why.
+ * A group's lag in records and in time, and its causes.
  *
- * @param lags for each committed offset whose leader answered
- * @param nowMs the time of day of the question
+ * @param lags the lag of each partition that has a committed offset and whose leader responded
+ * @param nowMs the time of the query, in ms since the epoch
  */
 public record GroupLag(
         DescribeGroup.Response group, Map<TopicPartition, DescribeLag.Lag> lags, long nowMs) {
@@ -23,23 +23,25 @@ public record GroupLag(
         lags = Collections.unmodifiableMap(new HashMap<>(lags));
     }
 
-    /** Number of records that wait. */
+    /** The total lag in records. */
     public long records() {
         return lags.values().stream().mapToLong(DescribeLag.Lag::records).sum();
     }
 
-    /** The age of the oldest record at which it stands; 0 when none waits. */
+    /** The age of the oldest record that the group will read next; 0 if there is no lag. */
     public long waitingMs() {
         return lags.keySet().stream().mapToLong(this::waitingMs).max().orElse(0);
     }
 
-    /** The same in one partition. */
+    /**
+     * The age of the next record that the group will read in one partition; 0 if there is no lag.
+     */
     public long waitingMs(TopicPartition partition) {
         DescribeLag.Lag lag = lags.get(partition);
         return lag == null ? 0 : Math.max(0, nowMs - lag.nextMs().orElse(nowMs));
     }
 
-    /** Every partition that the group has committed for or that a member reads, in order. */
+    /** Every partition that has a committed offset or is assigned to a member, in sorted order. */
     public List<GroupOverview.Place> places() {
         Map<TopicPartition, Long> ends = new HashMap<>();
         Set<TopicPartition> drained = new HashSet<>();
@@ -52,7 +54,7 @@ public record GroupLag(
         return new GroupOverview(group, ends, drained, Set.of()).places();
     }
 
-    /** What holds it back: each cause once, the weightiest first. */
+    /** The causes of the lag, one finding per cause, most severe first. */
     public List<Finding> findings() {
         return new GroupFindings(this).all();
     }

@@ -13,12 +13,14 @@ import java.util.Set;
 import java.util.TreeSet;
 
 /**
- * A group, with the ends of the partitions that it reads.
+ * A group and the high watermarks of its partitions.
  *
- * @param group as its coordinator describes it
- * @param ends high watermarks, by partition; missing when the leader did not answer
- * @param drained the partitions in which only markers and aborted records lie before the group
- * @param heldBack those in which it has read all committed records up to an open transaction
+ * @param group the group as described by its coordinator
+ * @param ends the high watermark of each partition whose leader responded
+ * @param drained the partitions in which only transaction markers and aborted records remain to be
+ *     read
+ * @param heldBack the partitions in which the group has read all committed records up to an open
+ *     transaction
  */
 public record GroupOverview(
         DescribeGroup.Response group,
@@ -31,7 +33,7 @@ public record GroupOverview(
         heldBack = Set.copyOf(heldBack);
     }
 
-    /** A group that reads no transactions. */
+    /** Creates an overview of a group whose partitions contain no transactions. */
     public GroupOverview(DescribeGroup.Response group, Map<TopicPartition, Long> ends) {
         this(group, ends, Set.of(), Set.of());
     }
@@ -52,7 +54,7 @@ public record GroupOverview(
             OptionalLong end,
             Optional<DescribeGroup.Member> member,
             boolean drained) {
-        /** A place in a partition without transactions. */
+        /** Creates a position in a partition that contains no transactions. */
         public Place(
                 TopicPartition partition,
                 OptionalLong committed,
@@ -77,13 +79,13 @@ public record GroupOverview(
             long lag = lag().orElse(0);
             return lag < 0
                     ? Optional.of(
-                            "The committed offset of %s, %d, is %d beyond the end of its log, as after a topic was made anew: set it back with mlog group seek."
+                            "The committed offset of %s, %d, is %d past the end of the log, for example because the topic was recreated. Reset it with mlog group seek."
                                     .formatted(partition, committed.orElseThrow(), -lag))
                     : Optional.empty();
         }
     }
 
-    /** Every partition that the group has committed for or that a member reads, in order. */
+    /** Every partition that has a committed offset or is assigned to a member, in sorted order. */
     public List<Place> places() {
         Map<TopicPartition, DescribeGroup.Offset> offsets = new HashMap<>();
         group.offsets().forEach(each -> offsets.put(each.partition(), each));

@@ -1,5 +1,6 @@
 package io.mlog.client.why;
 
+import io.mlog.model.Plural;
 import io.mlog.model.TopicPartition;
 import io.mlog.protocol.DescribeGroup;
 import java.util.ArrayList;
@@ -48,7 +49,7 @@ final class GroupWhy {
 
     private void state() {
         say(
-                "%s is a group of the %s protocol, %s in %s %d; %s coordinates it."
+                "Group %s uses the %s protocol and is %s in %s %d. Its coordinator is %s."
                         .formatted(
                                 group.group(),
                                 protocol(),
@@ -59,25 +60,25 @@ final class GroupWhy {
         switch (group.state()) {
             case "Empty" ->
                     say(
-                            "It has no members, so nobody reads for it; its committed offsets are kept.");
+                            "The group has no members, so nothing is being consumed. Its committed offsets are retained.");
             case "PreparingRebalance" ->
                     say(
-                            "It is waiting for its members to join the next generation; one that does not poll holds the others up until its rebalance timeout.");
+                            "The group is waiting for its members to rejoin. A member that does not poll blocks the rebalance until its rebalance timeout expires.");
             case "CompletingRebalance" ->
-                    say("It is waiting for the member that leads it to assign the partitions.");
+                    say("The group is waiting for the group leader to assign the partitions.");
             case "Assigning", "Reconciling" ->
                     say(
-                            "Its partitions are on their way between members; one that does not give partitions up in time is taken out.");
+                            "Partitions are being reassigned between members. A member that does not release its partitions in time is removed from the group.");
             case "NotReady" ->
                     say(
-                            "The application lacks topics: those that it reads do not exist or do not fit together, or its own cannot be created.");
+                            "The application is missing topics: its source topics do not exist or are not co-partitioned, or its internal topics cannot be created.");
             default -> {}
         }
     }
 
     private String protocol() {
         return switch (group.groupType()) {
-            case "consumer" -> "new (KIP-848)";
+            case "consumer" -> "consumer (KIP-848)";
             case "streams" -> "Kafka Streams (KIP-1071)";
             default -> group.groupType();
         };
@@ -86,7 +87,7 @@ final class GroupWhy {
     private void members() {
         for (DescribeGroup.Member member : group.members()) {
             say(
-                    "%s reads %s."
+                    "%s is assigned %s."
                             .formatted(
                                     name(member),
                                     member.assigned().isEmpty()
@@ -100,14 +101,14 @@ final class GroupWhy {
 
     private String nothing() {
         return group.state().equals("NotReady")
-                ? "nothing until then"
-                : "nothing: there are more members than partitions, or it has just joined";
+                ? "no partitions until the topics are ready"
+                : "no partitions: the group has more members than partitions, or this member has just joined";
     }
 
     private void lag() {
         long behind = places.stream().mapToLong(GroupWhy::behind).sum();
         if (places.isEmpty()) {
-            say("It has committed nothing.");
+            say("The group has no committed offsets.");
             return;
         }
         if (places.stream().anyMatch(each -> each.beyondEnd().isPresent())) {
@@ -116,10 +117,10 @@ final class GroupWhy {
                     .limit(MAX_PLACES)
                     .forEach(this::say);
         } else if (behind == 0) {
-            say("It has read everything that it has committed for.");
+            say("The group has no lag in the partitions for which it has committed offsets.");
         }
         if (behind > 0) {
-            say("It is %s behind.".formatted(Phrases.count(behind, "record")));
+            say("The total lag is %s.".formatted(Plural.of(behind, "record")));
         }
         standstills();
         places.stream()
@@ -127,23 +128,23 @@ final class GroupWhy {
                 .limit(MAX_PLACES)
                 .forEach(each ->
                         say(
-                                "%s is %s behind and no member reads it."
+                                "%s has a lag of %s and is not assigned to any member."
                                         .formatted(
                                                 each.partition(),
-                                                Phrases.count(each.lag().orElse(0), "record"))));
+                                                Plural.of(each.lag().orElse(0), "record"))));
         places.stream()
                 .filter(each -> each.end().isEmpty())
                 .limit(MAX_PLACES)
                 .forEach(each ->
                         say(
-                                "The leader of %s did not tell how far it goes: see mlog why partition %s."
+                                "The leader of %s did not report its high watermark: see mlog why partition %s."
                                         .formatted(each.partition(), each.partition())));
     }
 
     private void transactions(List<HoldingTransaction> holding) {
         for (TopicPartition partition : heldBack.stream().limit(MAX_PLACES).toList()) {
             say(
-                    "In %s it stands at a transaction: readers of committed records go on when that has ended."
+                    "The group is blocked by a transaction in %s. Consumers that use read_committed will continue when the transaction ends."
                             .formatted(partition));
             say(
                     holding.stream()
@@ -184,13 +185,13 @@ final class GroupWhy {
         String who = name(read.getFirst().member().orElseThrow());
         if (behind > 0 && lastMs.isPresent() && nowMs - lastMs.get() > STANDSTILL_MS) {
             say(
-                    "%s is %s behind and has committed nothing for %s, although it gives signs of life: it does not poll, is still busy with what it polled, or does not commit."
+                    "%s has a lag of %s and has not committed for %s, although it is sending heartbeats. It is not polling, is still processing records, or does not commit offsets."
                             .formatted(
                                     who,
-                                    Phrases.count(behind, "record"),
+                                    Plural.of(behind, "record"),
                                     Phrases.span(nowMs - lastMs.get())));
         } else if (behind > 0) {
-            say("%s is %s behind.".formatted(who, Phrases.count(behind, "record")));
+            say("%s has a lag of %s.".formatted(who, Plural.of(behind, "record")));
         }
         long never =
                 readable.stream()
@@ -198,8 +199,8 @@ final class GroupWhy {
                         .count();
         if (never > 0) {
             say(
-                    "%s has committed nothing yet for %s with records that it reads."
-                            .formatted(who, Phrases.count(never, "partition")));
+                    "%s has not yet committed an offset for %s with records."
+                            .formatted(who, Plural.of(never, "partition")));
         }
     }
 

@@ -7,11 +7,13 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * An open transaction that holds back the readers of a partition.
+ * An open transaction that blocks the {@code read_committed} consumers of a partition.
  *
- * @param open as the partition's leader knows it
- * @param status as its coordinator knows it; empty when none that answered does
- * @param gaps a phrase for each reason why a coordinator may know it all the same
+ * @param open the transaction as described by the partition's leader
+ * @param status the transaction as described by its coordinator; empty if no responding coordinator
+ *     knows it
+ * @param gaps the reasons why a coordinator may know the transaction even though {@code status} is
+ *     empty
  */
 public record HoldingTransaction(
         TopicPartition partition,
@@ -22,17 +24,17 @@ public record HoldingTransaction(
         gaps = List.copyOf(gaps);
     }
 
-    /** Whether no coordinator will ever end it. */
+    /** Whether the transaction is hanging, which means that no coordinator will ever end it. */
     public boolean hangs() {
         return status.isEmpty() && gaps.isEmpty();
     }
 
-    /** Which one it is, since when it is open, and what ends it. */
+    /** Describes the transaction, when it started and how it can end. */
     public String explain(long nowMs) {
         String who =
                 status.map(known -> "Transaction '%s'".formatted(known.transactionalId()))
                         .orElse("A transaction");
-        return "%s of producer %d is open in %s from offset %d on, since %s (%s ago). %s"
+        return "%s from producer %d is open in %s. It started at offset %d at %s (%s ago). %s"
                 .formatted(
                         who,
                         open.producerId(),
@@ -46,7 +48,7 @@ public record HoldingTransaction(
     private String end(TransactionStatus known, long nowMs) {
         String id = Phrases.shellWord(known.transactionalId());
         if (known.timesOutAtMs().isEmpty()) {
-            return "It is %s, but its marker waits for %s: %s sends it until the partition takes it, which needs a leader and enough replicas in sync. For all that lack theirs: mlog transaction describe --id %s"
+            return "The transaction is %s, but its marker has not been written to %s yet. The coordinator %s retries until the partition has a leader and enough in-sync replicas. To list the partitions that are missing the marker: mlog transaction describe --id %s"
                     .formatted(
                             known.state().equals("PrepareCommit") ? "committed" : "aborted",
                             partition,
@@ -54,7 +56,7 @@ public record HoldingTransaction(
                             id);
         }
         long atMs = known.timesOutAtMs().getAsLong();
-        return "It ends when its producer commits, aborts or starts again, or times out at %s (%s). To abort it now: mlog transaction abort --id %s"
+        return "The transaction ends when its producer commits, aborts or restarts, or when it times out at %s (%s). To abort it now: mlog transaction abort --id %s"
                 .formatted(
                         Phrases.time(atMs),
                         atMs >= nowMs
@@ -65,9 +67,9 @@ public record HoldingTransaction(
 
     private String unknownEnd() {
         return hangs()
-                ? "No coordinator knows it, so it never ends by itself. To abort it: mlog transaction abort --topic %s --partition %d --offset %d"
+                ? "No coordinator knows this transaction, so it is hanging and will never time out. To abort it: mlog transaction abort --topic %s --partition %d --offset %d"
                         .formatted(partition.topic(), partition.partition(), open.firstOffset())
-                : "Its coordinator was not found, and only that can end it: %s."
+                : "Only its coordinator can end the transaction, and the coordinator was not found: %s."
                         .formatted(String.join("; ", gaps));
     }
 }

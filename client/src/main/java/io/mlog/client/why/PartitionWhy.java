@@ -1,5 +1,6 @@
 package io.mlog.client.why;
 
+import io.mlog.model.Plural;
 import io.mlog.model.TopicPartition;
 import io.mlog.protocol.DescribeCluster;
 import io.mlog.protocol.DescribeTopic;
@@ -127,11 +128,11 @@ final class PartitionWhy {
     private void lastStableOffset(DescribeTopic.Log log) {
         long stable = log.lastStableOffset().orElseThrow();
         say(
-                "Readers of committed records stop at offset %d (the last stable offset), %d below the high watermark."
+                "Consumers that use read_committed stop at offset %d (the last stable offset), %d below the high watermark."
                         .formatted(stable, log.highWatermark() - stable));
         if (log.openTransactions().stream().noneMatch(each -> each.firstOffset() <= stable)) {
             say(
-                    "The transaction that begins there has ended; they go on when the high watermark passes its marker.");
+                    "The transaction that starts at that offset has ended. Consumers will continue when the high watermark passes its marker.");
         }
     }
 
@@ -140,12 +141,10 @@ final class PartitionWhy {
                 .ifPresentOrElse(
                         own ->
                                 own.forEach(problem ->
-                                        say("%s says: %s.".formatted(node.id(), problem))),
+                                        say("%s reports: %s.".formatted(node.id(), problem))),
                         () -> {
                             if (node.state().equals("up")) {
-                                say(
-                                        "%s has not said whether anything is wrong with it."
-                                                .formatted(node.id()));
+                                say("%s did not report its health.".formatted(node.id()));
                             }
                         });
     }
@@ -158,18 +157,18 @@ final class PartitionWhy {
         String leader = partition.leaderNodeId().get();
         String address = partition.leaderAddr().map(at -> " at " + at).orElse("");
         say(
-                "%s is led by %s%s, in leader epoch %d."
+                "The leader of %s is %s%s (leader epoch %d)."
                         .formatted(name, leader, address, partition.leaderEpoch()));
         if (partition.log().isEmpty()) {
             say(
-                    "%s did not tell about the partition (the metadata says it is %s), so what follows is only what the metadata knows; when it is gone, an in-sync replica is elected in its place."
+                    "%s did not report on this partition (its state in the metadata is %s), so the following is based on the metadata only. If the leader has failed, an in-sync replica will be elected to replace it."
                             .formatted(leader, state(leader)));
         }
     }
 
     private void leaderless() {
         say(
-                "%s has no leader: it can be neither written nor read until one is elected (the last leader epoch was %d)."
+                "%s has no leader and cannot be read or written until one is elected (the last leader epoch was %d)."
                         .formatted(name, partition.leaderEpoch()));
         if (!partition.candidates().isEmpty()) {
             candidates();
@@ -180,19 +179,19 @@ final class PartitionWhy {
                         .filter(node -> !partition.isr().contains(node))
                         .toList();
         say(
-                "Only an in-sync replica may lead, since it has every acknowledged record: %s."
+                "Only an in-sync replica can become leader, because it has every acknowledged record. ISR: %s."
                         .formatted(
                                 Phrases.list(
                                         partition.isr().stream().map(this::withState).toList())));
         say(
-                "What to do: start %s again, with the disk it had: it leads as soon as it is back, and nothing is lost."
+                "What to do: restart %s with the existing data directory. The partition gets a leader as soon as an in-sync replica is back, and no records are lost."
                         .formatted(Phrases.list(partition.isr())));
         if (!others.isEmpty() && !configs.isEmpty()) {
             say(
-                    "%s may lack acknowledged records and %s lead while %s is %s."
+                    "%s may be missing acknowledged records and %s become leader while %s is %s."
                             .formatted(
                                     Phrases.list(others.stream().map(this::withState).toList()),
-                                    "true".equals(configs.get(UNCLEAN)) ? "may" : "does not",
+                                    "true".equals(configs.get(UNCLEAN)) ? "may" : "cannot",
                                     UNCLEAN,
                                     configs.getOrDefault(UNCLEAN, "false")));
         }
@@ -206,10 +205,10 @@ final class PartitionWhy {
                         .map(each -> withState(each.nodeId()))
                         .toList();
         say(
-                "The longest log of those that were in sync leads, as soon as all of them have said what they have, or without the rest when election-wait-ms is over.");
+                "The former ISR member with the longest log becomes leader once all former members have reported their logs, or when election-wait-ms expires.");
         if (!missing.isEmpty()) {
             say(
-                    "What to do: start %s again, with the disk it had."
+                    "What to do: restart %s with the existing data directory."
                             .formatted(Phrases.list(missing)));
         }
         Candidates.costOfUncleanElection(partition).ifPresent(this::say);
@@ -218,7 +217,7 @@ final class PartitionWhy {
     private void replicas() {
         if (partition.replicas().size() == 1) {
             say(
-                    "It has one replica: while %s is down, nobody else has its records."
+                    "The replication factor is 1, so the partition is unavailable whenever %s is offline."
                             .formatted(only()));
             minIsr();
             return;
@@ -228,13 +227,13 @@ final class PartitionWhy {
                         .filter(node -> !partition.isr().contains(node))
                         .toList();
         if (missing.isEmpty()) {
-            say("All its replicas are in sync: %s.".formatted(Phrases.list(partition.isr())));
+            say("All replicas are in sync: %s.".formatted(Phrases.list(partition.isr())));
         } else if (partition.leaderNodeId().isPresent()) {
             say(
-                    "In sync: %s, of %s."
+                    "ISR: %s (out of %s)."
                             .formatted(
                                     Phrases.list(partition.isr()),
-                                    Phrases.count(partition.replicas().size(), "replica")));
+                                    Plural.of(partition.replicas().size(), "replica")));
             missing.forEach(
                     node -> say("%s is not in sync: %s.".formatted(node, whyMissing(node))));
         }
@@ -250,14 +249,15 @@ final class PartitionWhy {
         Optional<DescribeTopic.Follower> seen = follower(node);
         String lag =
                 seen.map(follower ->
-                                ", lacks %s and last kept up %s ago"
+                                ", is %s behind and was last caught up %s ago"
                                         .formatted(
-                                                Phrases.count(follower.lag(), "record"),
+                                                Plural.of(follower.lag(), "record"),
                                                 Phrases.span(follower.sinceCurrentMs())))
                         .orElse("");
         return state.equals("up")
-                ? "its broker is up" + lag + "; it is taken in again once it has caught up"
-                : "its broker is %s%s; it catches up when it is back".formatted(state, lag);
+                ? "the broker is up" + lag + "; it will rejoin the ISR when it has caught up"
+                : "the broker is %s%s; it will catch up when it is back online"
+                        .formatted(state, lag);
     }
 
     private int minInSync() {
@@ -271,14 +271,15 @@ final class PartitionWhy {
         int min = minInSync();
         if (partition.isr().size() < min) {
             say(
-                    "%s is %d and %s in sync, so produce with acks=all is refused (NOT_ENOUGH_REPLICAS) until %s more caught up; acks=1 goes on."
+                    "%s is %d but only %s in sync, so produce requests with acks=all are rejected (NOT_ENOUGH_REPLICAS) until %s caught up. Requests with acks=1 are still accepted."
                             .formatted(
                                     MIN_ISR,
                                     min,
-                                    partition.isr().size()
-                                            + " "
-                                            + Phrases.are(partition.isr().size()),
-                                    min - partition.isr().size()));
+                                    Plural.of(partition.isr().size(), "replica is", "replicas are"),
+                                    Plural.of(
+                                            min - partition.isr().size(),
+                                            "more has",
+                                            "more have")));
         }
     }
 
@@ -287,7 +288,9 @@ final class PartitionWhy {
             DamagedLeader.sentences(partition).forEach(this::say);
             highWatermark(log);
         } else {
-            say("Its log is offline: %s.".formatted(log.problem().orElse("unknown problem")));
+            say(
+                    "The partition's log is offline: %s."
+                            .formatted(log.problem().orElse("unknown problem")));
         }
         log.refusals().stream()
                 .filter(each -> nowMs - each.lastMs() < RECENT_MS)
@@ -301,25 +304,23 @@ final class PartitionWhy {
         }
         if (waiting <= 0 && log.lastStableOffset().isPresent()) {
             say(
-                    "No transaction is open: everything committed up to offset %d can be read."
+                    "No transaction is open. All committed records up to offset %d can be read."
                             .formatted(log.highWatermark()));
             return;
         }
         if (waiting <= 0) {
             say(
-                    "All %s up to offset %d are committed and can be read."
+                    "The log has %s, committed and readable up to offset %d."
                             .formatted(
-                                    Phrases.count(
-                                            log.logEndOffset() - log.logStartOffset(), "record"),
+                                    Plural.of(log.logEndOffset() - log.logStartOffset(), "record"),
                                     log.highWatermark()));
             return;
         }
         say(
-                "Consumers can read up to offset %d (the high watermark); %s above it %s not committed yet."
+                "Consumers can read up to offset %d (the high watermark); %s not committed yet."
                         .formatted(
                                 log.highWatermark(),
-                                Phrases.count(waiting, "record"),
-                                Phrases.are((int) Math.min(2, waiting))));
+                                Plural.of(waiting, "record above it is", "records above it are")));
         List<DescribeTopic.Follower> holding =
                 log.followers().stream()
                         .filter(each -> partition.isr().contains(each.nodeId()) && each.lag() > 0)
@@ -328,29 +329,30 @@ final class PartitionWhy {
         holding.forEach(this::holds);
         if (log.flushedOffset() < log.logEndOffset() && holding.isEmpty()) {
             say(
-                    "The leader's own disk holds it back: it is flushed up to offset %d."
+                    "The high watermark is waiting for the leader's disk, which has flushed up to offset %d."
                             .formatted(log.flushedOffset()));
         } else if (holding.isEmpty() && partition.isr().size() >= minInSync()) {
-            say("Nothing that holds them back was seen: the in-sync replicas have them.");
+            say(
+                    "No cause for the delay was found: the in-sync replicas already have these records.");
         }
     }
 
     private void holds(DescribeTopic.Follower follower) {
         say(
-                "%s holds it back: it counts as in sync, but lacks %s and last kept up %s ago; its broker is %s. %s"
+                "%s is holding back the high watermark: it is in the ISR, but is %s behind and was last caught up %s ago. The broker is %s. %s"
                         .formatted(
                                 follower.nodeId(),
-                                Phrases.count(follower.lag(), "record"),
+                                Plural.of(follower.lag(), "record"),
                                 Phrases.span(follower.sinceCurrentMs()),
                                 state(follower.nodeId()),
-                                "When it does not catch up it is taken out of the in-sync replicas, and the others go on without it."));
+                                "If it does not catch up, it will be removed from the ISR and the other replicas will continue without it."));
     }
 
     private void refused(DescribeTopic.Refusals refusals) {
         say(
-                "Refused: %s with %s, last %s ago: %s"
+                "Rejected %s with %s, most recently %s ago: %s"
                         .formatted(
-                                Phrases.count(refusals.count(), "request"),
+                                Plural.of(refusals.count(), "request"),
                                 refusals.code(),
                                 Phrases.span(nowMs - refusals.lastMs()),
                                 refusals.message()));
@@ -371,7 +373,7 @@ final class PartitionWhy {
 
     private String state(String node) {
         DescribeCluster.Node known = nodes.get(node);
-        return known == null ? "not in the cluster any more" : known.state();
+        return known == null ? "no longer in the cluster" : known.state();
     }
 
     private void say(String sentence) {

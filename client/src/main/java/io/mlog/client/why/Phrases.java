@@ -12,11 +12,6 @@ final class Phrases {
 
     private Phrases() {}
 
-    /** Such as {@code 1 record} or {@code 12 records}; the plural adds an s. */
-    static String count(long number, String one) {
-        return number + " " + one + (number == 1 ? "" : "s");
-    }
-
     /** A span of time such as {@code 400 ms}, {@code 4.2 s}, {@code 3 min}, {@code 5 h}. */
     static String span(long ms) {
         long positive = Math.max(0, ms);
@@ -32,14 +27,9 @@ final class Phrases {
     /** Such as {@code a}, {@code a and b}, {@code a, b and c}. */
     static String list(List<String> names) {
         if (names.size() < 2) {
-            return names.isEmpty() ? "nobody" : names.getFirst();
+            return names.isEmpty() ? "none" : names.getFirst();
         }
         return String.join(", ", names.subList(0, names.size() - 1)) + " and " + names.getLast();
-    }
-
-    /** {@code is} or {@code are}. */
-    static String are(int number) {
-        return number == 1 ? "is" : "are";
     }
 
     /** A time of day in UTC, to the second. */

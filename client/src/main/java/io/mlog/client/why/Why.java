@@ -1,5 +1,6 @@
 package io.mlog.client.why;
 
+import io.mlog.model.Plural;
 import io.mlog.protocol.DescribeCluster;
 import io.mlog.protocol.DescribeTopic;
 import java.util.ArrayList;
@@ -11,8 +12,8 @@ import java.util.Set;
 import java.util.stream.Collectors;
 
 /**
- * Explains the data that the brokers have returned. Stateless; any thread. {@code nowMs} is the
- * caller's time of day, in ms since the epoch.
+ * Produces the explanations of {@code mlog why} from broker responses. Stateless and thread-safe.
+ * {@code nowMs} is the current time, in ms since the epoch.
  */
 public final class Why {
     /** Most partitions of a topic that are explained, or named in a sentence. */
@@ -23,7 +24,7 @@ public final class Why {
     /**
      * Explains one partition.
      *
-     * @param topic as its leaders describe it
+     * @param topic as described by its partition leaders
      * @return empty when the topic has no such partition
      */
     public static Optional<List<String>> partition(
@@ -34,7 +35,7 @@ public final class Why {
         return partition(topic, partition, cluster, List.of(), nowMs);
     }
 
-    /** The same, naming the open transactions. */
+    /** Explains one partition, including its open transactions. */
     public static Optional<List<String>> partition(
             DescribeTopic.Response topic,
             int partition,
@@ -48,17 +49,17 @@ public final class Why {
     }
 
     /**
-     * Explains a topic: partitions without problems briefly, and of the others one for each cause
-     * in detail.
+     * Explains a topic. Healthy partitions are summarized, and one affected partition is explained
+     * in detail for each cause.
      *
-     * @param topic as its leaders describe it
+     * @param topic the topic as described by its partition leaders
      */
     public static List<String> topic(
             DescribeTopic.Response topic, DescribeCluster.Response cluster, long nowMs) {
         return topic(topic, cluster, List.of(), nowMs);
     }
 
-    /** The same, naming the open transactions. */
+    /** Explains a topic, including its open transactions. */
     public static List<String> topic(
             DescribeTopic.Response topic,
             DescribeCluster.Response cluster,
@@ -71,22 +72,23 @@ public final class Why {
         List<String> sentences = new ArrayList<>();
         int all = topic.partitions().size();
         sentences.add(
-                "%s has %s with %s each; %s."
+                "%s has %s and replication factor %d; %s."
                         .formatted(
                                 topic.topic(),
-                                Phrases.count(all, "partition"),
-                                Phrases.count(topic.replicas(), "replica"),
+                                Plural.of(all, "partition"),
+                                topic.replicas(),
                                 ailing.isEmpty()
-                                        ? "every one has its leader and all replicas in sync, and all records are committed"
-                                        : ailing.size()
-                                                + " of them "
-                                                + Phrases.are(ailing.size())
-                                                + " not well"));
+                                        ? "every partition has a leader, all replicas are in sync, and all records are committed"
+                                        : Plural.of(
+                                                        ailing.size(),
+                                                        "partition needs",
+                                                        "partitions need")
+                                                + " attention"));
         long leaderless = ailing.stream().filter(each -> each.leaderNodeId().isEmpty()).count();
         if (leaderless > 0) {
             sentences.add(
-                    "%s without a leader: no record can be written there or read."
-                            .formatted(Phrases.count(leaderless, "partition")));
+                    "%s no leader and cannot be read or written."
+                            .formatted(Plural.of(leaderless, "partition has", "partitions have")));
         }
         Map<Set<String>, List<DescribeTopic.Partition>> byCause =
                 ailing.stream()
@@ -107,15 +109,16 @@ public final class Why {
                             .toList();
             if (!others.isEmpty()) {
                 sentences.add(
-                        "The cause is the same in %s; mlog why partition has the figures of each."
+                        "The same cause affects %s. Run mlog why partition for details."
                                 .formatted(Phrases.some(others, MAX_PARTITIONS)));
             }
             untold -= alike.size();
         }
         if (untold > 0) {
             sentences.add(
-                    "%s more %s not shown."
-                            .formatted(Phrases.count(untold, "partition"), Phrases.are(untold)));
+                    "%s not shown."
+                            .formatted(
+                                    Plural.of(untold, "more partition is", "more partitions are")));
         }
         return sentences;
     }
@@ -125,7 +128,7 @@ public final class Why {
         return group(group, List.of(), nowMs);
     }
 
-    /** The same, naming the transactions at which it stands. */
+    /** Explains a group, including the transactions that block it. */
     public static List<String> group(
             GroupOverview group, List<HoldingTransaction> holding, long nowMs) {
         return GroupWhy.sentences(group, holding, nowMs);

@@ -28,8 +28,8 @@ class WhyTest {
                                 cluster(),
                                 NOW_MS))
                 .containsExactly(
-                        "orders has 1 partition with 2 replicas each; every one has its leader and all"
-                                + " replicas in sync, and all records are committed.");
+                        "orders has 1 partition and replication factor 2; every partition has a leader, all"
+                                + " replicas are in sync, and all records are committed.");
     }
 
     @Test
@@ -37,9 +37,9 @@ class WhyTest {
         DescribeTopic.Partition healthy = led("n1", List.of("n1", "n2"), log(10, 10));
         DescribeCluster.Response cluster = cluster(Optional.of(List.of("its disk is full")));
 
-        assertThat(partition(healthy, cluster)).contains("n2 says: its disk is full.");
+        assertThat(partition(healthy, cluster)).contains("n2 reports: its disk is full.");
         assertThat(Why.topic(topic(2, healthy), cluster, NOW_MS).getFirst())
-                .endsWith("1 of them is not well.");
+                .endsWith("1 partition needs attention.");
     }
 
     @Test
@@ -47,10 +47,9 @@ class WhyTest {
         DescribeTopic.Partition healthy = led("n1", List.of("n1", "n2"), log(10, 10));
         DescribeCluster.Response cluster = cluster(Optional.empty());
 
-        assertThat(partition(healthy, cluster))
-                .contains("n2 has not said whether anything is wrong with it.");
+        assertThat(partition(healthy, cluster)).contains("n2 did not report its health.");
         assertThat(Why.topic(topic(2, healthy), cluster, NOW_MS).getFirst())
-                .endsWith("1 of them is not well.");
+                .endsWith("1 partition needs attention.");
     }
 
     @Test
@@ -60,15 +59,16 @@ class WhyTest {
                         0, 0, 0, 0, 0, 0, List.of(), false, Optional.of("no space"), List.of());
 
         assertThat(partition(led("n1", List.of("n1"), offline), cluster()))
-                .contains("Its log is offline: no space.")
+                .contains("The partition's log is offline: no space.")
                 .noneMatch(line -> line.contains("committed"));
     }
 
     @Test
     void whatWaitsForMoreReplicasIsNotSaidToBeAboutToBeCommitted() {
         assertThat(partition(led("n1", List.of("n1"), log(10, 15)), cluster()))
-                .anyMatch(line -> line.startsWith("min.insync.replicas is 2 and 1 is in sync"))
-                .noneMatch(line -> line.contains("Nothing that holds them back"));
+                .anyMatch(line ->
+                        line.startsWith("min.insync.replicas is 2 but only 1 replica is in sync"))
+                .noneMatch(line -> line.contains("No cause for the delay"));
     }
 
     @Test
@@ -85,9 +85,9 @@ class WhyTest {
                         line.contains("up to offset 10") && line.contains("5 records above"))
                 .anyMatch(line ->
                         line.startsWith(
-                                        "n2 holds it back: it counts as in sync, but lacks 5 records")
-                                && line.contains("4.2 s ago; its broker is failed"))
-                .noneMatch(line -> line.startsWith("n3 holds"));
+                                        "n2 is holding back the high watermark: it is in the ISR, but is 5 records behind")
+                                && line.contains("4.2 s ago. The broker is failed"))
+                .noneMatch(line -> line.startsWith("n3 is holding"));
     }
 
     @Test
@@ -98,7 +98,8 @@ class WhyTest {
 
         assertThat(partition(led("n1", List.of("n1"), log), cluster()))
                 .anyMatch(line ->
-                        line.contains("own disk holds it back: it is flushed up to offset 10"));
+                        line.contains(
+                                "waiting for the leader's disk, which has flushed up to offset 10"));
     }
 
     @Test
@@ -129,8 +130,8 @@ class WhyTest {
 
         assertThat(partition(alone, cluster()))
                 .contains(
-                        "n1 is alone in sync, its log ends at offset 9 and is not whole: damaged at offset 4.",
-                        "The others: n2 up to offset 4 and n3 up to offset 0.")
+                        "n1 is the only in-sync replica, and its log, which ends at offset 9, is corrupt: damaged at offset 4.",
+                        "Records on the followers: n2 up to offset 4 and n3 up to offset 0.")
                 .anyMatch(line -> line.contains("mlog topic elect --unclean"));
         assertThat(partition(led("n1", List.of("n1", "n2"), damaged), cluster()))
                 .noneMatch(line -> line.contains("unclean"));
@@ -151,12 +152,12 @@ class WhyTest {
 
         assertThat(partition(partition, cluster("n2", "failed")))
                 .contains(
-                        "In sync: n1, of 3 replicas.",
-                        "n2 is not in sync: its broker is failed; it catches up when it is back.",
-                        "n3 is not in sync: its broker is up, lacks 100 records and last kept up 1 min ago; it is taken in again once it has caught up.")
+                        "ISR: n1 (out of 3 replicas).",
+                        "n2 is not in sync: the broker is failed; it will catch up when it is back online.",
+                        "n3 is not in sync: the broker is up, is 100 records behind and was last caught up 1 min ago; it will rejoin the ISR when it has caught up.")
                 .anyMatch(line ->
-                        line.startsWith("min.insync.replicas is 2 and 1 is in sync")
-                                && line.contains("until 1 more caught up"));
+                        line.startsWith("min.insync.replicas is 2 but only 1 replica is in sync")
+                                && line.contains("until 1 more has caught up"));
     }
 
     @Test
@@ -174,10 +175,11 @@ class WhyTest {
         assertThat(partition(partition, cluster("n1", "failed")))
                 .anyMatch(line -> line.startsWith("orders-0 has no leader"))
                 .anyMatch(line -> line.contains("n1 (failed)"))
-                .anyMatch(line -> line.startsWith("What to do: start n1 again"))
-                .anyMatch(line -> line.startsWith("n2 (up) may lack acknowledged records"));
+                .anyMatch(line ->
+                        line.startsWith("What to do: restart n1 with the existing data directory"))
+                .anyMatch(line -> line.startsWith("n2 (up) may be missing acknowledged records"));
         assertThat(Why.topic(topic(2, partition), cluster("n1", "failed"), NOW_MS))
-                .contains("1 partition without a leader: no record can be written there or read.");
+                .contains("1 partition has no leader and cannot be read or written.");
     }
 
     @Test
@@ -201,10 +203,10 @@ class WhyTest {
                 .contains(
                         "n1 has 30 records, up to offset 40; it was in sync.",
                         "n2 has 25 records, up to offset 35; it was in sync.",
-                        "n3 was in sync, and has not come back to say what it has.",
-                        "n4 was not in sync, but its copy cannot be used.",
-                        "What to do: start n3 (failed) again, with the disk it had.",
-                        "An unclean election makes n1 lead; lost is then: 10 records from offset 40 on that consumers could read and whatever only n3 has.");
+                        "n3 was in sync, but has not reported its log yet.",
+                        "n4 was not in sync, but its replica is unusable.",
+                        "What to do: restart n3 (failed) with the existing data directory.",
+                        "An unclean election would make n1 the leader and lose 10 records that consumers could already read (from offset 40) and any records stored only on n3.");
     }
 
     private static DescribeTopic.Candidate has(String node, DescribeTopic.Extent log) {
@@ -224,9 +226,9 @@ class WhyTest {
                         Optional.empty());
 
         assertThat(Why.topic(topic(2, partition), cluster(), NOW_MS).getFirst())
-                .endsWith("1 of them is not well.");
+                .endsWith("1 partition needs attention.");
         assertThat(partition(partition, cluster()))
-                .anyMatch(line -> line.startsWith("n2 did not tell about the partition"));
+                .anyMatch(line -> line.startsWith("n2 did not report on this partition"));
     }
 
     @Test
@@ -249,7 +251,7 @@ class WhyTest {
 
         assertThat(partition(led("n1", List.of("n1"), log), cluster()))
                 .contains(
-                        "Refused: 312 requests with NOT_ENOUGH_REPLICAS, last 400 ms ago: too few")
+                        "Rejected 312 requests with NOT_ENOUGH_REPLICAS, most recently 400 ms ago: too few")
                 .noneMatch(line -> line.contains("DISK_FULL"));
     }
 
@@ -276,12 +278,12 @@ class WhyTest {
                         List.of());
 
         assertThat(Why.group(new GroupOverview(group, Map.of(P0, 1005L, P1, 90L)), NOW_MS))
-                .contains("It is 1000 records behind.")
+                .contains("The total lag is 1000 records.")
                 .anyMatch(line ->
                         line.startsWith(
-                                        "client-m1 at 127.0.0.1 (member m1) is 1000 records behind and has committed nothing for 45.0 s")
-                                && line.contains("does not poll"))
-                .noneMatch(line -> line.startsWith("client-m2") && line.contains("behind"));
+                                        "client-m1 at 127.0.0.1 (member m1) has a lag of 1000 records and has not committed for 45.0 s")
+                                && line.contains("is not polling"))
+                .noneMatch(line -> line.startsWith("client-m2") && line.contains("lag"));
     }
 
     @Test
@@ -303,9 +305,9 @@ class WhyTest {
 
         assertThat(Why.group(new GroupOverview(group, Map.of()), NOW_MS))
                 .contains(
-                        "word-count is a group of the Kafka Streams (KIP-1071) protocol, NotReady in epoch 4; n2 coordinates it.",
+                        "Group word-count uses the Kafka Streams (KIP-1071) protocol and is NotReady in epoch 4. Its coordinator is n2.",
                         "3.0 s ago: there is no topic lines")
-                .anyMatch(line -> line.startsWith("The application lacks topics"));
+                .anyMatch(line -> line.startsWith("The application is missing topics"));
     }
 
     @Test
@@ -321,8 +323,8 @@ class WhyTest {
 
         assertThat(Why.group(new GroupOverview(group, Map.of(P0, 6L)), NOW_MS))
                 .contains(
-                        "It has no members, so nobody reads for it; its committed offsets are kept.",
-                        "orders-0 is 1 record behind and no member reads it.",
+                        "The group has no members, so nothing is being consumed. Its committed offsets are retained.",
+                        "orders-0 has a lag of 1 record and is not assigned to any member.",
                         "3.0 s ago: m1 was removed: silent");
     }
 
@@ -358,10 +360,10 @@ class WhyTest {
                 .extracting(GroupOverview.Place::lag)
                 .containsExactly(OptionalLong.of(-3), OptionalLong.of(2));
         assertThat(Why.group(overview, NOW_MS))
-                .contains("It is 2 records behind.")
+                .contains("The total lag is 2 records.")
                 .anySatisfy(sentence ->
                         assertThat(sentence)
-                                .contains("orders-0, 12, is 3 beyond the end", "mlog group seek"));
+                                .contains("orders-0, 12, is 3 past the end", "mlog group seek"));
     }
 
     private static List<String> partition(
