@@ -2,11 +2,13 @@ package io.mlog.client;
 
 import io.mlog.model.ScramMechanism;
 import java.nio.file.Path;
+import java.util.Arrays;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
+import java.util.stream.Collectors;
 
 /**
  * Broker addresses, TLS and authentication settings from a client file, environment variables and
@@ -70,7 +72,7 @@ public final class ClientSettings {
             String[] parts = lines.get(i).split("\\s*=\\s*", 2);
             Value value =
                     new Value(
-                            parts[parts.length - 1],
+                            valueOf(parts[0], parts[parts.length - 1]),
                             "line " + (i + 1) + " of " + file,
                             file.resolveSibling(""));
             if (parts.length < 2 || !NAMES.contains(parts[0])) {
@@ -89,7 +91,7 @@ public final class ClientSettings {
      * #withVariables}.
      */
     public static ClientSettings ofEnvironment(Map<String, String> environment) {
-        String file = environment.getOrDefault(PREFIX + "CONFIG", "").strip();
+        String file = unquoted(environment.getOrDefault(PREFIX + "CONFIG", ""));
         return (file.isEmpty() ? none() : read(Path.of(file))).withVariables(environment);
     }
 
@@ -108,7 +110,7 @@ public final class ClientSettings {
             found.put(
                     name,
                     new Value(
-                            name.equals("password") ? text : text.strip(),
+                            valueOf(name, text),
                             "the environment variable " + variable,
                             Path.of("")));
         }
@@ -184,6 +186,33 @@ public final class ClientSettings {
         return new ClientSettings(all);
     }
 
+    /**
+     * The value in a file or variable. Quotes and spaces can be part of a password, so a password
+     * loses only its line ending.
+     */
+    private static String valueOf(String name, String text) {
+        return switch (name) {
+            case "password" -> text.replaceFirst("[\\r\\n]+\\z", "");
+            case "addrs" ->
+                    Arrays.stream(unquoted(text).split(",", -1))
+                            .map(ClientSettings::unquoted)
+                            .collect(Collectors.joining(","));
+            default -> unquoted(text);
+        };
+    }
+
+    /** Removes one pair of enclosing quotes, by the same rule as the broker's configuration. */
+    private static String unquoted(String text) {
+        String value = text.strip();
+        return isQuoted(value) && value.indexOf(value.charAt(0), 1) == value.length() - 1
+                ? value.substring(1, value.length() - 1).strip()
+                : value;
+    }
+
+    private static boolean isQuoted(String text) {
+        return text.matches("(?s)\".*\"|'.*'");
+    }
+
     private boolean changes(Map<String, Value> above, String name) {
         Value next = above.get(name);
         return next != null && find(name).filter(old -> !old.text.equals(next.text)).isPresent();
@@ -220,14 +249,16 @@ public final class ClientSettings {
 
     /** Whoever issues tokens replaces the file; a pipe can be read only once. */
     private static Login tokenFrom(Path file) {
-        String first = SmallFile.secret(file);
-        return Login.token(file.toFile().isFile() ? () -> SmallFile.secret(file) : () -> first);
+        SmallFile.Secret first = SmallFile.secret(file);
+        return Login.token(
+                        file.toFile().isFile() ? () -> SmallFile.secret(file).text() : first::text)
+                .withDiagnostics(first.warning(), false);
     }
 
     private Optional<Login> user() {
-        Optional<String> password =
+        Optional<SmallFile.Secret> password =
                 find("password")
-                        .map(Value::text)
+                        .map(value -> new SmallFile.Secret(value.text, Optional.empty()))
                         .or(() -> find("password-file").map(file -> SmallFile.secret(file.path())));
         Optional<String> user = find("login").map(Value::text);
         if (user.isEmpty() && password.isPresent()) {
@@ -243,7 +274,12 @@ public final class ClientSettings {
                                                 .formatted(name, PREFIX)))));
     }
 
-    private Login login(String user, String password) {
+    private Login login(String user, SmallFile.Secret password) {
+        return byMechanism(user, password.text())
+                .withDiagnostics(password.warning(), isQuoted(password.text()));
+    }
+
+    private Login byMechanism(String user, String password) {
         Value mechanism = values.get("mechanism");
         if (mechanism == null) {
             return Login.scram(user, password);

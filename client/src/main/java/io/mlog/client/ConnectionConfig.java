@@ -105,7 +105,8 @@ public record ConnectionConfig(
 
     /** Sets values that differ from the defaults. */
     public static final class Builder {
-        private List<HostPort> addresses = List.of(new HostPort("127.0.0.1", 9094));
+        private List<HostPort> addresses =
+                List.of(new HostPort("127.0.0.1", BootstrapAddress.DEFAULT_PORT));
         private Duration connectTimeout = Duration.ofSeconds(5);
         private Duration requestTimeout = Duration.ofSeconds(30);
         private Duration patience = Duration.ofSeconds(1);
@@ -131,7 +132,7 @@ public record ConnectionConfig(
             List<HostPort> parsed = new ArrayList<>();
             for (String several : addresses) {
                 for (String one : several.split(",", -1)) {
-                    parsed.add(HostPort.typed(one));
+                    parsed.add(BootstrapAddress.parse(one));
                 }
             }
             return addresses(parsed);
@@ -226,6 +227,7 @@ public record ConnectionConfig(
          * @throws IllegalArgumentException if a value is out of range; the message names the value
          */
         public ConnectionConfig build() {
+            login.flatMap(Login::warning).ifPresent(notices);
             return new ConnectionConfig(
                     addresses,
                     connectTimeout,

@@ -16,6 +16,8 @@ public final class Login {
     private final String who;
     private final Proof proof;
     private final Optional<Authenticate.OnBehalfOf> onBehalfOf;
+    private final Optional<String> warning;
+    private final boolean quotedPassword;
 
     /** What is sent. */
     sealed interface Proof {
@@ -31,10 +33,22 @@ public final class Login {
             String who,
             Proof proof,
             Optional<Authenticate.OnBehalfOf> onBehalfOf) {
+        this(mechanism, who, proof, onBehalfOf, Optional.empty(), false);
+    }
+
+    private Login(
+            String mechanism,
+            String who,
+            Proof proof,
+            Optional<Authenticate.OnBehalfOf> onBehalfOf,
+            Optional<String> warning,
+            boolean quotedPassword) {
         this.mechanism = mechanism;
         this.who = who;
         this.proof = proof;
         this.onBehalfOf = onBehalfOf;
+        this.warning = warning;
+        this.quotedPassword = quotedPassword;
     }
 
     /** Authenticates with SCRAM-SHA-256. */
@@ -93,12 +107,34 @@ public final class Login {
      */
     public Login onBehalfOf(String principal, String host) {
         return new Login(
-                mechanism, who, proof, Optional.of(new Authenticate.OnBehalfOf(principal, host)));
+                mechanism,
+                who,
+                proof,
+                Optional.of(new Authenticate.OnBehalfOf(principal, host)),
+                warning,
+                quotedPassword);
     }
 
     @Override
     public String toString() {
         return mechanism + " authentication " + who;
+    }
+
+    /** These credentials, with what is suspicious about the text that they were read from. */
+    Login withDiagnostics(Optional<String> warning, boolean quotedPassword) {
+        return new Login(mechanism, who, proof, onBehalfOf, warning, quotedPassword);
+    }
+
+    /** A warning to report before connecting. */
+    Optional<String> warning() {
+        return warning;
+    }
+
+    /** Text to append to the message of a failed authentication; usually empty. */
+    String failureHint() {
+        return quotedPassword
+                ? " (the password begins and ends with quotes, which count as part of it)"
+                : "";
     }
 
     Proof proof() {

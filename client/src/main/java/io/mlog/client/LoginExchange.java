@@ -117,7 +117,13 @@ final class LoginExchange {
                 ? failure
                 : new MlogException(
                         code,
-                        "%s at %s failed: %s"
-                                .formatted(login, connection.address(), failure.getMessage()));
+                        "%s at %s failed: %s%s"
+                                .formatted(
+                                        login,
+                                        connection.address(),
+                                        failure.getMessage(),
+                                        code == ErrorCode.SASL_AUTHENTICATION_FAILED
+                                                ? login.failureHint()
+                                                : ""));
     }
 }

@@ -6,6 +6,8 @@ import java.io.FileInputStream;
 import java.io.IOException;
 import java.io.InputStream;
 import java.nio.file.Path;
+import java.util.List;
+import java.util.Optional;
 
 /** A file of settings, certificates or one secret. */
 final class SmallFile {
@@ -24,22 +26,45 @@ final class SmallFile {
                                 + MAX_BYTES
                                 + " bytes: check that the path is correct");
             }
+            if (isUtf16(bytes)) {
+                throw new IllegalArgumentException(
+                        file + " is encoded in UTF-16: save it as UTF-8");
+            }
             return new String(bytes, UTF_8).replaceFirst("^\uFEFF", "");
         } catch (IOException e) {
             throw new IllegalArgumentException("cannot read " + e.getMessage(), e);
         }
     }
 
-    /** Its first line, which must not be empty. */
-    static String secret(Path file) {
-        return text(file)
-                .lines()
-                .findFirst()
-                .filter(line -> !line.isEmpty())
-                .orElseThrow(() ->
-                        new IllegalArgumentException(
-                                "the first line of "
-                                        + file
-                                        + " is empty: put the password or token on the first line"));
+    /** Its first line, which must not be empty, with a warning if other lines have text. */
+    static Secret secret(Path file) {
+        List<String> lines = text(file).lines().toList();
+        if (lines.isEmpty() || lines.getFirst().isEmpty()) {
+            throw new IllegalArgumentException(
+                    "the first line of "
+                            + file
+                            + " is empty: put the password or token on the first line");
+        }
+        return new Secret(
+                lines.getFirst(),
+                lines.stream().skip(1).allMatch(String::isBlank)
+                        ? Optional.empty()
+                        : Optional.of(
+                                file
+                                        + " has more than one line, but only the first is used: remove the other lines"));
+    }
+
+    /** A password or token, with a warning about the file that it was read from. */
+    record Secret(String text, Optional<String> warning) {
+        @Override
+        public String toString() {
+            return "(secret)";
+        }
+    }
+
+    private static boolean isUtf16(byte[] bytes) {
+        return bytes.length >= 2
+                && ((bytes[0] == (byte) 0xFF && bytes[1] == (byte) 0xFE)
+                        || (bytes[0] == (byte) 0xFE && bytes[1] == (byte) 0xFF));
     }
 }

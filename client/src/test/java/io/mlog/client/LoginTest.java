@@ -16,12 +16,15 @@ import java.io.IOException;
 import java.time.Duration;
 import java.util.Base64;
 import java.util.List;
+import java.util.Map;
 import java.util.Random;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.stream.Collectors;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 /**
  * The client's side of logins, against a node that follows a script and by a clock that the test
@@ -109,6 +112,42 @@ final class LoginTest {
                                         caller.requestDeadline())))
                 .hasMessageContaining("wrong password");
         assertThat(steps()).isEqualTo("login login");
+    }
+
+    @ParameterizedTest
+    @CsvSource(
+            quoteCharacter = '`',
+            value = {
+                "\"hunter2\", SCRAM-SHA-256, true",
+                "'hunter2', SCRAM-SHA-512, true",
+                "\"hunter2, SCRAM-SHA-256, false",
+                "hunter2, SCRAM-SHA-256, false"
+            })
+    void aFailureMentionsQuotesAroundThePassword(
+            String password, String mechanism, boolean quoted) {
+        broker.script(
+                _ -> FakeBroker.answer(ErrorCode.SASL_AUTHENTICATION_FAILED, "wrong password"));
+        ClientSettings settings =
+                ClientSettings.none()
+                        .with(
+                                Map.of(
+                                        "addrs",
+                                        broker.address().toString(),
+                                        "login",
+                                        "alice",
+                                        "password",
+                                        password,
+                                        "mechanism",
+                                        mechanism));
+
+        try (AdminClient admin = AdminClient.connect(settings.builder().build())) {
+            assertThatThrownBy(admin::listTopics)
+                    .hasMessageEndingWith(
+                            quoted
+                                    ? "wrong password (the password begins and ends with quotes, which count as part of it)"
+                                    : "wrong password")
+                    .hasMessageNotContaining("hunter2");
+        }
     }
 
     @Test
