@@ -18,8 +18,8 @@ import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
 /**
- * Compiles and runs the programs of docs/guides/java-client.md, the first of which is also in the
- * README, as a reader would: each as a file of its own.
+ * Compiles and runs the programs of docs/guides/java-client.md as a reader would: each as a file of
+ * its own.
  */
 final class ReadmeProgramsTest {
     private static final Duration LIMIT = Duration.ofSeconds(50);
@@ -30,9 +30,8 @@ final class ReadmeProgramsTest {
     @Test
     @Timeout(180)
     void programsCompileAndDoWhatTheySay() throws Exception {
-        List<String> programs = programs("docs/guides/java-client.md", "## The Java client");
+        List<String> programs = programs("docs/guides/java-client.md", "## Example programs");
         assertThat(programs).hasSize(3);
-        assertThat(programs("README.md", "## API usage")).containsExactly(programs.getFirst());
         try (BrokerProcess broker = BrokerProcess.in(dir.resolve("data"))) {
             broker.start();
             assertThat(run(programs.get(0), broker))
