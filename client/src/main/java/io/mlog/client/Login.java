@@ -10,12 +10,14 @@ import java.util.Optional;
 import java.util.function.Function;
 import java.util.function.Supplier;
 
-/** Who a client is, and how it proves that by SASL. Immutable; its text has no secret. */
+/** A SASL mechanism with its credentials. Immutable. {@link #toString} never includes a secret. */
 public final class Login {
     private final String mechanism;
     private final String who;
     private final Proof proof;
     private final Optional<Authenticate.OnBehalfOf> onBehalfOf;
+    private final Optional<String> warning;
+    private final boolean quotedPassword;
 
     /** What is sent. */
     sealed interface Proof {
@@ -31,20 +33,33 @@ public final class Login {
             String who,
             Proof proof,
             Optional<Authenticate.OnBehalfOf> onBehalfOf) {
+        this(mechanism, who, proof, onBehalfOf, Optional.empty(), false);
+    }
+
+    private Login(
+            String mechanism,
+            String who,
+            Proof proof,
+            Optional<Authenticate.OnBehalfOf> onBehalfOf,
+            Optional<String> warning,
+            boolean quotedPassword) {
         this.mechanism = mechanism;
         this.who = who;
         this.proof = proof;
         this.onBehalfOf = onBehalfOf;
+        this.warning = warning;
+        this.quotedPassword = quotedPassword;
     }
 
-    /** By SCRAM-SHA-256. */
+    /** Authenticates with SCRAM-SHA-256. */
     public static Login scram(String user, String password) {
         checkText("password", password);
         return scram(ScramMechanism.SHA_256, user, _ -> password);
     }
 
     /**
-     * By SCRAM. At each login the client's thread asks for the password, with the broker's salt.
+     * Authenticates with SCRAM. For each authentication, {@code passwordBySalt} is called on the
+     * client's I/O thread with the broker's salt.
      */
     public static Login scram(
             ScramMechanism mechanism, String user, Function<byte[], String> passwordBySalt) {
@@ -54,13 +69,16 @@ public final class Login {
                 new Proof.Scram(() -> new ScramClient(mechanism, user, passwordBySalt)));
     }
 
-    /** By PLAIN, which needs TLS. */
+    /** Authenticates with PLAIN, which requires TLS. */
     public static Login plain(String user, String password) {
         checkText("password", password);
         return ofUser("PLAIN", user, new Proof.Secret(() -> "\0" + user + "\0" + password));
     }
 
-    /** By OAUTHBEARER, which needs TLS. At each login the client's thread asks for a token. */
+    /**
+     * Authenticates with OAUTHBEARER, which requires TLS. For each authentication, {@code tokens}
+     * is called on the client's I/O thread.
+     */
     public static Login token(Supplier<String> tokens) {
         // RFC 7628, section 3.1.
         return new Login(
@@ -71,29 +89,52 @@ public final class Login {
     }
 
     /**
-     * As the brokers do, who may do everything: with that one of the cluster keys which a broker
-     * takes.
+     * Authenticates as a broker, which has all permissions. Uses whichever of the cluster keys the
+     * broker accepts.
      */
     public static Login node(List<String> clusterKeys) {
         List<String> keys = List.copyOf(clusterKeys);
         if (keys.isEmpty()) {
             throw new IllegalArgumentException(
-                    "a node logs in with a cluster key, and there is none");
+                    "authenticating as a broker requires a cluster key, but none is set");
         }
         return scram(NodeLogin.MECHANISM, NodeLogin.USER, salt -> NodeLogin.keyOf(salt, keys));
     }
 
     /**
-     * For {@link #node} alone: ACLs and audit lines then see this principal, from this IP address.
+     * Acts as the given principal and IP address in ACL checks and the audit log. Valid only with
+     * {@link #node}.
      */
     public Login onBehalfOf(String principal, String host) {
         return new Login(
-                mechanism, who, proof, Optional.of(new Authenticate.OnBehalfOf(principal, host)));
+                mechanism,
+                who,
+                proof,
+                Optional.of(new Authenticate.OnBehalfOf(principal, host)),
+                warning,
+                quotedPassword);
     }
 
     @Override
     public String toString() {
-        return "the login " + who + " by " + mechanism;
+        return mechanism + " authentication " + who;
+    }
+
+    /** These credentials, with what is suspicious about the text that they were read from. */
+    Login withDiagnostics(Optional<String> warning, boolean quotedPassword) {
+        return new Login(mechanism, who, proof, onBehalfOf, warning, quotedPassword);
+    }
+
+    /** A warning to report before connecting. */
+    Optional<String> warning() {
+        return warning;
+    }
+
+    /** Text to append to the message of a failed authentication; usually empty. */
+    String failureHint() {
+        return quotedPassword
+                ? " (the password begins and ends with quotes, which count as part of it)"
+                : "";
     }
 
     Proof proof() {
@@ -110,13 +151,13 @@ public final class Login {
 
     private static Login ofUser(String mechanism, String user, Proof proof) {
         checkText("user", user);
-        return new Login(mechanism, "of '" + user + "'", proof, Optional.empty());
+        return new Login(mechanism, "as '" + user + "'", proof, Optional.empty());
     }
 
     private static void checkText(String what, String text) {
         if (text.isEmpty() || text.contains("\0")) {
             throw new IllegalArgumentException(
-                    "the " + what + " of a login is empty or has a zero character");
+                    "the " + what + " must not be empty or contain a NUL character");
         }
     }
 }
