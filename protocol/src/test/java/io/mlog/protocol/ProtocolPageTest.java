@@ -110,9 +110,9 @@ class ProtocolPageTest {
                 .contains(Json.MAX_DEPTH + " levels of nesting")
                 .contains((Json.MAX_STRING_CHARS >> 20) + " Mi characters in one string")
                 .contains((Frame.DEFAULT_MAX_BYTES >> 20) + " MiB")
-                .contains("more than " + FetchBatch.MAX_COUNT + " counts as that")
+                .contains("capped at " + FetchBatch.MAX_COUNT + " ")
                 .contains("default " + FetchBatch.DEFAULT_MAX_BYTES)
-                .contains(FetchBatch.MAX_BYTES + " counts as that")
+                .contains("capped at " + FetchBatch.MAX_BYTES + ".")
                 .contains("default " + Produce.DEFAULT_TIMEOUT_MS)
                 .contains("0 to " + Range.MAX_WAIT_MS);
     }
