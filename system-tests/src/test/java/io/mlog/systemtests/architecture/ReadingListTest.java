@@ -15,7 +15,7 @@ import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import org.junit.jupiter.api.Test;
 
-/** The ways through the code that docs/internals/architecture.md tells a newcomer. */
+/** Checks the class lists of docs/internals/code-tour.md against the code. */
 class ReadingListTest {
     private static final Pattern WAY =
             Pattern.compile("\\*\\*[^*]+: (\\d+) classes\\.\\*\\*\n\n((?:\\|.*\n)+)");
@@ -30,7 +30,7 @@ class ReadingListTest {
                                 .stream()
                                 .map(JavaClass::getSimpleName)
                                 .collect(Collectors.toSet());
-        String page = Files.readString(Checkout.root().resolve("docs/internals/architecture.md"));
+        String page = Files.readString(Checkout.root().resolve("docs/internals/code-tour.md"));
         List<MatchResult> ways = WAY.matcher(page).results().toList();
         assertThat(ways).hasSize(2);
         for (MatchResult way : ways) {
