@@ -9,15 +9,21 @@ import io.mlog.cli.completion.CompletionCommand;
 import io.mlog.cli.files.DumpCommand;
 import io.mlog.cli.files.VerifyCommand;
 import io.mlog.cli.group.GroupCommand;
+import io.mlog.cli.records.ConsumeCommand;
 import io.mlog.cli.records.ConsumerCommand;
+import io.mlog.cli.records.ProduceCommand;
 import io.mlog.cli.records.ProducerCommand;
 import io.mlog.cli.records.SearchCommand;
 import io.mlog.cli.security.SecurityCommand;
 import io.mlog.cli.server.ServerCommand;
 import io.mlog.cli.terminal.CommandTree;
 import io.mlog.cli.terminal.Failure;
+import io.mlog.cli.terminal.HelpText;
 import io.mlog.cli.terminal.ProcessEnd;
 import io.mlog.cli.terminal.Version;
+import io.mlog.cli.terminal.VersionCommand;
+import io.mlog.cli.terminal.Words;
+import io.mlog.cli.terminal.WrongUsage;
 import io.mlog.cli.topic.TopicCommand;
 import io.mlog.cli.train.TrainCommand;
 import io.mlog.cli.train.TrainCommandsCommand;
@@ -25,14 +31,14 @@ import io.mlog.cli.transaction.TransactionCommand;
 import io.mlog.cli.why.WhyCommand;
 import java.io.PrintWriter;
 import java.util.List;
+import java.util.Map;
 import java.util.Set;
+import java.util.concurrent.Callable;
 import picocli.CommandLine;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
-import picocli.CommandLine.ParameterException;
 import picocli.CommandLine.ScopeType;
-import picocli.CommandLine.Spec;
 
 /**
  * The one entry point: {@code mlog COMMAND …}. Exit codes: 0 done, 1 failed, 2 wrong usage. An
@@ -40,18 +46,25 @@ import picocli.CommandLine.Spec;
  */
 @Command(
         name = "mlog",
-        description = "A distributed log: topics of records, kept in segment files.",
+        description = "A Kafka-compatible broker and its command-line tools.",
         mixinStandardHelpOptions = true,
         versionProvider = Version.Provider.class,
-        synopsisSubcommandLabel = "COMMAND",
-        footer = {"", "Every command explains itself: mlog COMMAND --help"})
-public final class Mlog implements Runnable {
+        footerHeading = "%nExamples:%n",
+        footer = {
+            "  mlog server",
+            "  mlog topic create orders --partitions 3",
+            "  echo hello | mlog produce orders",
+            "  mlog consume orders",
+            "  # Show the options of a command:",
+            "  mlog help topic create"
+        })
+public final class Mlog {
     private static final CommandTree COMMANDS =
             CommandTree.of(
                     Mlog.class,
                     CommandTree.of(ServerCommand.class),
-                    ProducerCommand.tree(),
-                    ConsumerCommand.tree(),
+                    CommandTree.of(ProduceCommand.class),
+                    CommandTree.of(ConsumeCommand.class),
                     CommandTree.of(SearchCommand.class),
                     TopicCommand.tree(),
                     CommandTree.of(TrainCommand.class),
@@ -67,17 +80,20 @@ public final class Mlog implements Runnable {
                     CommandTree.of(WhyCommand.class),
                     CommandTree.of(DumpCommand.class),
                     CommandTree.of(VerifyCommand.class),
-                    CommandTree.of(CompletionCommand.class));
+                    ProducerCommand.tree(),
+                    ConsumerCommand.tree(),
+                    CommandTree.of(CompletionCommand.class),
+                    CommandTree.of(VersionCommand.class));
+
+    private static final String HELP = "help";
 
     /** They run or describe the others. */
     private static final Set<String> OF_ALL = Set.of("train-commands", "completion");
 
-    @Spec private CommandSpec spec = CommandSpec.create();
-
     @Option(
             names = "--verbose",
             scope = ScopeType.INHERIT,
-            description = "Print the stack trace of an error, too.")
+            description = "Also print the stack trace of an error.")
     private boolean verbose;
 
     private Mlog() {}
@@ -86,7 +102,7 @@ public final class Mlog implements Runnable {
     public static void main(String[] args) {
         int status;
         try {
-            status = run(List.of(args));
+            status = run(arranged(List.of(args)));
         } catch (RuntimeException | Error e) {
             // Such as a missing class after the jars were replaced. Other threads would keep the
             // process alive, and a shutdown hook might not finish.
@@ -107,11 +123,16 @@ public final class Mlog implements Runnable {
             // Its flags are read from the table of settings.
             return ServerCommand.run(words.subList(1, words.size()));
         }
-        if (words.equals(List.of("--version"))) {
+        if (words.equals(List.of("--version")) || words.equals(List.of("version"))) {
             System.out.println(Version.line());
             return 0;
         }
         return commandLine(words).execute(words.toArray(String[]::new));
+    }
+
+    /** The words of a call as the command line expects them. */
+    static List<String> arranged(List<String> words) {
+        return Words.arranged(COMMANDS, words);
     }
 
     /** The command line with all its commands. */
@@ -126,26 +147,33 @@ public final class Mlog implements Runnable {
         COMMANDS.addTo(line, all ? List.of() : words);
         line.setCaseInsensitiveEnumValuesAllowed(true);
         line.setUsageHelpAutoWidth(true);
-        line.setParameterExceptionHandler(Mlog::wrongUsage);
+        // A key or a name that starts with @ is not the name of a file with arguments.
+        line.setExpandAtFiles(false);
+        line.setHelpSectionKeys(List.of(HELP));
+        line.setHelpSectionMap(Map.of(HELP, Mlog::help));
+        line.setExecutionStrategy(Mlog::execute);
+        line.setParameterExceptionHandler(new WrongUsage());
         line.setExecutionExceptionHandler(Mlog::failed);
         return line;
     }
 
-    /** Without a command: prints the list of commands, and ends with exit code 2. */
-    @Override
-    public void run() {
-        throw new ParameterException(spec.commandLine(), "which command? see mlog --help");
+    private static String help(CommandLine.Help help) {
+        CommandSpec command = help.commandSpec();
+        HelpText text = new HelpText(command, command.usageMessage().width());
+        return text.own() + text.shared();
     }
 
-    private static int wrongUsage(ParameterException error, String[] args) {
-        CommandLine line = error.getCommandLine();
-        PrintWriter err = line.getErr();
-        String command = line.getCommandSpec().qualifiedName();
-        err.println(command + ": " + oneLine(error.getMessage()));
-        if (!String.valueOf(error.getMessage()).contains("--help")) {
-            err.println("see " + command + " --help");
+    /** A command that lacks its subcommand prints its help, and ends as wrong usage. */
+    private static int execute(CommandLine.ParseResult parsed) {
+        Integer helped = CommandLine.executeHelpRequest(parsed);
+        if (helped != null) {
+            return helped;
         }
-        err.flush();
+        CommandLine called = parsed.asCommandLineList().getLast();
+        if (called.getCommand() instanceof Callable) {
+            return new CommandLine.RunLast().execute(parsed);
+        }
+        called.usage(called.getOut());
         return CommandLine.ExitCode.USAGE;
     }
 
@@ -165,9 +193,5 @@ public final class Mlog implements Runnable {
             root = root.getParent();
         }
         return root.getCommand() instanceof Mlog mlog && mlog.verbose;
-    }
-
-    private static String oneLine(@org.jspecify.annotations.Nullable String text) {
-        return String.valueOf(text).strip().replaceAll("\\s*\\R\\s*", "; ");
     }
 }

@@ -23,11 +23,14 @@ import picocli.CommandLine.Spec;
  */
 @Command(
         name = "completion",
-        description = "Print the script by which bash or zsh completes commands and options.",
+        description = {
+            "Print a completion script for bash or zsh.",
+            "In zsh, run 'autoload -U bashcompinit && bashcompinit' first."
+        },
         mixinStandardHelpOptions = true,
         footerHeading = "%nExamples:%n",
         footer = {
-            "  source <(mlog completion)                    in this shell; zsh: after autoload -U bashcompinit && bashcompinit",
+            "  source <(mlog completion)",
             "  mlog completion > ~/.local/share/bash-completion/completions/mlog"
         })
 public final class CompletionCommand implements Callable<Integer> {

@@ -2,29 +2,50 @@ package io.mlog.cli.group;
 
 import io.mlog.cli.terminal.ConnectOptions;
 import io.mlog.cli.terminal.OutputOption;
+import io.mlog.cli.terminal.Printable;
 import io.mlog.client.AdminClient;
+import io.mlog.model.ErrorCode;
+import io.mlog.model.MlogException;
 import java.util.concurrent.Callable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Option;
 
 /** Deletes a consumer group without members. */
 @Command(
         name = "delete",
-        description = "Delete a consumer group that has no members, with its offsets.",
+        description = {
+            "Delete a consumer group and its committed offsets.",
+            "The group must have no active members."
+        },
         mixinStandardHelpOptions = true,
-        footerHeading = "%nExample:%n",
-        footer = "  mlog group delete --group billing")
+        footerHeading = "%nExamples:%n",
+        footer = {"  mlog group delete billing", "  mlog group delete billing --if-exists"})
 final class DeleteGroupCommand implements Callable<Integer> {
     @Mixin private ConnectOptions connect = new ConnectOptions();
     @Mixin private OutputOption output = new OutputOption();
     @Mixin private GroupOption group = new GroupOption();
 
+    @Option(names = "--if-exists", description = "Succeed if the group does not exist.")
+    private boolean ifExists;
+
     @Override
     public Integer call() {
+        String name = group.name();
         try (AdminClient admin = AdminClient.connect(connect.connection())) {
-            admin.deleteGroup(group.name());
+            admin.deleteGroup(name);
+            output.tell("deleted " + Printable.of(name), "group", name, "deleted", true);
+        } catch (MlogException e) {
+            if (!ifExists || e.code() != ErrorCode.GROUP_ID_NOT_FOUND) {
+                throw e;
+            }
+            output.tell(
+                    "group " + Printable.of(name) + " does not exist",
+                    "group",
+                    name,
+                    "deleted",
+                    false);
         }
-        output.tell("deleted " + group.name(), "group", group.name(), "deleted", true);
         return 0;
     }
 }

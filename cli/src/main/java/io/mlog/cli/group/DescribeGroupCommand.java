@@ -15,27 +15,27 @@ import picocli.CommandLine.Spec;
 /** Describes a consumer group. */
 @Command(
         name = "describe",
-        description =
-                "Tell everything about a consumer group: members, offsets, lag, what happened to it.",
+        description = "Show the committed offsets, lag, members and recent events of a group.",
         mixinStandardHelpOptions = true,
         footerHeading = "%nExamples:%n",
-        footer = {
-            "  mlog group describe --group billing",
-            "  mlog group describe --group billing --output json"
-        })
+        footer = {"  mlog group describe billing", "  mlog group describe billing --output json"})
 final class DescribeGroupCommand implements Callable<Integer> {
     @Spec private CommandSpec spec = CommandSpec.create();
     @Mixin private ConnectOptions connect = new ConnectOptions();
     @Mixin private GroupOption group = new GroupOption();
 
-    @Option(names = "--output", paramLabel = "plain|json", description = "json writes one object.")
+    @Option(
+            names = "--output",
+            paramLabel = "plain|json",
+            description = "Output format (default: plain). json prints one object.")
     private Output output = Output.PLAIN;
 
     @Override
     public Integer call() {
+        String name = group.name();
         GroupOverview description;
         try (AdminClient admin = AdminClient.connect(connect.connection())) {
-            description = admin.describeGroup(group.name());
+            description = admin.describeGroup(name);
         }
         PrintWriter out = spec.commandLine().getOut();
         switch (output) {

@@ -2,18 +2,14 @@ package io.mlog.cli.group;
 
 import io.mlog.cli.terminal.CommandTree;
 import picocli.CommandLine.Command;
-import picocli.CommandLine.Model.CommandSpec;
-import picocli.CommandLine.ParameterException;
-import picocli.CommandLine.Spec;
 
 /** The group of commands about consumer groups. */
 @Command(
         name = "group",
-        description = "List, describe and delete consumer groups, and set their offsets.",
-        mixinStandardHelpOptions = true,
-        synopsisSubcommandLabel = "COMMAND")
-public final class GroupCommand implements Runnable {
-    @Spec private CommandSpec spec = CommandSpec.create();
+        description = "Manage consumer groups and their committed offsets.",
+        mixinStandardHelpOptions = true)
+public final class GroupCommand {
+    private GroupCommand() {}
 
     /** This command and those below it. */
     public static CommandTree tree() {
@@ -24,10 +20,5 @@ public final class GroupCommand implements Runnable {
                 CommandTree.of(GroupLagCommand.class),
                 CommandTree.of(SeekGroupCommand.class),
                 CommandTree.of(DeleteGroupCommand.class));
-    }
-
-    @Override
-    public void run() {
-        throw new ParameterException(spec.commandLine(), "which command? see mlog group --help");
     }
 }

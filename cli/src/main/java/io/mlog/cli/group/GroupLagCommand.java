@@ -1,6 +1,7 @@
 package io.mlog.cli.group;
 
 import io.mlog.cli.terminal.ConnectOptions;
+import io.mlog.cli.terminal.Names;
 import io.mlog.cli.terminal.OutputOption;
 import io.mlog.cli.terminal.Table;
 import io.mlog.cli.why.FindingJson;
@@ -12,25 +13,42 @@ import java.util.Optional;
 import java.util.concurrent.Callable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
+import picocli.CommandLine.Parameters;
+import picocli.CommandLine.Spec;
 
 /** Tells how far groups are behind in time. */
 @Command(
         name = "lag",
-        description =
-                "Tell how far consumer groups are behind in time, the furthest first, and why.",
+        description = {
+            "Show the lag of consumer groups in seconds and records.",
+            "The group that is furthest behind in time comes first. REASON explains the"
+                    + " lag, if the cause is known."
+        },
         mixinStandardHelpOptions = true,
         footerHeading = "%nExamples:%n",
-        footer = {"  mlog group lag", "  mlog group lag --group billing --output json"})
+        footer = {"  mlog group lag", "  mlog group lag billing --output json"})
 final class GroupLagCommand implements Callable<Integer> {
+    @Spec private CommandSpec spec = CommandSpec.create();
     @Mixin private ConnectOptions connect = new ConnectOptions();
     @Mixin private OutputOption output = new OutputOption();
 
-    @Option(names = "--group", paramLabel = "NAME", description = "One group (default: all).")
-    private Optional<String> group = Optional.empty();
+    @Parameters(
+            arity = "0..1",
+            paramLabel = "GROUP",
+            description = "Show only this group (default: all).")
+    private Optional<String> argument = Optional.empty();
+
+    @Option(
+            names = "--group",
+            paramLabel = "NAME",
+            description = "Alternative to the GROUP argument.")
+    private Optional<String> option = Optional.empty();
 
     @Override
     public Integer call() {
+        Optional<String> group = Names.optional(spec, "group", argument, option);
         List<GroupLag> lags;
         try (AdminClient admin = AdminClient.connect(connect.connection())) {
             lags =
@@ -38,7 +56,7 @@ final class GroupLagCommand implements Callable<Integer> {
                             ? List.of(admin.inspect().lag(group.get()))
                             : admin.inspect().lags();
         }
-        Table table = new Table("GROUP", "SECONDS", "RECORDS", "WHY");
+        Table table = new Table("GROUP", "LAG (SECONDS)", "LAG (RECORDS)", "REASON");
         for (GroupLag lag : lags) {
             List<Finding> findings = lag.findings();
             if (output.isJson()) {

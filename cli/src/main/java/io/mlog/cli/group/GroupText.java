@@ -1,5 +1,6 @@
 package io.mlog.cli.group;
 
+import io.mlog.cli.terminal.Printable;
 import io.mlog.cli.terminal.Table;
 import io.mlog.client.why.GroupOverview;
 import io.mlog.protocol.DescribeGroup;
@@ -20,7 +21,7 @@ final class GroupText {
         if (groups.isEmpty()) {
             return "no groups\n";
         }
-        Table table = new Table("GROUP", "TYPE", "STATE", "MEMBERS ARE");
+        Table table = new Table("GROUP", "TYPE", "STATE", "PROTOCOL TYPE");
         for (ListGroups.Group group : groups) {
             table.row(
                     group.group(), group.groupType(), group.state(), orNone(group.protocolType()));
@@ -32,16 +33,16 @@ final class GroupText {
         DescribeGroup.Response group = overview.group();
         StringBuilder text =
                 new StringBuilder(
-                        "group %s   %s   %s   %s %d   assigned by %s   coordinator %s\n"
+                        "group %s   %s   %s   %s %d   assignor %s   coordinator %s\n"
                                 .formatted(
-                                        group.group(),
+                                        Printable.of(group.group()),
                                         group.groupType(),
                                         group.state(),
                                         group.groupType().equals("classic")
                                                 ? "generation"
                                                 : "epoch",
                                         group.epoch(),
-                                        orNone(group.assignor()),
+                                        Printable.of(orNone(group.assignor())),
                                         group.coordinatorNodeId()));
         text.append('\n').append(places(overview));
         text.append('\n').append(members(group));
@@ -54,10 +55,17 @@ final class GroupText {
     private static String places(GroupOverview overview) {
         List<GroupOverview.Place> places = overview.places();
         if (places.isEmpty()) {
-            return "nothing was committed\n";
+            return "no committed offsets\n";
         }
         Table table =
-                new Table("TOPIC", "PARTITION", "OFFSET", "END", "LAG", "COMMITTED", "READ BY");
+                new Table(
+                        "TOPIC",
+                        "PARTITION",
+                        "COMMITTED OFFSET",
+                        "END OFFSET",
+                        "LAG",
+                        "COMMITTED AT",
+                        "MEMBER");
         for (GroupOverview.Place place : places) {
             table.row(
                     place.partition().topic(),
@@ -71,7 +79,7 @@ final class GroupText {
         return table.text()
                 + places.stream()
                         .flatMap(place -> place.beyondEnd().stream())
-                        .map(sentence -> sentence + "\n")
+                        .map(sentence -> Printable.of(sentence) + "\n")
                         .collect(Collectors.joining());
     }
 
@@ -79,7 +87,7 @@ final class GroupText {
         if (group.members().isEmpty()) {
             return "no members\n";
         }
-        Table table = new Table("MEMBER", "INSTANCE", "CLIENT", "HOST", "EPOCH", "READS");
+        Table table = new Table("MEMBER", "INSTANCE", "CLIENT", "HOST", "EPOCH", "ASSIGNMENT");
         for (DescribeGroup.Member member : group.members()) {
             table.row(
                     member.memberId(),
@@ -96,7 +104,7 @@ final class GroupText {
     }
 
     private static String events(DescribeGroup.Response group) {
-        Table table = new Table("TIME", "EPOCH", "WHAT HAPPENED");
+        Table table = new Table("TIME", "EPOCH", "EVENT");
         for (DescribeGroup.Event event : group.events()) {
             table.row(time(event.atMs()), event.epoch() < 0 ? NONE : event.epoch(), event.what());
         }

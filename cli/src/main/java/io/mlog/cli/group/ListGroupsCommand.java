@@ -27,7 +27,7 @@ final class ListGroupsCommand implements Callable<Integer> {
     @Option(
             names = "--output",
             paramLabel = "plain|json",
-            description = "json writes an object for each group.")
+            description = "Output format (default: plain). json prints one object per group.")
     private Output output = Output.PLAIN;
 
     @Override

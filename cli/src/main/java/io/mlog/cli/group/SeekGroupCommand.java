@@ -4,6 +4,7 @@ import io.mlog.cli.terminal.ConnectOptions;
 import io.mlog.cli.terminal.JsonText;
 import io.mlog.cli.terminal.Output;
 import io.mlog.cli.terminal.PointInTime;
+import io.mlog.cli.terminal.Printable;
 import io.mlog.cli.terminal.Table;
 import io.mlog.client.AdminClient;
 import io.mlog.client.SeekPlan;
@@ -29,16 +30,18 @@ import picocli.CommandLine.Spec;
 @Command(
         name = "seek",
         description = {
-            "Set where a consumer group without members goes on reading.",
-            "Says for each partition from where to where; --dry-run only says so."
+            "Reset the committed offsets of a consumer group.",
+            "The group must have no active members. The command prints the old and the"
+                    + " new offset of each partition. It changes the offsets immediately unless"
+                    + " --dry-run is given."
         },
         mixinStandardHelpOptions = true,
         footerHeading = "%nExamples:%n",
         footer = {
-            "  mlog group seek --group billing --at -1h --dry-run",
-            "  mlog group seek --group billing --at -1h",
-            "  mlog group seek --group billing --topic orders --partition 0 --offset 42",
-            "  mlog group seek --group new --topic orders --end"
+            "  mlog group seek billing --at -1h --dry-run",
+            "  mlog group seek billing --at -1h",
+            "  mlog group seek billing --topic orders --partition 0 --offset 42",
+            "  mlog group seek reports --topic orders --end"
         })
 final class SeekGroupCommand implements Callable<Integer> {
     @Spec private CommandSpec spec = CommandSpec.create();
@@ -48,36 +51,47 @@ final class SeekGroupCommand implements Callable<Integer> {
     @Option(
             names = "--topic",
             paramLabel = "NAME",
-            description = "One topic (default: all that the group has committed for).")
+            description =
+                    "Reset only this topic (default: all topics for which the group has"
+                            + " committed offsets).")
     private Optional<String> topic = Optional.empty();
 
     @Option(
             names = "--partition",
             paramLabel = "N",
-            description = "One partition of the topic; repeatable (default: all).")
+            description = "Reset only this partition of --topic. Can be repeated.")
     private List<Integer> partitions = new ArrayList<>();
 
     @ArgGroup(multiplicity = "1")
     private Where where = new Where();
 
-    @Option(names = "--dry-run", description = "Only say what would be set.")
+    @Option(names = "--dry-run", description = "Show the new offsets, but do not commit them.")
     private boolean dryRun;
 
     @Option(
             names = "--output",
             paramLabel = "plain|json",
-            description = "json writes an object for each partition.")
+            description = "Output format (default: plain). json prints one object per partition.")
     private Output output = Output.PLAIN;
 
     /** The new place; one of these. */
     private static final class Where {
-        @Option(names = "--start", description = "To the first record there is.")
+        @Option(
+                names = {"--start", "--to-earliest"},
+                description = "Reset to the log start offset.")
         private boolean start;
 
-        @Option(names = "--end", description = "Behind the last record there is.")
+        @Option(
+                names = {"--end", "--to-latest"},
+                description =
+                        "Reset to the end of the log, or to the last stable offset if a transaction"
+                                + " is open.")
         private boolean end;
 
-        @Option(names = "--offset", paramLabel = "N", description = "To this offset.")
+        @Option(
+                names = {"--offset", "--to-offset"},
+                paramLabel = "N",
+                description = "Reset to this offset.")
         private Optional<Long> offset = Optional.empty();
 
         @Option(
@@ -85,8 +99,8 @@ final class SeekGroupCommand implements Callable<Integer> {
                 paramLabel = "TIME",
                 converter = PointInTime.class,
                 description =
-                        "To the first record of that time or later: ISO-8601, or a span before now"
-                                + " such as -15m.")
+                        "Reset to the first record at or after this time: ISO-8601, or relative to"
+                                + " now, such as -15m.")
         private Optional<Instant> at = Optional.empty();
 
         StartAt chosen() {
@@ -104,15 +118,15 @@ final class SeekGroupCommand implements Callable<Integer> {
 
     @Override
     public Integer call() {
+        String name = group.name();
         if (topic.isEmpty() && !partitions.isEmpty()) {
-            throw new ParameterException(spec.commandLine(), "--partition needs a --topic");
+            throw new ParameterException(spec.commandLine(), "--partition requires --topic");
         }
         if (where.offset.filter(offset -> offset < 0).isPresent()) {
-            throw new ParameterException(spec.commandLine(), "--offset is below 0");
+            throw new ParameterException(spec.commandLine(), "--offset must not be negative");
         }
         try (AdminClient admin = AdminClient.connect(connect.connection())) {
-            SeekPlan plan =
-                    SeekPlan.of(admin, group.name(), topic, Set.copyOf(partitions), where.chosen());
+            SeekPlan plan = SeekPlan.of(admin, name, topic, Set.copyOf(partitions), where.chosen());
             if (!dryRun) {
                 plan.carryOut(admin);
             }
@@ -129,7 +143,7 @@ final class SeekGroupCommand implements Callable<Integer> {
                 out.println(
                         dryRun
                                 ? "nothing was changed: this was a dry run"
-                                : "set for " + plan.group());
+                                : "offsets reset for " + Printable.of(plan.group()));
             }
             case JSON -> plan.moves().forEach(move -> out.println(json(move)));
         }
@@ -137,7 +151,7 @@ final class SeekGroupCommand implements Callable<Integer> {
     }
 
     private static String table(SeekPlan plan) {
-        Table table = new Table("TOPIC", "PARTITION", "FROM", "TO");
+        Table table = new Table("TOPIC", "PARTITION", "OLD OFFSET", "NEW OFFSET");
         for (SeekPlan.Move move : plan.moves()) {
             table.row(
                     move.partition().topic(),

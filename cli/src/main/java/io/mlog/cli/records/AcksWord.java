@@ -15,7 +15,9 @@ final class AcksWord implements ITypeConverter<Acks> {
             case "all", "2", "-1" -> Acks.ALL;
             default ->
                     throw new TypeConversionException(
-                            "'" + text + "' is none of none (0), leader (1) and all (2 or -1)");
+                            "'"
+                                    + text
+                                    + "' is not valid: use none (0), leader (1) or all (2 or -1)");
         };
     }
 }

@@ -2,26 +2,17 @@ package io.mlog.cli.records;
 
 import io.mlog.cli.terminal.CommandTree;
 import picocli.CommandLine.Command;
-import picocli.CommandLine.Model.CommandSpec;
-import picocli.CommandLine.ParameterException;
-import picocli.CommandLine.Spec;
 
 /** The group of commands that read records. */
 @Command(
         name = "consumer",
-        description = "Read records.",
-        mixinStandardHelpOptions = true,
-        synopsisSubcommandLabel = "COMMAND")
-public final class ConsumerCommand implements Runnable {
-    @Spec private CommandSpec spec = CommandSpec.create();
+        description = "Long form of 'mlog consume'.",
+        mixinStandardHelpOptions = true)
+public final class ConsumerCommand {
+    private ConsumerCommand() {}
 
     /** This command and those below it. */
     public static CommandTree tree() {
         return CommandTree.of(ConsumerCommand.class, CommandTree.of(ConsumerConnectCommand.class));
-    }
-
-    @Override
-    public void run() {
-        throw new ParameterException(spec.commandLine(), "which command? see mlog consumer --help");
     }
 }

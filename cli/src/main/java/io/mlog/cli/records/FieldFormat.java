@@ -19,8 +19,8 @@ import picocli.CommandLine.TypeConversionException;
 final class FieldFormat implements RecordForm {
     /** For the help, which takes a double percent sign for one. */
     static final String HELP =
-            "%%t topic, %%p partition, %%o offset, %%T time in ms, %%k key, %%s or %%v value, %%h headers,"
-                    + " %%K and %%S lengths of key and value (-1: none), %%%% a percent sign;"
+            "%%t topic, %%p partition, %%o offset, %%T timestamp in ms, %%k key, %%s or %%v value, %%h headers,"
+                    + " %%K and %%S lengths of key and value (-1 for null), %%%% a percent sign;"
                     + " \\n, \\t, \\r, \\0, \\\\ and \\xFF";
 
     /** Text between fields, or the letter of one. */
@@ -96,7 +96,7 @@ final class FieldFormat implements RecordForm {
 
     private static IllegalArgumentException unknown(String what) {
         return new IllegalArgumentException(
-                "'" + what + "' is no field; there are " + HELP.replace("%%", "%"));
+                "'" + what + "' is not a format field; use " + HELP.replace("%%", "%"));
     }
 
     @Override

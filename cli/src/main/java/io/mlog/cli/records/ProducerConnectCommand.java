@@ -1,188 +1,20 @@
 package io.mlog.cli.records;
 
-import io.mlog.cli.terminal.ConnectOptions;
-import io.mlog.cli.terminal.Failure;
-import io.mlog.cli.terminal.OutputOption;
-import io.mlog.cli.terminal.ProcessEnd;
-import io.mlog.cli.terminal.Terminal;
-import io.mlog.client.ProducerClient;
-import io.mlog.client.ProducerConfig;
 import io.mlog.model.Acks;
-import io.mlog.model.TopicPartition;
-import io.mlog.protocol.Bytes;
-import io.mlog.protocol.RecordLine;
-import java.io.Closeable;
-import java.io.IOException;
-import java.io.PrintWriter;
-import java.time.Duration;
-import java.util.Optional;
-import java.util.OptionalInt;
-import java.util.concurrent.Callable;
 import picocli.CommandLine.Command;
-import picocli.CommandLine.Mixin;
-import picocli.CommandLine.Model.CommandSpec;
-import picocli.CommandLine.Option;
-import picocli.CommandLine.ParameterException;
-import picocli.CommandLine.Spec;
 
-/**
- * Makes each line of stdin a record. Reads as fast as records are acknowledged, since {@link
- * ProducerClient#send} blocks when its buffer is full. At the end of the input it flushes and ends;
- * after the first failed record it stops reading and ends with 1. ^C flushes the records read so
- * far and ends with 0 when all were acknowledged.
- */
+/** Produces with {@code acks=leader} by default. */
 @Command(
         name = "connect",
-        description = "Each line of the input becomes a record; its end (^D) flushes and ends.",
+        description = "Like 'mlog produce', but the default is --acks leader.",
         mixinStandardHelpOptions = true,
         footerHeading = "%nExamples:%n",
         footer = {
             "  mlog producer connect --topic hello",
-            "  mlog producer connect --topic lines --acks all < words.txt",
-            "  printf 'user-1:two apples\\n' | mlog producer connect --topic orders"
-                    + " --key-separator :",
-            "  echo user-1: | mlog producer connect --topic users --key-separator : --tombstones",
-            "  mlog producer connect --topic orders --key user-1 --header source=shop < orders.txt",
-            "  mlog consumer connect --topic orders --from-beginning --until-end --output json"
-                    + " | mlog producer connect --topic copy --input json"
+            "  mlog producer connect --topic lines --acks all < words.txt"
         })
-final class ProducerConnectCommand implements Callable<Integer> {
-    private static final int LONGEST_LINE_BYTES = 64 << 20;
-
-    /** After ^C: records that are on their way are waited for while acknowledgements come. */
-    private static final long LAST_ANSWER_MS = 1000;
-
-    private static final Duration LIMIT_AT_INTERRUPT = Duration.ofSeconds(10);
-
-    @Spec private CommandSpec spec = CommandSpec.create();
-    @Mixin private ConnectOptions connect = new ConnectOptions();
-    @Mixin private OutputOption output = new OutputOption();
-
-    @Option(names = "--topic", paramLabel = "NAME", required = true, description = "The topic.")
-    private String topic = "";
-
-    @Mixin private RecordOptions records = new RecordOptions();
-
-    @Option(
-            names = "--acks",
-            paramLabel = "none|leader|all",
-            converter = AcksWord.class,
-            description =
-                    "What a record waits for: nothing, the leader's append, or every in-sync"
-                            + " replica's disk (default: leader); 0, 1 and 2 mean the same.")
-    private Acks acks = Acks.LEADER;
-
-    @Option(
-            names = "--partition",
-            paramLabel = "N",
-            description = "The partition (default: by the key, or one after the other).")
-    private Optional<Integer> partition = Optional.empty();
-
-    @Option(
-            names = "--compression",
-            paramLabel = "CODEC",
-            description = "gzip, snappy, lz4, zstd or none (default).")
-    private Optional<Codec> compression = Optional.empty();
-
-    @Option(
-            names = "--crlf",
-            description =
-                    "Lines end in CRLF, as Windows writes them, and the CR is no part of them.")
-    private boolean crlf;
-
-    /** The compression of stored batches. */
-    enum Codec {
-        NONE,
-        GZIP,
-        SNAPPY,
-        LZ4,
-        ZSTD
-    }
-
-    @Override
-    public Integer call() throws IOException {
-        Optional<String> fault = records.fault();
-        if (fault.isPresent()) {
-            throw new ParameterException(spec.commandLine(), fault.get());
-        }
-        PrintWriter err = spec.commandLine().getErr();
-        boolean typed = Terminal.is(Terminal.Stream.IN);
-        SendProgress progress = new SendProgress(err, typed);
-        try (Closeable _ = progress.live(!typed && Terminal.is(Terminal.Stream.ERR));
-                ProducerClient producer = ProducerClient.connect(config(err));
-                ProcessEnd.Watch _ =
-                        ProcessEnd.onSignal(
-                                LIMIT_AT_INTERRUPT, () -> endAtOnce(producer, progress))) {
-            sendLines(producer, progress);
-            producer.flush();
-        }
-        progress.finish(acks, output);
-        return progress.failure().isPresent() ? 1 : 0;
-    }
-
-    private ProducerConfig config(PrintWriter err) {
-        ProducerConfig.Builder config =
-                ProducerConfig.builder()
-                        .connection(connect.connection())
-                        .acks(acks)
-                        .notices(sentence -> {
-                            err.println(sentence);
-                            err.flush();
-                        });
-        connect.timeout().ifPresent(time -> config.maxBlock(time).deliveryTimeout(time));
-        compression.ifPresent(
-                codec -> config.compression(codec.name().toLowerCase(java.util.Locale.ROOT)));
-        return config.build();
-    }
-
-    private void sendLines(ProducerClient producer, SendProgress progress) throws IOException {
-        LineReader lines = new LineReader(System.in, LONGEST_LINE_BYTES, crlf);
-        for (Optional<Bytes> line = lines.next();
-                line.isPresent() && !progress.isOver();
-                line = lines.next()) {
-            long number = lines.lines();
-            if (number == 1 && !records.isJson() && endsInCr(line.get())) {
-                progress.say(
-                        "the input's lines end in CRLF, and the CR becomes a part of each record: --crlf leaves it out");
-            }
-            try {
-                records.read(line.get()).ifPresent(read -> send(producer, progress, read, number));
-            } catch (RuntimeException e) {
-                progress.refused(
-                        number,
-                        Failure.describe(e) + "; this line and those after it are not sent");
-                return;
-            }
-        }
-    }
-
-    private void send(
-            ProducerClient producer, SendProgress progress, RecordLine line, long number) {
-        OptionalInt chosen =
-                partition.isPresent() ? OptionalInt.of(partition.get()) : line.partition();
-        progress.sent();
-        try {
-            (chosen.isPresent()
-                            ? producer.send(
-                                    new TopicPartition(topic, chosen.getAsInt()), line.record())
-                            : producer.send(topic, line.record()))
-                    .whenComplete((where, error) -> progress.settled(number, where, error));
-        } catch (RuntimeException e) {
-            progress.notSent();
-            throw e;
-        }
-    }
-
-    private static boolean endsInCr(Bytes line) {
-        return line.length() > 0 && line.array()[line.offset() + line.length() - 1] == '\r';
-    }
-
-    /** Does not wait for the command's thread, which may be waiting for a line. */
-    private OptionalInt endAtOnce(ProducerClient producer, SendProgress progress) {
-        progress.interrupted();
-        while (progress.isMoving(LAST_ANSWER_MS)) {}
-        producer.close(Duration.ZERO);
-        progress.finish(acks, output);
-        return OptionalInt.of(progress.isComplete() ? 0 : 1);
+final class ProducerConnectCommand extends AbstractProduceCommand {
+    ProducerConnectCommand() {
+        super("mlog producer", Acks.LEADER);
     }
 }

@@ -21,38 +21,42 @@ final class RecordOptions {
             names = "--input",
             paramLabel = "plain|json",
             description =
-                    "json takes the lines that mlog consumer connect --output json prints, with key,"
-                            + " headers, partition and time.")
+                    "Input format (default: plain). json reads the objects that 'mlog consume"
+                            + " --output json' prints: value or valueBase64, and optionally key or"
+                            + " keyBase64, headers, partition and timestampMs. Blank lines are skipped.")
     private Output input = Output.PLAIN;
 
     @Option(
             names = "--repartition",
             description =
-                    "With --input json: the key chooses the partition, not the line, as for a topic"
-                            + " with another number of them.")
+                    "With --input json, ignore the partition field and choose the partition by"
+                            + " key. Use it when the target topic has a different partition count.")
     private boolean repartition;
 
     @Option(
-            names = "--key-separator",
+            names = {"-K", "--key-separator"},
             paramLabel = "TEXT",
-            description = "What parts a line into key and value, at its first place.")
+            description = "Separator between key and value; the first occurrence is used.")
     private Optional<String> keySeparator = Optional.empty();
 
-    @Option(names = "--key", paramLabel = "TEXT", description = "The key of every record.")
+    @Option(
+            names = {"-k", "--key"},
+            paramLabel = "TEXT",
+            description = "Key for every record.")
     private Optional<String> key = Optional.empty();
 
     @Option(
-            names = "--header",
+            names = {"-H", "--header"},
             paramLabel = "NAME=VALUE",
             converter = Header.class,
-            description = "A header of every record; repeatable.")
+            description = "Header to add to every record. Can be repeated.")
     private List<RecordHeader> headers = new ArrayList<>();
 
     @Option(
-            names = "--tombstones",
+            names = {"-Z", "--tombstones"},
             description =
-                    "An empty value deletes its key: the record has none, and compaction removes what"
-                            + " the key had.")
+                    "Send an empty value as null (a tombstone), which deletes the key from a"
+                            + " compacted topic.")
     private boolean tombstones;
 
     /** What is wrong with the options together; empty when nothing is. */
@@ -60,21 +64,20 @@ final class RecordOptions {
         boolean ofLine = keySeparator.isPresent() || key.isPresent() || !headers.isEmpty();
         if (isJson() && (ofLine || tombstones)) {
             return Optional.of(
-                    "--input json takes key, headers and tombstones from the line: leave out --key, --key-separator, --header and --tombstones");
+                    "--input json reads keys, headers and tombstones from the input: remove --key, --key-separator, --header and --tombstones");
         }
         if (repartition && !isJson()) {
-            return Optional.of(
-                    "--repartition is for --input json: other lines name no partition anyway");
+            return Optional.of("--repartition requires --input json");
         }
         if (keySeparator.filter(String::isEmpty).isPresent()) {
-            return Optional.of("--key-separator is empty");
+            return Optional.of("--key-separator must not be empty");
         }
         if (keySeparator.isPresent() && key.isPresent()) {
-            return Optional.of("--key and --key-separator both say what the key is: give one");
+            return Optional.of("--key and --key-separator cannot be combined");
         }
         if (tombstones && keySeparator.isEmpty() && key.isEmpty()) {
             return Optional.of(
-                    "--tombstones needs --key-separator or --key: only a key can be deleted");
+                    "--tombstones requires --key-separator or --key, because a tombstone deletes a key");
         }
         return Optional.empty();
     }
@@ -107,7 +110,7 @@ final class RecordOptions {
                     KeyedLine.split(line, separator.getBytes(StandardCharsets.UTF_8))
                             .orElseThrow(() ->
                                     new IllegalArgumentException(
-                                            "there is no '%s' that parts key and value"
+                                            "the key separator '%s' is missing"
                                                     .formatted(separator)));
             return headers.isEmpty() && !tombstones ? parted : whole(parted.key(), parted.value());
         }

@@ -6,11 +6,13 @@ import io.mlog.cli.terminal.ConnectOptions;
 import io.mlog.cli.terminal.Output;
 import io.mlog.cli.terminal.PointInTime;
 import io.mlog.cli.terminal.Printable;
+import io.mlog.cli.topic.TopicOption;
 import io.mlog.client.AdminClient;
 import io.mlog.client.ConsumedRecord;
 import io.mlog.client.Inspector;
 import io.mlog.client.SearchProgress;
 import io.mlog.model.MlogException;
+import io.mlog.model.Plural;
 import io.mlog.model.TopicPartition;
 import io.mlog.protocol.Bytes;
 import io.mlog.protocol.FetchedRecord;
@@ -37,93 +39,110 @@ import picocli.CommandLine.Spec;
 @Command(
         name = "search",
         description = {
-            "Find committed records of a topic, the newest first.",
-            "All conditions must hold. Ends with 1 when a partition could not be searched."
+            "Search the committed records of a topic, newest first.",
+            "A record must match all conditions. The exit code is 1 if a partition could"
+                    + " not be searched."
         },
         mixinStandardHelpOptions = true,
         footerHeading = "%nExamples:%n",
         footer = {
-            "  mlog search --topic orders --key customer-17",
-            "  mlog search --topic orders --field ship.city=Lyon --since -2h",
-            "  mlog search --topic orders --contains refund --max 1000 --output json"
+            "  mlog search orders --key customer-17",
+            "  mlog search orders --field ship.city=Lyon --since -2h",
+            "  mlog search orders --contains refund --max 1000 --output json"
         })
 public final class SearchCommand implements Callable<Integer> {
     @Spec private CommandSpec spec = CommandSpec.create();
     @Mixin private ConnectOptions connect = new ConnectOptions();
+    @Mixin private TopicOption topic = new TopicOption();
 
-    @Option(names = "--topic", required = true, paramLabel = "NAME", description = "The topic.")
-    private String topic = "";
-
-    @Option(names = "--partition", paramLabel = "N", description = "One partition (default: all).")
+    @Option(
+            names = "--partition",
+            paramLabel = "N",
+            description = "Search only this partition (default: all).")
     private Optional<Integer> partition = Optional.empty();
 
-    @Option(names = "--key", paramLabel = "TEXT", description = "The whole key.")
+    @Option(
+            names = {"-k", "--key"},
+            paramLabel = "TEXT",
+            description = "Match records with exactly this key.")
     private Optional<String> key = Optional.empty();
 
     @Option(
             names = "--key-hex",
             paramLabel = "HEX",
-            description = "The whole key as bytes, such as 00ff.")
+            description = "Match records with exactly this key, in hexadecimal, such as 00ff.")
     private Optional<String> keyHex = Optional.empty();
 
     @Option(
             names = "--contains",
             paramLabel = "TEXT",
-            description = "A text in the key, the value or a header's value; A-Z match a-z.")
+            description =
+                    "Match records with this text in the key, the value or a header value. The"
+                            + " case of ASCII letters is ignored.")
     private Optional<String> contains = Optional.empty();
 
-    @Option(names = "--header", paramLabel = "NAME[=VALUE]", description = "A header.")
+    @Option(
+            names = {"-H", "--header"},
+            paramLabel = "NAME[=VALUE]",
+            description = "Match records that have this header, optionally with this value.")
     private Optional<String> header = Optional.empty();
 
     @Option(
             names = "--field",
             paramLabel = "PATH[=VALUE]",
-            description = "A field of a value that is JSON; of an array any element counts.")
+            description =
+                    "Match JSON values that have this field, optionally with this value. In an"
+                            + " array, any element can match.")
     private Optional<String> field = Optional.empty();
 
     @Option(
             names = "--since",
             paramLabel = "TIME",
             converter = PointInTime.class,
-            description = "Of that time or later: ISO-8601, or a span before now such as -15m.")
+            description =
+                    "Match records at or after this time: ISO-8601, or relative to now, such as"
+                            + " -15m.")
     private Optional<Instant> since = Optional.empty();
 
     @Option(
             names = "--before",
             paramLabel = "TIME",
             converter = PointInTime.class,
-            description = "Earlier than that time.")
+            description = "Match records before this time.")
     private Optional<Instant> before = Optional.empty();
 
     @Option(
-            names = "--max",
+            names = {"-n", "--max"},
             paramLabel = "N",
-            description = "Stop after so many matches (default: 50).")
+            description = "Stop after N matches (default: 50).")
     private long max = 50;
 
     @Option(
             names = "--output",
             paramLabel = "plain|json",
-            description = "json writes the lines that mlog producer connect --input json takes.")
+            description =
+                    "Output format (default: plain). json prints the objects that 'mlog produce"
+                            + " --input json' reads.")
     private Output output = Output.PLAIN;
 
     @Override
     public Integer call() {
         if (max < 1) {
-            throw refused("--max is %d, not 1 or more".formatted(max));
+            throw refused("--max must be at least 1, but is %d".formatted(max));
         }
+        String name = topic.name();
         RecordFilter filter = filter();
         try (AdminClient admin = AdminClient.connect(connect.connection())) {
-            return search(admin.inspect(), filter);
+            return search(admin.inspect(), name, filter);
         }
     }
 
-    private int search(Inspector inspector, RecordFilter filter) {
+    private int search(Inspector inspector, String name, RecordFilter filter) {
         // Records are UTF-8 whatever the terminal's locale is.
         PrintWriter out = new PrintWriter(System.out, false, UTF_8);
         SearchProgress search =
                 inspector.search(
-                        topic, partition.map(OptionalInt::of).orElse(OptionalInt.empty()), filter);
+                        name, partition.map(OptionalInt::of).orElse(OptionalInt.empty()), filter);
         Map<Integer, String> missed = new TreeMap<>(search.missed());
         long all = search.left();
         long found = 0;
@@ -139,26 +158,26 @@ public final class SearchCommand implements Callable<Integer> {
         }
         out.flush();
         PrintWriter err = spec.commandLine().getErr();
-        missed.forEach(
-                (number, why) -> err.printf("not searched: %s-%d, %s%n", topic, number, why));
+        missed.forEach((number, why) ->
+                err.printf("not searched: %s-%d, %s%n", name, number, Printable.of(why)));
         String end =
                 missed.isEmpty()
-                        ? "all %d offsets were searched".formatted(all)
+                        ? "searched " + Plural.of(all, "offset")
                         : "the other partitions were searched";
         err.printf(
                 "%d found; %s%n",
                 found,
                 search.done()
                         ? end
-                        : "%d of %d offsets are left: a higher --max goes on"
-                                .formatted(search.left(), all));
+                        : "%d of %s not searched: raise --max to continue"
+                                .formatted(search.left(), Plural.of(all, "offset")));
         err.flush();
         return missed.isEmpty() ? 0 : 1;
     }
 
     private RecordFilter filter() {
         if (key.isPresent() && keyHex.isPresent()) {
-            throw refused("--key and --key-hex both say what the key is: give one");
+            throw refused("--key and --key-hex cannot be combined");
         }
         try {
             return new RecordFilter(
@@ -177,7 +196,8 @@ public final class SearchCommand implements Callable<Integer> {
         try {
             return Bytes.of(HexFormat.of().parseHex(hex));
         } catch (IllegalArgumentException e) {
-            throw refused("--key-hex is '%s', not pairs of 0-9 a-f".formatted(hex));
+            throw refused(
+                    "--key-hex must be pairs of hexadecimal digits, but is '%s'".formatted(hex));
         }
     }
 
@@ -191,7 +211,7 @@ public final class SearchCommand implements Callable<Integer> {
             case JSON ->
                     RecordPrinter.json(
                             new ConsumedRecord(
-                                    new TopicPartition(topic, match.partition()),
+                                    new TopicPartition(topic.name(), match.partition()),
                                     record.offset(),
                                     record.timestampMs(),
                                     record.key(),

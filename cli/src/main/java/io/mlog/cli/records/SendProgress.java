@@ -4,6 +4,7 @@ import io.mlog.cli.terminal.Failure;
 import io.mlog.cli.terminal.OutputOption;
 import io.mlog.client.Acknowledged;
 import io.mlog.model.Acks;
+import io.mlog.model.Plural;
 import java.io.Closeable;
 import java.io.PrintWriter;
 import java.util.Locale;
@@ -24,6 +25,7 @@ final class SendProgress {
     /** The terminal's command that clears the rest of a line. */
     private static final String CLEAR_REST = "\u001b[K";
 
+    private final String command;
     private final PrintWriter err;
     private final boolean each;
     private final long startNanos = System.nanoTime();
@@ -32,7 +34,8 @@ final class SendProgress {
     private final AtomicReference<@Nullable String> failure = new AtomicReference<>();
     private volatile boolean interrupted;
 
-    SendProgress(PrintWriter err, boolean each) {
+    SendProgress(String command, PrintWriter err, boolean each) {
+        this.command = command;
         this.err = err;
         this.each = each;
     }
@@ -79,8 +82,9 @@ final class SendProgress {
         err.print(
                 String.format(
                         Locale.ROOT,
-                        "%,d records, %,d records/s%s\r",
+                        "%,d %s, %,d records/s%s\r",
                         count,
+                        count == 1 ? "record" : "records",
                         perSecond,
                         CLEAR_REST));
         err.flush();
@@ -115,7 +119,7 @@ final class SendProgress {
     /** The record of a line failed; only the first failure is reported. */
     void refused(long line, String reason) {
         if (!interrupted && failure.compareAndSet(null, reason)) {
-            say("mlog producer: line " + line + ": " + reason);
+            say(command + ": line " + line + ": " + reason);
         }
     }
 
@@ -172,8 +176,8 @@ final class SendProgress {
             say(
                     String.format(
                             Locale.ROOT,
-                            "%d records sent, %d acknowledged (acks=%s) in %.1f s, %.0f records/s",
-                            sent.sum(),
+                            "%s sent, %d acknowledged (acks=%s) in %.1f s, %.0f records/s",
+                            Plural.of(sent.sum(), "record"),
                             count,
                             word,
                             seconds,

@@ -4,6 +4,7 @@ import io.mlog.cli.terminal.PointInTime;
 import io.mlog.client.StartAt;
 import java.time.Instant;
 import java.util.Optional;
+import java.util.Set;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import picocli.CommandLine.ITypeConverter;
@@ -12,26 +13,32 @@ import picocli.CommandLine.TypeConversionException;
 
 /** Where to begin, instead of at the id's committed offsets. */
 final class StartOptions {
-    @Option(names = "--from-beginning", description = "Begin at the first record there is.")
+    @Option(
+            names = "--from-beginning",
+            description =
+                    "Start at the log start offset. A group that has committed offsets is not"
+                            + " rewound; use 'mlog group seek' for that.")
     private boolean fromBeginning;
 
-    @Option(names = "--new", description = "Begin after the last record there is.")
+    @Option(
+            names = "--new",
+            description = "Start at the end of the log, and print only new records.")
     private boolean onlyNew;
 
     @Option(
-            names = "--offset",
+            names = {"-o", "--offset"},
             paramLabel = "N",
             converter = Offset.class,
             description =
-                    "Begin at this offset, in every partition that is read; -N for the last N records"
-                            + " of each partition.")
+                    "Start at this offset in each partition. -N prints the last N records of"
+                            + " each partition. 'beginning' and 'end' are also accepted.")
     private Optional<StartAt> offset = Optional.empty();
 
     @Option(
             names = "--at",
             paramLabel = "TIME",
             converter = PointInTime.class,
-            description = "Begin at this time: ISO-8601, or a span before now such as -15m.")
+            description = "Start at this time: ISO-8601, or relative to now, such as -15m.")
     private Optional<Instant> at = Optional.empty();
 
     Optional<StartAt> chosen() {
@@ -46,10 +53,18 @@ final class StartOptions {
 
     /** Reads an offset, or how many of the last records are meant. */
     static final class Offset implements ITypeConverter<StartAt> {
+        private static final Set<String> BEGINNING = Set.of("beginning", "start", "earliest");
+        private static final Set<String> END = Set.of("end", "latest");
         private static final Pattern NUMBER = Pattern.compile("-?(\\d{1,18})");
 
         @Override
         public StartAt convert(String text) {
+            if (BEGINNING.contains(text)) {
+                return new StartAt.Beginning();
+            }
+            if (END.contains(text)) {
+                return new StartAt.End();
+            }
             Matcher number = NUMBER.matcher(text);
             boolean fromEnd = text.startsWith("-");
             if (number.matches()) {
@@ -64,7 +79,8 @@ final class StartOptions {
             throw new TypeConversionException(
                     "'"
                             + text
-                            + "' is no offset: write 42, or -10 for the last 10 records of each partition");
+                            + "' is not an offset: use 42, beginning, end, or -10 for the last 10 records of each partition"
+                            + (text.equals("json") ? "; for JSON use --output json" : ""));
         }
     }
 }

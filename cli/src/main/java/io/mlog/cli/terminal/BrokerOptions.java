@@ -6,6 +6,7 @@ import java.io.PrintWriter;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import picocli.CommandLine.ArgGroup;
 import picocli.CommandLine.ITypeConverter;
@@ -18,16 +19,17 @@ import picocli.CommandLine.TypeConversionException;
 /** The options that name the brokers, and who the command is to them. */
 public class BrokerOptions {
     @Option(
-            names = "--addrs",
-            paramLabel = "HOST:PORT[,…]",
+            names = {"-b", "--bootstrap-server", "--brokers", "--addrs"},
+            paramLabel = "HOST[:PORT],...",
             split = ",",
             hideParamSyntax = true,
             converter = Address.class,
             description =
-                    "Brokers to begin with (default: MLOG_ADDRS, else the client file's, else 127.0.0.1:9094).")
+                    "Brokers to connect to first. The default port is 9094. Default: MLOG_ADDRS,"
+                            + " then the client configuration file, then 127.0.0.1:9094.")
     private List<HostPort> addrs = new ArrayList<>();
 
-    @ArgGroup(validate = false, heading = "%nTLS and login:%n")
+    @ArgGroup(validate = false)
     private LoginOptions login = new LoginOptions();
 
     /** Made once: it may ask for a password, or read it from a pipe. */
@@ -46,6 +48,7 @@ public class BrokerOptions {
             } catch (IllegalArgumentException e) {
                 throw refused(String.valueOf(e.getMessage()));
             }
+            new NoBrokerHint(connection.get().addresses(), connection.get().notices()).start();
         }
         return connection.get();
     }
@@ -54,7 +57,7 @@ public class BrokerOptions {
     protected ConnectionConfig.Builder configure(ConnectionConfig.Builder config) {
         PrintWriter err = command.commandLine().getErr();
         return config.notices(sentence -> {
-            err.println("mlog: " + sentence);
+            err.println("mlog: " + Printable.of(sentence));
             err.flush();
         });
     }
@@ -71,12 +74,22 @@ public class BrokerOptions {
                 .filter(text -> !text.isEmpty());
     }
 
-    /** Reads one address. */
+    /** Reads one address, whose port is optional. */
     static final class Address implements ITypeConverter<HostPort> {
+        private static final int DEFAULT_PORT = 9094;
+
+        /** A host with an optional scheme. A number alone is a port that lacks its host. */
+        private static final Pattern WITHOUT_PORT =
+                Pattern.compile("(\\w+://)?(?!\\d+$)([\\w.-]+|\\[[^\\]]+])");
+
         @Override
         public HostPort convert(String text) {
             try {
-                return HostPort.typed(text);
+                String address = text.strip();
+                return HostPort.typed(
+                        WITHOUT_PORT.matcher(address).matches()
+                                ? address + ":" + DEFAULT_PORT
+                                : text);
             } catch (IllegalArgumentException e) {
                 throw new TypeConversionException(String.valueOf(e.getMessage()));
             }

@@ -15,10 +15,8 @@ public final class ConnectOptions extends BrokerOptions {
             paramLabel = "TIME",
             converter = TimeSpan.class,
             description =
-                    "How long to wait for a broker's answer: seconds, or with a unit such as 500ms or"
-                            + " 2m (default: "
-                            + VARIABLE
-                            + ", else 30 s).")
+                    "How long to retry a request: seconds, or a number with a unit, such as"
+                            + " 500ms or 2m. Default: MLOG_TIMEOUT, then 30s.")
     private Optional<Duration> timeout = Optional.empty();
 
     /** How long the user wants to wait; empty for the command's own limits. */

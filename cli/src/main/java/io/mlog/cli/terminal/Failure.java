@@ -32,7 +32,7 @@ public final class Failure {
                             io.getClass().getSimpleName() + (message == null ? "" : ": " + message);
                     default -> message == null ? cause.getClass().getSimpleName() : message;
                 };
-        return Printable.of(text.strip().replaceAll("\\s*\\R\\s*", "; "));
+        return Printable.line(text);
     }
 
     /** The error that a future or an unchecked wrapper carries. */

@@ -44,12 +44,14 @@ public final class FileOwner {
         String owner = owner(present);
         String self = self();
         if (owner.equals(self)) {
-            return "the permissions of %s do not allow it: change them (chmod)".formatted(present);
+            return "permission denied for %s: change its permissions (chmod)".formatted(present);
         }
         String remedy =
                 present.equals(wanted)
-                        ? "run it as %s, or give that to %s (chown -R)".formatted(owner, self)
-                        : "make %s as %s and give it to %s (chown)".formatted(wanted, owner, self);
+                        ? "run mlog as %s, or change the owner to %s (chown -R)"
+                                .formatted(owner, self)
+                        : "create %s as %s and change its owner to %s (chown)"
+                                .formatted(wanted, owner, self);
         return "%s belongs to user %s and this process runs as %s: %s"
                 .formatted(present, owner, self, remedy);
     }

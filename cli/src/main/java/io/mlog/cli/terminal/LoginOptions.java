@@ -14,53 +14,62 @@ final class LoginOptions {
             names = "--client-config",
             paramLabel = "FILE",
             description =
-                    "The client file, with addresses, TLS and login (default: MLOG_CLIENT_CONFIG).")
+                    "Client configuration file with addresses, TLS and authentication settings"
+                            + " (default: MLOG_CLIENT_CONFIG).")
     private String clientConfig = "";
 
     @Option(
             names = "--node-config",
             paramLabel = "FILE",
             description =
-                    "Connect as the node with this configuration, which may do everything: the way back in.")
+                    "Authenticate as the broker that uses this configuration file, with all"
+                            + " permissions. Use it to recover access.")
     private String nodeConfig = "";
 
-    @Option(names = "--tls", description = "Use TLS, and trust the CAs that Java trusts.")
+    @Option(
+            names = "--tls",
+            description = "Use TLS, and trust the CAs in Java's default trust store.")
     private boolean tls;
 
-    @Option(names = "--tls-ca", paramLabel = "FILE", description = "Use TLS, and trust these CAs.")
+    @Option(
+            names = "--tls-ca",
+            paramLabel = "FILE",
+            description = "Use TLS, and trust the CAs in this PEM file.")
     private String ca = "";
 
     @Option(
             names = "--tls-certificate",
             paramLabel = "FILE",
-            description = "Log in by this certificate.")
+            description = "Authenticate with this client certificate (PEM).")
     private String certificate = "";
 
     @Option(
             names = "--tls-key",
             paramLabel = "FILE",
-            description = "Its key, unless that is in the same file.")
+            description = "Private key of the client certificate, if it is in a separate file.")
     private String key = "";
 
-    @Option(names = "--login", paramLabel = "USER", description = "Log in as this user.")
+    @Option(names = "--login", paramLabel = "USER", description = "Authenticate as this SASL user.")
     private String login = "";
 
     @Option(
             names = "--password-file",
             paramLabel = "FILE",
-            description = "Has the password (default: MLOG_CLIENT_PASSWORD, else a terminal asks).")
+            description =
+                    "File containing the password (default: MLOG_CLIENT_PASSWORD, otherwise"
+                            + " prompt).")
     private String passwordFile = "";
 
     @Option(
             names = "--mechanism",
             paramLabel = "NAME",
-            description = "SCRAM-SHA-256 (default), SCRAM-SHA-512 or PLAIN.")
+            description = "SASL mechanism: SCRAM-SHA-256 (default), SCRAM-SHA-512 or PLAIN.")
     private String mechanism = "";
 
     @Option(
             names = "--token-file",
             paramLabel = "FILE",
-            description = "Log in by the OAuth token in this file.")
+            description = "Authenticate with the OAuth token in this file.")
     private String tokenFile = "";
 
     /** Known only to be refused without repeating the value. */
@@ -79,7 +88,7 @@ final class LoginOptions {
     ConnectionConfig.Builder builder(String addresses) {
         if (secret.isPresent()) {
             throw new IllegalArgumentException(
-                    "every user of this machine can see flags: give a secret in a file, such as by --password-file");
+                    "every user of this machine can see flags: put the secret in a file and use --password-file, --new-password-file or --token-file");
         }
         Map<String, String> flags =
                 Map.of(
@@ -105,7 +114,7 @@ final class LoginOptions {
             if (!Stream.of(clientConfig, login, passwordFile, mechanism, tokenFile)
                     .allMatch(String::isEmpty)) {
                 throw new IllegalArgumentException(
-                        "--node-config is a login of its own: give no client file, user or token beside it");
+                        "--node-config authenticates as the broker and cannot be combined with --client-config, --login, --password-file, --mechanism or --token-file");
             }
             return NodeConnection.builder(nodeConfig, flags);
         }
@@ -116,7 +125,7 @@ final class LoginOptions {
         ClientSettings settings = below.with(flags);
         String typed =
                 settings.userWithoutPassword()
-                        .flatMap(user -> Terminal.askSecret("Password of " + user))
+                        .flatMap(user -> Terminal.askSecret("Password for " + user))
                         .orElse("");
         return settings.with(Map.of("password", typed)).builder();
     }

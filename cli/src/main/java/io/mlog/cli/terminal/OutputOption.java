@@ -3,6 +3,7 @@ package io.mlog.cli.terminal;
 import java.io.PrintWriter;
 import java.util.LinkedHashMap;
 import java.util.Map;
+import java.util.stream.Collectors;
 import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Spec;
@@ -12,7 +13,7 @@ public final class OutputOption {
     @Option(
             names = "--output",
             paramLabel = "plain|json",
-            description = "json writes an object for each thing that is told.")
+            description = "Output format (default: plain). json prints one object per line.")
     private Output output = Output.PLAIN;
 
     @Spec(Spec.Target.MIXEE)
@@ -31,8 +32,12 @@ public final class OutputOption {
      */
     public void tell(String sentence, Object... fields) {
         PrintWriter out = command.commandLine().getOut();
-        out.println(isJson() ? JsonText.of(object(fields)) : sentence);
+        out.println(isJson() ? JsonText.of(object(fields)) : printable(sentence));
         out.flush();
+    }
+
+    private static String printable(String lines) {
+        return lines.lines().map(Printable::of).collect(Collectors.joining("\n"));
     }
 
     private static Map<String, Object> object(Object... fields) {

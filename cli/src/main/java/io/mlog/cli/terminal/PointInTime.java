@@ -51,8 +51,8 @@ public final class PointInTime implements ITypeConverter<Instant> {
             throw new TypeConversionException(
                     "'"
                             + text
-                            + "' is no time: write 2026-11-24T10:15:00Z, 2026-11-24, or -15m"
-                            + " (d, h, m, s) for a time before now");
+                            + "' is not a valid time: use 2026-11-24T10:15:00Z, 2026-11-24, or -15m"
+                            + " for 15 minutes ago (units: d, h, m, s)");
         }
     }
 

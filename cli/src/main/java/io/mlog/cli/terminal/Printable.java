@@ -9,6 +9,11 @@ import java.util.HexFormat;
 public final class Printable {
     private Printable() {}
 
+    /** A message on one line: line breaks become semicolons, other control characters escapes. */
+    public static String line(String message) {
+        return of(message.strip().replaceAll("\\s*\\R\\s*", "; "));
+    }
+
     /** With control characters written as escapes, so that it stays one line and steers nothing. */
     public static String of(String text) {
         StringBuilder out = new StringBuilder(text.length());

@@ -91,7 +91,7 @@ public final class ProcessEnd {
             try {
                 if (!THROUGH.await(watch.limit.toMillis(), TimeUnit.MILLISECONDS)) {
                     System.err.println(
-                            "mlog: ended without having finished within %d s of the signal"
+                            "mlog: shutdown did not finish within %d s of the signal; exiting now"
                                     .formatted(watch.limit.toSeconds()));
                     exitCode = 1;
                 }

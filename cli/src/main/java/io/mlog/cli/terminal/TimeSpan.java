@@ -33,6 +33,6 @@ public final class TimeSpan implements ITypeConverter<Duration> {
         throw new TypeConversionException(
                 "'"
                         + text
-                        + "' is no time to wait: write seconds, or a number and ms, s, m or h, up to 24 days");
+                        + "' is not a valid duration: use seconds, or a number followed by ms, s, m or h, up to 24 days");
     }
 }

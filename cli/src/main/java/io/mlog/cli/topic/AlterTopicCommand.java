@@ -19,13 +19,14 @@ import picocli.CommandLine.Spec;
 /** Changes a topic's configuration or raises its number of partitions. */
 @Command(
         name = "alter",
-        description = "Change a topic's configuration, or add partitions.",
+        description = "Change a topic's configs, or add partitions.",
         mixinStandardHelpOptions = true,
         footerHeading = "%nExamples:%n",
         footer = {
-            "  mlog topic alter --topic orders --config retention.ms=86400000",
-            "  mlog topic alter --topic orders --config retention.ms=    back to the default",
-            "  mlog topic alter --topic orders --partitions 12"
+            "  mlog topic alter orders --config retention.ms=86400000",
+            "  mlog topic alter orders --partitions 12",
+            "  # Reset a config to its default:",
+            "  mlog topic alter orders --config retention.ms="
         })
 final class AlterTopicCommand implements Callable<Integer> {
     @Spec private CommandSpec spec = CommandSpec.create();
@@ -34,31 +35,34 @@ final class AlterTopicCommand implements Callable<Integer> {
     @Mixin private TopicOption topic = new TopicOption();
 
     @Option(
-            names = "--partitions",
+            names = {"-p", "--partitions"},
             paramLabel = "N",
-            description = "The new number of partitions, more than before.")
+            description = "New total number of partitions. The number can only be increased.")
     private Optional<Integer> partitions = Optional.empty();
 
     @Option(
-            names = "--config",
+            names = {"-c", "--config"},
             paramLabel = "NAME=VALUE",
-            description = "A new value; an empty one goes back to the default; repeatable.")
+            description =
+                    "Topic config to set. An empty value resets it to the default. Can be"
+                            + " repeated.")
     private Map<String, String> configs = new LinkedHashMap<>();
 
     @Override
     public Integer call() {
+        String name = topic.name();
         if (partitions.isEmpty() && configs.isEmpty()) {
             throw new ParameterException(
                     spec.commandLine(), "nothing to alter: give --config or --partitions");
         }
         Map<String, Optional<String>> changes = new LinkedHashMap<>();
-        configs.forEach((name, value) ->
-                changes.put(name, Optional.of(value).filter(text -> !text.isEmpty())));
+        configs.forEach((config, value) ->
+                changes.put(config, Optional.of(value).filter(text -> !text.isEmpty())));
         try (AdminClient admin = AdminClient.connect(connect.connection())) {
             AlterTopic.Response altered =
                     admin.alterTopic(
                             new AlterTopic.Request(
-                                    topic.name(), CreateTopicCommand.number(partitions), changes));
+                                    name, CreateTopicCommand.number(partitions), changes));
             output.tell(
                     TopicText.altered(altered),
                     "topic",

@@ -3,6 +3,8 @@ package io.mlog.cli.topic;
 import io.mlog.cli.terminal.ConnectOptions;
 import io.mlog.cli.terminal.OutputOption;
 import io.mlog.client.AdminClient;
+import io.mlog.model.ErrorCode;
+import io.mlog.model.MlogException;
 import io.mlog.protocol.CreateTopic;
 import java.util.LinkedHashMap;
 import java.util.Map;
@@ -20,8 +22,9 @@ import picocli.CommandLine.Option;
         mixinStandardHelpOptions = true,
         footerHeading = "%nExamples:%n",
         footer = {
-            "  mlog topic create --topic orders",
-            "  mlog topic create --topic orders --partitions 6 --config retention.ms=86400000"
+            "  mlog topic create orders",
+            "  mlog topic create orders --partitions 6 --replication-factor 3 --if-not-exists",
+            "  mlog topic create orders --config retention.ms=86400000"
         })
 final class CreateTopicCommand implements Callable<Integer> {
     @Mixin private ConnectOptions connect = new ConnectOptions();
@@ -29,29 +32,38 @@ final class CreateTopicCommand implements Callable<Integer> {
     @Mixin private TopicOption topic = new TopicOption();
 
     @Option(
-            names = "--replicas",
+            names = {"-r", "--replication-factor", "--replicas"},
             paramLabel = "N",
             description =
-                    "Copies of each partition, the leader's included (default: 3, or as many as"
-                            + " there are brokers).")
+                    "Number of replicas of each partition (default: 3, or the number of brokers"
+                            + " if there are fewer).")
     private Optional<Integer> replicas = Optional.empty();
 
-    @Option(names = "--partitions", paramLabel = "N", description = "Partitions (default: 1).")
+    @Option(
+            names = {"-p", "--partitions"},
+            paramLabel = "N",
+            description = "Number of partitions (default: 1).")
     private Optional<Integer> partitions = Optional.empty();
 
     @Option(
-            names = "--config",
+            names = {"-c", "--config"},
             paramLabel = "NAME=VALUE",
-            description = "A configuration of the topic, such as retention.ms; repeatable.")
+            description = "Topic config, such as retention.ms=86400000. Can be repeated.")
     private Map<String, String> configs = new LinkedHashMap<>();
+
+    @Option(
+            names = "--if-not-exists",
+            description = "Succeed without changes if the topic already exists.")
+    private boolean ifNotExists;
 
     @Override
     public Integer call() {
+        String name = topic.name();
         try (AdminClient admin = AdminClient.connect(connect.connection())) {
             CreateTopic.Response created =
                     admin.createTopic(
                             new CreateTopic.Request(
-                                    topic.name(), number(replicas), number(partitions), configs));
+                                    name, number(replicas), number(partitions), configs));
             output.tell(
                     TopicText.created(created),
                     "topic",
@@ -60,6 +72,11 @@ final class CreateTopicCommand implements Callable<Integer> {
                     created.topicId(),
                     "partitions",
                     created.partitions().stream().map(TopicJson::placement).toList());
+        } catch (MlogException e) {
+            if (!ifNotExists || e.code() != ErrorCode.TOPIC_ALREADY_EXISTS) {
+                throw e;
+            }
+            output.tell("topic " + name + " already exists", "topic", name, "created", false);
         }
         return 0;
     }

@@ -15,30 +15,47 @@ import picocli.CommandLine.Spec;
 /** Describes a topic. */
 @Command(
         name = "describe",
-        description = "Tell everything about a topic: partitions, offsets, sizes, configuration.",
+        description = {
+            "Show the partitions and changed configs of a topic.",
+            "Offsets and sizes are those of the leader. FOLLOWER LAG is the number of"
+                    + " records that each follower is behind. STATE includes the last stable"
+                    + " offset while an open transaction holds it back."
+        },
         mixinStandardHelpOptions = true,
         footerHeading = "%nExamples:%n",
         footer = {
-            "  mlog topic describe --topic orders",
-            "  mlog topic describe --topic orders --output json"
+            "  mlog topic describe orders",
+            "  mlog topic describe orders --all",
+            "  mlog topic describe orders --output json"
         })
 final class DescribeTopicCommand implements Callable<Integer> {
     @Spec private CommandSpec spec = CommandSpec.create();
     @Mixin private ConnectOptions connect = new ConnectOptions();
     @Mixin private TopicOption topic = new TopicOption();
 
-    @Option(names = "--output", paramLabel = "plain|json", description = "json writes one object.")
+    @Option(
+            names = "--output",
+            paramLabel = "plain|json",
+            description =
+                    "Output format (default: plain). json prints one object, which always"
+                            + " includes all configs.")
     private Output output = Output.PLAIN;
+
+    @Option(
+            names = {"-a", "--all"},
+            description = "Also show the configs that have their default values.")
+    private boolean all;
 
     @Override
     public Integer call() {
+        String name = topic.name();
         DescribeTopic.Response description;
         try (AdminClient admin = AdminClient.connect(connect.connection())) {
-            description = admin.describeTopicByLeaders(topic.name());
+            description = admin.describeTopicByLeaders(name);
         }
         PrintWriter out = spec.commandLine().getOut();
         switch (output) {
-            case PLAIN -> out.print(TopicText.describe(description));
+            case PLAIN -> out.print(TopicText.describe(description, all));
             case JSON -> out.println(TopicJson.of(description));
         }
         out.flush();

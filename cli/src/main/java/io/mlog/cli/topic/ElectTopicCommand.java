@@ -1,7 +1,9 @@
 package io.mlog.cli.topic;
 
 import io.mlog.cli.terminal.ConnectOptions;
+import io.mlog.cli.terminal.Names;
 import io.mlog.cli.terminal.OutputOption;
+import io.mlog.cli.terminal.Printable;
 import io.mlog.client.AdminClient;
 import io.mlog.client.why.Candidates;
 import io.mlog.client.why.DamagedLeader;
@@ -17,58 +19,73 @@ import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.ParameterException;
+import picocli.CommandLine.Parameters;
 import picocli.CommandLine.Spec;
 
 /** Elects leaders. */
 @Command(
         name = "elect",
         description = {
-            "Let the first replica lead again, of every partition where another one does.",
-            "The cluster does so by itself every few seconds; this does it at once."
+            "Elect preferred leaders, or force an unclean leader election.",
+            "The controller moves leadership back to the preferred leaders automatically"
+                    + " every few seconds. This command does it immediately."
         },
         mixinStandardHelpOptions = true,
         footerHeading = "%nExamples:%n",
         footer = {
             "  mlog topic elect",
-            "  mlog topic elect --topic orders --partition 0",
-            "  mlog topic elect --topic orders --partition 0 --unclean --dry-run     what would be lost",
-            "  mlog topic elect --topic orders --partition 0 --unclean"
+            "  mlog topic elect orders --partition 0",
+            "  # Show which records an unclean election would lose:",
+            "  mlog topic elect orders --partition 0 --unclean --dry-run"
         })
 final class ElectTopicCommand implements Callable<Integer> {
     @Spec private CommandSpec spec = CommandSpec.create();
     @Mixin private ConnectOptions connect = new ConnectOptions();
     @Mixin private OutputOption output = new OutputOption();
 
-    @Option(names = "--topic", paramLabel = "NAME", description = "One topic (default: all).")
-    private Optional<String> topic = Optional.empty();
+    @Parameters(
+            arity = "0..1",
+            paramLabel = "TOPIC",
+            description = "Elect leaders only for this topic (default: all).")
+    private Optional<String> argument = Optional.empty();
+
+    @Option(
+            names = "--topic",
+            paramLabel = "NAME",
+            description = "Alternative to the TOPIC argument.")
+    private Optional<String> option = Optional.empty();
 
     @Option(
             names = "--partition",
             paramLabel = "N",
-            description = "One partition (default: all of the topic).")
+            description = "Elect a leader only for this partition (default: all).")
     private Optional<Integer> partition = Optional.empty();
 
     @Option(
             names = "--unclean",
             description =
-                    "Let the longest log that is there lead a partition that has no leader, or one"
-                            + " that is alone in sync with a damaged log: records that only others"
-                            + " have are lost. Says first what each replica has.")
+                    "Elect the available replica with the longest log, even if it is not in the"
+                            + " ISR. Applies to a partition that has no leader, or whose only in-sync"
+                            + " replica has a corrupt log. Records that only other replicas have are lost."
+                            + " The state of each replica is printed first.")
     private boolean unclean;
 
     @Option(
             names = "--dry-run",
-            description = "Only say what --unclean would do, and what would be lost.")
+            description =
+                    "With --unclean, show the result and the records that would be lost, but"
+                            + " change nothing.")
     private boolean dryRun;
 
     @Override
     public Integer call() {
+        Optional<String> topic = Names.optional(spec, "topic", argument, option);
         if (topic.isEmpty() && (partition.isPresent() || unclean)) {
             throw new ParameterException(
-                    spec.commandLine(), "--partition and --unclean need a --topic");
+                    spec.commandLine(), "--partition and --unclean require a topic");
         }
         if (dryRun && !unclean) {
-            throw new ParameterException(spec.commandLine(), "--dry-run needs --unclean");
+            throw new ParameterException(spec.commandLine(), "--dry-run requires --unclean");
         }
         ElectLeaders.Response response;
         try (AdminClient admin = AdminClient.connect(connect.connection())) {
@@ -95,14 +112,15 @@ final class ElectTopicCommand implements Callable<Integer> {
                 String name = described.topic() + "-" + each.partition();
                 if (each.leaderNodeId().isEmpty()) {
                     out.println(name + " has no leader.");
-                    Candidates.sentences(each).forEach(line -> out.println("  " + line));
+                    Candidates.sentences(each)
+                            .forEach(line -> out.println("  " + Printable.of(line)));
                     Candidates.costOfUncleanElection(each)
-                            .ifPresent(line -> out.println("  " + line));
+                            .ifPresent(line -> out.println("  " + Printable.of(line)));
                 } else {
                     List<String> damaged = DamagedLeader.sentences(each);
                     if (!damaged.isEmpty()) {
                         out.println(name + " is led by " + each.leaderNodeId().get() + ".");
-                        damaged.forEach(line -> out.println("  " + line));
+                        damaged.forEach(line -> out.println("  " + Printable.of(line)));
                     }
                 }
             }
@@ -130,7 +148,8 @@ final class ElectTopicCommand implements Callable<Integer> {
                             .orElse(true);
         }
         if (response.partitions().isEmpty() && !output.isJson()) {
-            output.tell("every first replica that can lead does");
+            output.tell(
+                    "no election needed: every available preferred leader is already the leader");
         }
         return done;
     }

@@ -27,7 +27,7 @@ final class ListTopicsCommand implements Callable<Integer> {
     @Option(
             names = "--output",
             paramLabel = "plain|json",
-            description = "json writes an object for each topic.")
+            description = "Output format (default: plain). json prints one object per topic.")
     private Output output = Output.PLAIN;
 
     @Override

@@ -2,7 +2,9 @@ package io.mlog.cli.topic;
 
 import io.mlog.cli.terminal.ConnectOptions;
 import io.mlog.cli.terminal.OutputOption;
+import io.mlog.cli.terminal.Printable;
 import io.mlog.client.AdminClient;
+import io.mlog.model.Plural;
 import io.mlog.protocol.ListReassignments;
 import io.mlog.protocol.ReassignPartitions;
 import io.mlog.protocol.ReassignPartitions.Moved;
@@ -25,16 +27,18 @@ import picocli.CommandLine.Spec;
 @Command(
         name = "reassign",
         description = {
-            "Move a topic's replicas to other nodes, or change how many there are.",
-            "New replicas copy while the old ones serve; those go once the new ones are in sync."
+            "Reassign a topic's replicas, or change its replication factor.",
+            "The old replicas keep serving while the new ones catch up, and are removed"
+                    + " once the new ones are in sync. Give one of --to, --replication-factor and"
+                    + " --cancel."
         },
         mixinStandardHelpOptions = true,
         footerHeading = "%nExamples:%n",
         footer = {
-            "  mlog topic reassign --topic orders --to node-4,node-2,node-3 --wait 600",
-            "  mlog topic reassign --topic orders --partition 0 --to node-4,node-5",
-            "  mlog topic reassign --topic orders --replicas 2",
-            "  mlog topic reassign --topic orders --cancel"
+            "  mlog topic reassign orders --to node-4,node-2,node-3 --wait 600",
+            "  mlog topic reassign orders --partition 0 --to node-4,node-5",
+            "  mlog topic reassign orders --replication-factor 2",
+            "  mlog topic reassign orders --cancel"
         })
 final class ReassignTopicCommand implements Callable<Integer> {
     private static final long LOOK_MS = 500;
@@ -47,7 +51,7 @@ final class ReassignTopicCommand implements Callable<Integer> {
     @Option(
             names = "--partition",
             paramLabel = "N",
-            description = "One partition (default: all of the topic).")
+            description = "Reassign only this partition (default: all).")
     private Optional<Integer> partition = Optional.empty();
 
     @ArgGroup private Wish wish = new Wish();
@@ -55,7 +59,7 @@ final class ReassignTopicCommand implements Callable<Integer> {
     @Option(
             names = "--wait",
             paramLabel = "SECONDS",
-            description = "Wait until the new replicas are in sync and the old ones gone.")
+            description = "Wait up to this long for the reassignment to complete.")
     private Optional<Integer> waitSeconds = Optional.empty();
 
     /** The new place of the replicas; at most one of these options. */
@@ -64,16 +68,20 @@ final class ReassignTopicCommand implements Callable<Integer> {
                 names = "--to",
                 paramLabel = "NODES",
                 split = ",",
-                description = "Nodes that are to have the replicas, with commas, the leader first.")
+                description =
+                        "Comma-separated node IDs of the new replicas, with the preferred leader"
+                                + " first.")
         private List<String> nodes = new ArrayList<>();
 
         @Option(
-                names = "--replicas",
+                names = {"-r", "--replication-factor", "--replicas"},
                 paramLabel = "N",
-                description = "So many replicas; the cluster chooses the nodes.")
+                description = "New replication factor. The controller chooses the brokers.")
         private Optional<Integer> count = Optional.empty();
 
-        @Option(names = "--cancel", description = "Go back to where they were.")
+        @Option(
+                names = "--cancel",
+                description = "Cancel the reassignment in progress and keep the original replicas.")
         private boolean cancel;
 
         boolean isEmpty() {
@@ -90,17 +98,17 @@ final class ReassignTopicCommand implements Callable<Integer> {
 
     @Override
     public Integer call() throws InterruptedException {
+        String name = topic.name();
         if (wish.isEmpty()) {
             throw new ParameterException(
-                    spec.commandLine(), "one of --to, --replicas and --cancel is needed");
+                    spec.commandLine(),
+                    "one of --to, --replication-factor and --cancel is required");
         }
         try (AdminClient admin = AdminClient.connect(connect.connection())) {
             ReassignPartitions.Response response =
                     admin.reassign(
                             new ReassignPartitions.Request(
-                                    topic.name(),
-                                    CreateTopicCommand.number(partition),
-                                    wish.target()));
+                                    name, CreateTopicCommand.number(partition), wish.target()));
             boolean refused = print(response);
             boolean underWay = response.partitions().stream().anyMatch(Moved::underWay);
             if (waitSeconds.isPresent() && underWay) {
@@ -116,7 +124,7 @@ final class ReassignTopicCommand implements Callable<Integer> {
         for (Moved moved : response.partitions()) {
             String name = response.topic() + "-" + moved.partition();
             if (moved.error().isPresent()) {
-                err().println(name + ": " + moved.error().get().message());
+                err().println(name + ": " + Printable.of(moved.error().get().message()));
                 refused = true;
             }
             if (moved.error().isEmpty() || output.isJson()) {
@@ -148,9 +156,7 @@ final class ReassignTopicCommand implements Callable<Integer> {
             if (left.size() != told) {
                 told = left.size();
                 output.tell(
-                        told == 0
-                                ? "all replicas are where they should be"
-                                : told + " partitions are moving",
+                        told == 0 ? "reassignment complete" : beingReassigned(told),
                         "topic",
                         topic.name(),
                         "moving",
@@ -161,13 +167,17 @@ final class ReassignTopicCommand implements Callable<Integer> {
             }
             if (System.nanoTime() - deadline > 0) {
                 err().println(
-                                "%d partitions of %s are still moving after %d s; they go on"
-                                        .formatted(told, topic.name(), seconds));
+                                "%s: %s after %d s; the reassignment continues in the background"
+                                        .formatted(topic.name(), beingReassigned(told), seconds));
                 err().flush();
                 return false;
             }
             TimeUnit.MILLISECONDS.sleep(LOOK_MS);
         }
+    }
+
+    private static String beingReassigned(int partitions) {
+        return Plural.of(partitions, "partition is", "partitions are") + " being reassigned";
     }
 
     private PrintWriter err() {

@@ -1,6 +1,8 @@
 package io.mlog.cli.topic;
 
+import io.mlog.cli.terminal.Printable;
 import io.mlog.cli.terminal.Table;
+import io.mlog.model.Plural;
 import io.mlog.protocol.AlterTopic;
 import io.mlog.protocol.CreateTopic;
 import io.mlog.protocol.DescribeTopic;
@@ -25,25 +27,26 @@ final class TopicText {
         return "created %s: %s, %s each"
                 .formatted(
                         topic.topic(),
-                        count(topic.partitions().size(), "partition", "partitions"),
-                        count(replicas, "replica", "replicas"));
+                        Plural.of(topic.partitions().size(), "partition"),
+                        Plural.of(replicas, "replica"));
     }
 
     static String altered(AlterTopic.Response topic) {
         return "altered %s: %s, %s"
                 .formatted(
                         topic.topic(),
-                        count(topic.partitions(), "partition", "partitions"),
+                        Plural.of(topic.partitions(), "partition"),
                         topic.configs().isEmpty()
                                 ? "default configuration"
-                                : new TreeMap<>(topic.configs()).toString());
+                                : Printable.of(new TreeMap<>(topic.configs()).toString()));
     }
 
     static String list(List<ListTopics.Topic> topics) {
         if (topics.isEmpty()) {
             return "no topics\n";
         }
-        Table table = new Table("TOPIC", "PARTITIONS", "REPLICAS", "LEADER OF 0");
+        Table table =
+                new Table("TOPIC", "PARTITIONS", "REPLICATION FACTOR", "LEADER OF PARTITION 0");
         for (ListTopics.Topic topic : topics) {
             table.row(
                     topic.name(),
@@ -54,7 +57,7 @@ final class TopicText {
         return table.text();
     }
 
-    static String describe(DescribeTopic.Response topic) {
+    static String describe(DescribeTopic.Response topic, boolean all) {
         Table partitions =
                 new Table(
                         "PARTITION",
@@ -62,26 +65,39 @@ final class TopicText {
                         "EPOCH",
                         "REPLICAS",
                         "ISR",
-                        "START",
+                        "LOG START",
                         "HIGH WATERMARK",
-                        "END",
+                        "LOG END",
                         "FLUSHED",
                         "BYTES",
                         "SEGMENTS",
-                        "LAG",
+                        "FOLLOWER LAG",
                         "STATE");
         topic.partitions().forEach(partition -> row(partitions, partition));
-        Table configs = new Table("CONFIG", "VALUE", "SOURCE");
-        topic.configs()
-                .forEach(config ->
-                        configs.row(config.name(), config.value().orElse(NONE), config.source()));
-        return "topic %s   id %s   %s each\n\n%s\n%s"
+        return "topic %s   id %s   replication factor %d\n\n%s\n%s"
                 .formatted(
                         topic.topic(),
                         topic.topicId(),
-                        count(topic.replicas(), "replica", "replicas"),
+                        topic.replicas(),
                         partitions.text(),
-                        configs.text());
+                        configs(topic.configs(), all));
+    }
+
+    private static String configs(List<DescribeTopic.Config> configs, boolean all) {
+        List<DescribeTopic.Config> shown =
+                configs.stream()
+                        .filter(config -> all || !config.source().equals("default"))
+                        .toList();
+        Table table = new Table("CONFIG", "VALUE", "SOURCE");
+        shown.forEach(
+                config -> table.row(config.name(), config.value().orElse(NONE), config.source()));
+        if (shown.size() == configs.size()) {
+            return table.text();
+        }
+        return shown.isEmpty()
+                ? "All configs have their default values; --all shows them.\n"
+                : table.text()
+                        + "\nThe other configs have their default values; --all shows them.\n";
     }
 
     static String moved(ReassignPartitions.Moved moved) {
@@ -94,7 +110,7 @@ final class TopicText {
 
     static String moves(List<ListReassignments.Move> moves) {
         if (moves.isEmpty()) {
-            return "no partition is moving\n";
+            return "no reassignments in progress\n";
         }
         Table table = new Table("TOPIC", "PARTITION", "REPLICAS", "ISR", "ADDING", "REMOVING");
         for (ListReassignments.Move move : moves) {
@@ -120,8 +136,8 @@ final class TopicText {
                                 .orElseGet(() ->
                                         partition
                                                 .leaderNodeId()
-                                                .map(node -> node + " leads now")
-                                                .orElse("nobody leads")));
+                                                .map(node -> "the leader is now " + node)
+                                                .orElse("no leader")));
     }
 
     private static String lag(List<DescribeTopic.Follower> followers) {
@@ -154,7 +170,7 @@ final class TopicText {
                     NONE,
                     NONE,
                     NONE,
-                    "no replica here");
+                    "log details unavailable");
             return;
         }
         DescribeTopic.Log log = partition.log().get();
@@ -184,9 +200,5 @@ final class TopicText {
         return log.online()
                 ? log.problem().map(problem -> "online, " + problem).orElse("online")
                 : "OFFLINE: " + log.problem().orElse("unknown problem");
-    }
-
-    private static String count(int number, String one, String several) {
-        return number + " " + (number == 1 ? one : several);
     }
 }

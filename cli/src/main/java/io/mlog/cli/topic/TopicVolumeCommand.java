@@ -6,6 +6,7 @@ import io.mlog.client.AdminClient;
 import io.mlog.client.Volume;
 import io.mlog.model.ErrorCode;
 import io.mlog.model.MlogException;
+import io.mlog.model.Plural;
 import io.mlog.protocol.DescribeVolume;
 import java.time.Instant;
 import java.util.concurrent.Callable;
@@ -19,10 +20,13 @@ import picocli.CommandLine.Spec;
 /** Tells how much of a topic was written when. */
 @Command(
         name = "volume",
-        description = "Tell how many records of a topic were written when.",
+        description = {
+            "Show how many records were written to a topic over time.",
+            "Each line has the start of a time interval and the number of records in it."
+        },
         mixinStandardHelpOptions = true,
         footerHeading = "%nExamples:%n",
-        footer = {"  mlog topic volume --topic orders --bars 24"})
+        footer = {"  mlog topic volume orders --bars 24"})
 final class TopicVolumeCommand implements Callable<Integer> {
     @Spec private CommandSpec spec = CommandSpec.create();
     @Mixin private ConnectOptions connect = new ConnectOptions();
@@ -33,19 +37,22 @@ final class TopicVolumeCommand implements Callable<Integer> {
             names = "--bars",
             paramLabel = "N",
             description =
-                    "Spans of time between its first record and its latest, 1 to 100 (default: 20).")
+                    "Number of intervals between the first and the latest record, 1 to 100"
+                            + " (default: 20).")
     private int bars = 20;
 
     @Override
     public Integer call() {
+        String name = topic.name();
         if (bars < 1 || bars > DescribeVolume.MAX_TIMES) {
             throw new ParameterException(
                     spec.commandLine(),
-                    "--bars is %d, not 1 to %d".formatted(bars, DescribeVolume.MAX_TIMES));
+                    "--bars must be between 1 and %d, but is %d"
+                            .formatted(DescribeVolume.MAX_TIMES, bars));
         }
         Volume volume;
         try (AdminClient admin = AdminClient.connect(connect.connection())) {
-            volume = admin.inspect().volume(topic.name(), bars);
+            volume = admin.inspect().volume(name, bars);
         }
         long fromMs = volume.fromMs();
         for (long records : volume.bars()) {
@@ -62,11 +69,13 @@ final class TopicVolumeCommand implements Callable<Integer> {
         if (volume.missing() > 0) {
             throw new MlogException(
                     ErrorCode.LEADER_NOT_AVAILABLE,
-                    "%d partitions are not counted: see mlog why topic %s"
-                            .formatted(volume.missing(), topic.name()));
+                    "%s not counted: run 'mlog why topic %s' for the reason"
+                            .formatted(
+                                    Plural.of(volume.missing(), "partition is", "partitions are"),
+                                    name));
         }
         if (volume.bars().isEmpty() && !output.isJson()) {
-            output.tell("no record has a time");
+            output.tell("no records with a timestamp");
         }
         return 0;
     }

@@ -93,7 +93,7 @@ final class GroupTrainingClient {
         joined.position(ERROR_AT);
         int error = joined.getShort();
         if (error != expectedError) {
-            throw new IOException("JoinGroup was answered with error " + error);
+            throw new IOException("JoinGroup failed with error " + error);
         }
         joined.getInt(); // generation
         takeString(joined); // protocol

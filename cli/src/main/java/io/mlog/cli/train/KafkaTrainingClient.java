@@ -167,12 +167,13 @@ final class KafkaTrainingClient implements AutoCloseable {
 
         int length = in.readInt();
         if (length < Integer.BYTES || length > MAX_ANSWER_BYTES) {
-            throw new IOException("an answer of " + length + " bytes to api " + api);
+            throw new IOException("unexpected response size " + length + " for API " + api);
         }
         ByteBuffer answer = ByteBuffer.wrap(in.readNBytes(length));
         int id = answer.getInt();
         if (id != lastId) {
-            throw new IOException("answer " + id + " to request " + lastId + " of api " + api);
+            throw new IOException(
+                    "received response " + id + " for request " + lastId + " of API " + api);
         }
         return answer.slice();
     }
@@ -180,7 +181,7 @@ final class KafkaTrainingClient implements AutoCloseable {
     static void expectNoError(String api, ByteBuffer answer, int at) throws IOException {
         short error = answer.getShort(at);
         if (error != 0) {
-            throw new IOException(api + " was answered with error " + error);
+            throw new IOException(api + " failed with error " + error);
         }
     }
 

@@ -26,7 +26,7 @@ import picocli.CommandLine.Parameters;
 @Command(
         name = "train",
         hidden = true,
-        description = "The training run of the server's ahead-of-time cache; see bin/aot-cache.",
+        description = "Run the training workload for the broker's ahead-of-time cache.",
         mixinStandardHelpOptions = true,
         footerHeading = "%nExamples:%n",
         footer = "  mlog train /tmp/an-empty-directory")
@@ -46,7 +46,8 @@ public final class TrainCommand implements Callable<Integer> {
             index = "1..*",
             arity = "0..*",
             paramLabel = "PROGRAM",
-            description = "A program to run beside the broker, which finds it by MLOG_ADDRS.")
+            description =
+                    "Program to run while the broker is up. MLOG_ADDRS is set to the broker's address.")
     private List<String> program = new ArrayList<>();
 
     @Override
@@ -104,7 +105,7 @@ public final class TrainCommand implements Callable<Integer> {
             process.destroy();
         }
         if (process.exitValue() != 0) {
-            throw new IOException(program + " ended with " + process.exitValue());
+            throw new IOException(program + " exited with code " + process.exitValue());
         }
     }
 
@@ -118,7 +119,7 @@ public final class TrainCommand implements Callable<Integer> {
             String answer =
                     new String(socket.getInputStream().readAllBytes(), StandardCharsets.UTF_8);
             if (!answer.startsWith("HTTP/1.1 200")) {
-                throw new IOException("GET " + path + " was answered with: " + answer);
+                throw new IOException("GET " + path + " returned: " + answer);
             }
         }
     }

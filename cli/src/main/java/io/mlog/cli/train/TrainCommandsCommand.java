@@ -15,7 +15,7 @@ import picocli.CommandLine.Spec;
 @Command(
         name = "train-commands",
         hidden = true,
-        description = "The training run of the commands' ahead-of-time cache; see bin/aot-cache.",
+        description = "Run the training workload for the ahead-of-time cache of commands.",
         mixinStandardHelpOptions = true,
         footerHeading = "%nExamples:%n",
         footer = "  mlog train-commands")
@@ -29,12 +29,14 @@ public final class TrainCommandsCommand implements Callable<Integer> {
         InputStream before = System.in;
         System.setIn(new ByteArrayInputStream(lines()));
         try {
-            run("topic create --topic training --partitions 2");
-            run("producer connect --topic training --acks all");
+            run("topic create training --partitions 2");
+            run("produce training");
         } finally {
             System.setIn(before);
         }
         run("consumer connect --topic training --id me --max " + LINES);
+        run("consume training --max 1");
+        run("producer connect --help");
         run("topic list");
         run("topic describe --topic training");
         run("group list");
@@ -49,7 +51,7 @@ public final class TrainCommandsCommand implements Callable<Integer> {
     private void run(String words) {
         int exit = spec.root().commandLine().execute(words.split(" "));
         if (exit != 0) {
-            throw new IllegalStateException("mlog " + words + " ended with " + exit);
+            throw new IllegalStateException("mlog " + words + " exited with code " + exit);
         }
     }
 

@@ -28,7 +28,7 @@ final class AccessUsageTest {
                 "user set --user a --new-password-file /dev/zero | holds no password",
                 "user set --user a --new-password=hunter2 | can see flags",
                 "topic list --login a --password hunter2 | can see flags",
-                "user list --node-config f --login a | a login of its own"
+                "user list --node-config f --login a | cannot be combined with"
             })
     void aMistakeIsWrongUsageWithItsRemedy(String words, String remedy) {
         StringWriter err = new StringWriter();

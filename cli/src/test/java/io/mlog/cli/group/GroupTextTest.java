@@ -45,16 +45,16 @@ class GroupTextTest {
         assertThat(GroupText.describe(GROUP))
                 .isEqualTo(
                         """
-                        group billing   consumer   Stable   epoch 3   assigned by uniform   coordinator node-2
+                        group billing   consumer   Stable   epoch 3   assignor uniform   coordinator node-2
 
-                        TOPIC   PARTITION  OFFSET  END  LAG  COMMITTED             READ BY
-                        orders  0          42      50   8    2025-11-24T16:00:00Z  m1
-                        orders  1          7       -    -    -                     -
+                        TOPIC   PARTITION  COMMITTED OFFSET  END OFFSET  LAG  COMMITTED AT          MEMBER
+                        orders  0          42                50          8    2025-11-24T16:00:00Z  m1
+                        orders  1          7                 -           -    -                     -
 
-                        MEMBER  INSTANCE  CLIENT  HOST       EPOCH  READS
+                        MEMBER  INSTANCE  CLIENT  HOST       EPOCH  ASSIGNMENT
                         m1      i1        app     127.0.0.1  3      orders-0
 
-                        TIME                  EPOCH  WHAT HAPPENED
+                        TIME                  EPOCH  EVENT
                         2025-11-24T16:00:00Z  3      app joined
                         """);
     }
@@ -76,7 +76,7 @@ class GroupTextTest {
         assertThat(GroupText.list(List.of(new ListGroups.Group("billing", "classic", "Empty", ""))))
                 .isEqualTo(
                         """
-                        GROUP    TYPE     STATE  MEMBERS ARE
+                        GROUP    TYPE     STATE  PROTOCOL TYPE
                         billing  classic  Empty  -
                         """);
     }

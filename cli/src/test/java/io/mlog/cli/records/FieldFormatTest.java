@@ -44,7 +44,7 @@ final class FieldFormatTest {
     void whatIsNoFieldIsRefusedWithThoseThatThereAre(String format) {
         assertThatThrownBy(() -> FieldFormat.parse("%o " + format))
                 .isInstanceOf(IllegalArgumentException.class)
-                .hasMessageContainingAll("'" + format + "' is no field", "%k key");
+                .hasMessageContainingAll("'" + format + "' is not a format field", "%k key");
     }
 
     private static String printed(String format, ConsumedRecord record) throws IOException {

@@ -36,7 +36,7 @@ final class RecordOptionsTest {
         assertThat(record("a:b", "--key-separator", ":")).isEqualTo(expected("a", "b"));
         assertThat(record("a:b", "--key", "k")).isEqualTo(expected("k", "a:b"));
         assertThatThrownBy(() -> record("ab", "--key-separator", ":"))
-                .hasMessage("there is no ':' that parts key and value");
+                .hasMessage("the key separator ':' is missing");
     }
 
     @Test
@@ -108,7 +108,7 @@ final class RecordOptionsTest {
     void otherAcksAreRefusedWithThoseThatThereAre() {
         assertThatThrownBy(() -> new AcksWord().convert("3"))
                 .isInstanceOf(TypeConversionException.class)
-                .hasMessageContaining("none (0), leader (1) and all (2 or -1)");
+                .hasMessageContaining("none (0), leader (1) or all (2 or -1)");
     }
 
     private static RecordOptions options(String... words) {

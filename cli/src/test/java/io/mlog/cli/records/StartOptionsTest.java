@@ -21,6 +21,8 @@ final class StartOptionsTest {
     void anOffsetWithAMinusCountsFromTheEnd() {
         assertThat(start("--offset", "42").chosen()).contains(new StartAt.Offset(42));
         assertThat(start("--offset", "-10").chosen()).contains(new StartAt.Last(10));
+        assertThat(start("-o", "beginning").chosen()).contains(new StartAt.Beginning());
+        assertThat(start("-o", "end").chosen()).contains(new StartAt.End());
         assertThat(start("--offset=-10").chosen()).contains(new StartAt.Last(10));
         assertThat(start().chosen()).isEmpty();
     }
@@ -30,7 +32,7 @@ final class StartOptionsTest {
     void whatIsNoOffsetIsRefusedWithWhatThereIs(String text) {
         assertThatThrownBy(() -> start("--offset=" + text))
                 .hasMessageContaining(
-                        "'%s' is no offset: write 42, or -10 for the last 10 records of each partition",
+                        "'%s' is not an offset: use 42, beginning, end, or -10 for the last 10 records of each partition",
                         text);
     }
 

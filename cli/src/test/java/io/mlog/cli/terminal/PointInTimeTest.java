@@ -38,7 +38,7 @@ final class PointInTimeTest {
     void anythingElseIsRefusedWithTheForms(String text) {
         assertThatThrownBy(() -> times.convert(text))
                 .isInstanceOf(TypeConversionException.class)
-                .hasMessageContaining("'" + text + "' is no time");
+                .hasMessageContaining("'" + text + "' is not a valid time");
     }
 
     @Test

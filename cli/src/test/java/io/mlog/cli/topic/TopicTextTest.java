@@ -77,21 +77,29 @@ final class TopicTextTest {
                                                 "a-long-name", ID, 3, 1, Optional.empty()))))
                 .isEqualTo(
                         """
-                        TOPIC        PARTITIONS  REPLICAS  LEADER OF 0
-                        a-long-name  3           1         -
+                        TOPIC        PARTITIONS  REPLICATION FACTOR  LEADER OF PARTITION 0
+                        a-long-name  3           1                   -
                         """);
     }
 
     @Test
     void descriptionHasALineForEachPartitionAndEachConfiguration() {
-        assertThat(TopicText.describe(ORDERS))
-                .contains("topic orders   id " + ID + "   1 replica each\n")
+        assertThat(TopicText.describe(ORDERS, true))
+                .contains("topic orders   id " + ID + "   replication factor 1\n")
                 .containsPattern(
                         "0 +node-1 +7 +node-1 +node-1 +3 +10 +12 +11 +4096 +2 +node-2:4 +online\n")
                 .contains("OFFLINE: fsync \"failed\"\n")
-                .contains("no replica here\n")
+                .contains("log details unavailable\n")
                 .containsPattern("flush +group +default\n")
                 .containsPattern("odd +- +topic\n");
+    }
+
+    @Test
+    void configsWithTheirDefaultsAreLeftOutUnlessAllAreWanted() {
+        assertThat(TopicText.describe(ORDERS, false))
+                .containsPattern("odd +- +topic\n")
+                .doesNotContain("flush ")
+                .endsWith("The other configs have their default values; --all shows them.\n");
     }
 
     @Test

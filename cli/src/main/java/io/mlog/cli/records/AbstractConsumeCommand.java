@@ -1,0 +1,210 @@
+package io.mlog.cli.records;
+
+import io.mlog.cli.terminal.ConnectOptions;
+import io.mlog.cli.terminal.Output;
+import io.mlog.cli.terminal.ProcessEnd;
+import io.mlog.cli.topic.TopicOption;
+import io.mlog.client.AdminClient;
+import io.mlog.client.ConsumerClient;
+import io.mlog.client.ConsumerConfig;
+import io.mlog.client.RebalanceListener;
+import io.mlog.client.StartAt;
+import io.mlog.model.TopicPartition;
+import java.io.FileDescriptor;
+import java.io.FileOutputStream;
+import java.io.IOException;
+import java.io.UncheckedIOException;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import java.util.Set;
+import java.util.concurrent.Callable;
+import picocli.CommandLine.ArgGroup;
+import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Model.CommandSpec;
+import picocli.CommandLine.Option;
+import picocli.CommandLine.ParameterException;
+import picocli.CommandLine.Spec;
+
+/** Prints records as they arrive, and commits the offsets after the printed ones under a name. */
+abstract class AbstractConsumeCommand implements Callable<Integer> {
+    private static final Duration PATIENCE_AT_INTERRUPT = Duration.ofSeconds(3);
+
+    @Spec private CommandSpec spec = CommandSpec.create();
+    @Mixin private ConnectOptions connect = new ConnectOptions();
+    @Mixin private TopicOption topic = new TopicOption();
+
+    @Option(
+            names = "--id",
+            paramLabel = "NAME",
+            description =
+                    "Consumer ID under which offsets are committed. The consumer reads all"
+                            + " partitions and does not join a group.")
+    private Optional<String> id = Optional.empty();
+
+    @Option(
+            names = {"-g", "-G", "--group"},
+            paramLabel = "NAME",
+            description =
+                    "Consumer group to join. Its members share the partitions and resume at the"
+                            + " committed offsets.")
+    private Optional<String> group = Optional.empty();
+
+    @ArgGroup(exclusive = true, multiplicity = "0..1")
+    private StartOptions start = new StartOptions();
+
+    @Option(
+            names = "--partition",
+            paramLabel = "N",
+            description = "Read only this partition. Can be repeated.")
+    private List<Integer> partitions = new ArrayList<>();
+
+    @Option(
+            names = {"-n", "-c", "--max", "--max-messages"},
+            paramLabel = "N",
+            description = "Exit after N records.")
+    private Optional<Long> max = Optional.empty();
+
+    @Option(
+            names = "--output",
+            paramLabel = "plain|json",
+            description =
+                    "Output format. plain (default) prints each value on a line. json prints an"
+                            + " object with partition, offset, timestamp, key, value and headers.")
+    private Optional<Output> output = Optional.empty();
+
+    @Option(
+            names = {"-f", "--format"},
+            paramLabel = "TEXT",
+            converter = FieldFormat.Converter.class,
+            description =
+                    "Template to print for each record, instead of --output. Fields: "
+                            + FieldFormat.HELP
+                            + ".")
+    private Optional<FieldFormat> format = Optional.empty();
+
+    @Option(
+            names = {"-e", "--until-end"},
+            description =
+                    "Exit at the end offsets that the partitions had when the command started.")
+    private boolean untilEnd;
+
+    @Option(
+            names = "--uncommitted",
+            description =
+                    "Also print records of open and aborted transactions (read_uncommitted). By"
+                            + " default, reading stops at the last stable offset.")
+    private boolean uncommitted;
+
+    @Override
+    public Integer call() throws IOException {
+        ConsumerConfig config = config();
+        long most = max.orElse(Long.MAX_VALUE);
+        RecordForm form =
+                format.<RecordForm>map(given -> given)
+                        .orElseGet(() -> RecordForm.of(output.orElse(Output.PLAIN)));
+        RecordPrinter printer = new RecordPrinter(new FileOutputStream(FileDescriptor.out), form);
+        try (ConsumerClient consumer = ConsumerClient.connect(config, flushing(printer))) {
+            PrintLoop loop =
+                    new PrintLoop(
+                            consumer,
+                            printer,
+                            OutputPipe.stdout(),
+                            new PrintLoop.Task(
+                                    most,
+                                    place(),
+                                    untilEnd ? Optional.of(this::ends) : Optional.empty()),
+                            System::nanoTime);
+            try (ProcessEnd.Watch _ = ProcessEnd.onSignal(PATIENCE_AT_INTERRUPT, loop::stop)) {
+                loop.run();
+            }
+        }
+        return 0;
+    }
+
+    /**
+     * Where to start; empty for the committed offsets, or the beginning if there are none.
+     *
+     * @param given the position that the options name
+     * @param named whether offsets are committed, under an id or a group
+     * @param member whether the consumer joins a group
+     */
+    abstract Optional<StartAt> start(Optional<StartAt> given, boolean named, boolean member);
+
+    private Optional<StartAt> position() {
+        return start(start.chosen(), id.isPresent() || group.isPresent(), group.isPresent());
+    }
+
+    private PrintLoop.Place place() {
+        if (id.isEmpty() && group.isEmpty()) {
+            return PrintLoop.Place.FORGOTTEN;
+        }
+        return position().isPresent() ? PrintLoop.Place.MOVED : PrintLoop.Place.KEPT;
+    }
+
+    private LogEnds ends(Set<TopicPartition> partitions) {
+        try (AdminClient admin = AdminClient.connect(connect.connection())) {
+            return LogEnds.now(admin, partitions, uncommitted);
+        }
+    }
+
+    /**
+     * Flushes the output before partitions go to another member, since their offsets are committed
+     * then.
+     */
+    private static RebalanceListener flushing(RecordPrinter printer) {
+        return new RebalanceListener() {
+            @Override
+            public void revoked(Set<TopicPartition> partitions) {
+                try {
+                    printer.flush();
+                } catch (IOException e) {
+                    throw new UncheckedIOException(e);
+                }
+            }
+        };
+    }
+
+    private ConsumerConfig config() {
+        String topicName = topic.name();
+        if (group.isPresent() && id.isPresent()) {
+            throw wrong(
+                    "--id and --group cannot be combined: --id reads all partitions, --group shares them with the other members of the group");
+        }
+        Optional<StartAt> position = position();
+        if (group.isPresent() && (position.isPresent() || !partitions.isEmpty())) {
+            throw wrong(
+                    "--group cannot be combined with --partition or a start position: set the group's offsets with 'mlog group seek', or use --id");
+        }
+        if (group.isPresent() && untilEnd) {
+            throw wrong(
+                    "--until-end cannot be combined with --group, because a member may not read all partitions: use --id, or --max");
+        }
+        if (format.isPresent() && output.isPresent()) {
+            throw wrong("--format and --output cannot be combined");
+        }
+        if (max.filter(count -> count < 1).isPresent()) {
+            throw wrong("--max must be at least 1, but is " + max.get());
+        }
+        try {
+            ConsumerConfig.Builder config =
+                    ConsumerConfig.builder()
+                            .connection(connect.connection())
+                            .topic(topicName)
+                            .allowFollower(true)
+                            .uncommitted(uncommitted)
+                            .partitions(partitions.toArray(Integer[]::new));
+            id.ifPresent(config::id);
+            group.ifPresent(config::group);
+            position.ifPresent(config::start);
+            return config.build();
+        } catch (IllegalArgumentException e) {
+            throw wrong(String.valueOf(e.getMessage()));
+        }
+    }
+
+    final ParameterException wrong(String message) {
+        return new ParameterException(spec.commandLine(), message);
+    }
+}

@@ -1,0 +1,38 @@
+package io.mlog.cli.records;
+
+import io.mlog.client.StartAt;
+import java.util.Optional;
+import picocli.CommandLine.Command;
+
+/** Consumes from the beginning by default. */
+@Command(
+        name = "consume",
+        description = {
+            "Print the records of a topic.",
+            "The command starts at the beginning of the topic and waits for new records until you"
+                    + " press Ctrl-C. With --group or --id it resumes at the committed offsets, and"
+                    + " commits the printed records every second and when it ends. Records that"
+                    + " the reader of a pipe has not read are not committed."
+        },
+        mixinStandardHelpOptions = true,
+        footerHeading = "%nExamples:%n",
+        footer = {
+            "  mlog consume orders",
+            "  mlog consume orders --group billing",
+            "  mlog consume orders --new --format '%%p %%o %%k: %%s\\n'",
+            "  mlog consume orders --at -15m --output json",
+            "  # Print the last 10 records of each partition and exit:",
+            "  mlog consume orders --offset -10 --until-end"
+        })
+public final class ConsumeCommand extends AbstractConsumeCommand {
+    ConsumeCommand() {}
+
+    /**
+     * As in Kafka's console consumer, {@code --from-beginning} does not rewind a group: it is where
+     * a group without committed offsets starts anyway.
+     */
+    @Override
+    Optional<StartAt> start(Optional<StartAt> given, boolean named, boolean member) {
+        return given.filter(start -> !(member && start instanceof StartAt.Beginning));
+    }
+}

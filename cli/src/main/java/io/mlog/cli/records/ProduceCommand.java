@@ -1,0 +1,30 @@
+package io.mlog.cli.records;
+
+import io.mlog.model.Acks;
+import picocli.CommandLine.Command;
+
+/** Produces with {@code acks=all} by default. */
+@Command(
+        name = "produce",
+        description = {
+            "Write each line of standard input to a topic as a record.",
+            "The command ends at the end of the input (Ctrl-D), once all records are acknowledged."
+                    + " If a line is not a valid record, the lines before it are sent and the"
+                    + " command fails."
+        },
+        mixinStandardHelpOptions = true,
+        footerHeading = "%nExamples:%n",
+        footer = {
+            "  echo hello | mlog produce orders",
+            "  echo 'alice:2 apples' | mlog produce orders --key-separator :",
+            "  mlog produce orders --key alice --header source=shop < orders.txt",
+            "  # Delete the key alice from a compacted topic:",
+            "  echo alice: | mlog produce users --key-separator : --tombstones",
+            "  # Copy a topic with its keys, headers, timestamps and partitions:",
+            "  mlog consume orders --until-end --output json | mlog produce copy --input json"
+        })
+public final class ProduceCommand extends AbstractProduceCommand {
+    ProduceCommand() {
+        super("mlog produce", Acks.ALL);
+    }
+}
