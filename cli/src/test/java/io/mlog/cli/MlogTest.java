@@ -10,14 +10,18 @@ import java.io.StringWriter;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CompletionException;
+import java.util.regex.Pattern;
 import org.junit.jupiter.api.DynamicTest;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestFactory;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 import picocli.CommandLine;
 
 final class MlogTest {
+    private static final Pattern CALL = Pattern.compile("(?<![\\w/-])mlog ([^|<>)#;&]+)");
+
     private final StringWriter out = new StringWriter();
     private final StringWriter err = new StringWriter();
 
@@ -26,15 +30,15 @@ final class MlogTest {
         assertThat(run("topic", "create")).isEqualTo(2);
         assertThat(err.toString().lines())
                 .containsExactly(
-                        "mlog topic create: Missing required option: '--topic=NAME'",
+                        "mlog topic create: the topic name is missing: give it as an argument or with --topic",
                         "see mlog topic create --help");
     }
 
     @Test
     void unknownCommandsAddressesAndNumbersAreWrongUsage() {
         assertThat(run("tpoic")).isEqualTo(2);
-        assertThat(run("topic", "list", "--addrs", "nowhere")).isEqualTo(2);
-        assertThat(err.toString()).contains("'nowhere' is not HOST:PORT");
+        assertThat(run("topic", "list", "--addrs", "no:where")).isEqualTo(2);
+        assertThat(err.toString()).contains("'no:where' is not", "HOST:PORT");
         assertThat(run("topic", "create", "--topic", "t", "--partitions", "many")).isEqualTo(2);
         assertThat(run("topic", "alter", "--topic", "t")).isEqualTo(2);
         assertThat(err.toString()).contains("nothing to alter");
@@ -84,6 +88,9 @@ final class MlogTest {
                 .forEach((name, command) -> {
                     List<String> path = new ArrayList<>(words);
                     path.add(name);
+                    if (!name.equals(command.getCommandName())) {
+                        return; // An alias.
+                    }
                     if (name.equals("server")) {
                         return; // Its help comes from the settings, see StartScreenTest.
                     }
@@ -99,8 +106,83 @@ final class MlogTest {
     private void hasExamples(List<String> path) {
         List<String> words = new ArrayList<>(path);
         words.add("--help");
+        out.getBuffer().setLength(0);
         assertThat(run(words.toArray(String[]::new))).isZero();
-        assertThat(out.toString()).contains("Example").contains("  mlog " + String.join(" ", path));
+        String help = out.toString();
+        List<String> examples =
+                help.substring(help.indexOf("\nExample"), help.indexOf("\nGeneral options"))
+                        .lines()
+                        .filter(line -> line.startsWith("  ") && !line.startsWith("  #"))
+                        .toList();
+        assertThat(examples).anyMatch(line -> line.contains("mlog " + String.join(" ", path)));
+        examples.forEach(MlogTest::canBePasted);
+    }
+
+    /** Parses the calls in a line of a shell, and runs none. */
+    private static void canBePasted(String example) {
+        CALL.matcher(example.replaceAll("'[^']*'", "quoted"))
+                .results()
+                .map(call -> Mlog.arranged(List.of(call.group(1).strip().split(" +"))))
+                .forEach(words -> Mlog.commandLine(words).parseArgs(words.toArray(String[]::new)));
+    }
+
+    @ParameterizedTest
+    @CsvSource(
+            delimiter = '|',
+            value = {
+                "-b h topic list | topic list -b h",
+                "-b topic --tls group ls | group list -b topic --tls",
+                "topic --brokers=h -bh describe t | topic describe --brokers=h -bh t",
+                "topic --topic delete describe | topic describe --topic delete",
+                "topic --topic t --if-not-exists --create | topic create --topic t --if-not-exists",
+                "--group g consume t | consume --group g t",
+                "cluster --addrs h leave --node n | cluster leave --addrs h --node n",
+                "topics produce t | produce t",
+                "topic create help | topic create help",
+                "help topic create | topic create --help",
+                "help server | server --help",
+                "help | --help"
+            })
+    void theCommandIsFoundAmongItsOptions(String typed, String arranged) {
+        assertThat(Mlog.arranged(List.of(typed.split(" ")))).containsExactly(arranged.split(" "));
+    }
+
+    @ParameterizedTest
+    @CsvSource(
+            delimiter = '|',
+            quoteCharacter = '"',
+            value = {
+                "topic create a --topic b | the topic is given twice",
+                "topic create a b | unexpected argument 'b'",
+                "topic delete --topic --if-exists | --topic needs a value",
+                "topic delete -t -o json | -t needs a value",
+                "topic create a --partitons 3 | Did you mean '--partitions'?",
+                "cluster leave --nod n | Did you mean '--node'?",
+                "acl ls --jsn=hunter2 | unknown option '--jsn'",
+                "topic -b | '-b' needs a command, one of: create, delete",
+                "verison | Did you mean 'mlog version'?",
+                "consume t -o json | use --output json",
+                "consume t -g g --new | mlog group seek",
+                "consumer connect t | one of --id and --group is needed",
+                "a\033[2Jb | unknown command 'a\\u001b[2Jb'"
+            })
+    void aMistakeIsNamedWithItsRemedy(String typed, String message) {
+        assertThat(run(typed.split(" "))).isEqualTo(2);
+        assertThat(err.toString()).contains(message).doesNotContain("hunter2", "\033");
+    }
+
+    @Test
+    void helpShowsWhatIsRequiredFirstAndTlsLast() {
+        assertThat(run("topic", "create", "--help")).isZero();
+        assertThat(out.toString())
+                .startsWith("Usage: mlog topic create TOPIC [OPTIONS]")
+                .containsSubsequence(
+                        "Arguments:",
+                        "Options:",
+                        "--replication-factor",
+                        "Examples:",
+                        "--brokers",
+                        "--tls-ca");
     }
 
     @Test

@@ -176,12 +176,12 @@ final class SendProgress {
             say(
                     String.format(
                             Locale.ROOT,
-                            "%s sent, %d acknowledged (acks=%s) in %.1f s, %.0f records/s",
+                            "%s sent, %d acknowledged (acks=%s) in %.1f s, %s/s",
                             Plural.of(sent.sum(), "record"),
                             count,
                             word,
                             seconds,
-                            count / seconds));
+                            Plural.of(Math.round(count / seconds), "record")));
         }
     }
 }

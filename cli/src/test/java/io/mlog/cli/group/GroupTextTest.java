@@ -60,6 +60,16 @@ class GroupTextTest {
     }
 
     @Test
+    void namesThatClientsChoseAreEscaped() {
+        DescribeGroup.Response group =
+                new DescribeGroup.Response(
+                        "a\033b", "node-2", "classic", "Empty", "", 0, "c\nd", List.of(), List.of(),
+                        List.of());
+        assertThat(GroupText.describe(new GroupOverview(group, Map.of())))
+                .contains("group a\\u001bb ", "assignor c\\u000ad ");
+    }
+
+    @Test
     void scriptsAreToldTheSame() {
         assertThat(GroupJson.of(GROUP))
                 .startsWith(

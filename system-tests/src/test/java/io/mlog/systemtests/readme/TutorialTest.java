@@ -1,0 +1,96 @@
+package io.mlog.systemtests.readme;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.mlog.systemtests.harness.Checkout;
+import io.mlog.systemtests.harness.Commands;
+import io.mlog.systemtests.harness.Launch;
+import io.mlog.systemtests.harness.Ports;
+import io.mlog.systemtests.harness.Tools;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.List;
+import java.util.Optional;
+import java.util.regex.Pattern;
+import java.util.stream.Collectors;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.io.TempDir;
+
+/** Runs the commands of the tutorial in one shell, and compares their output with the page. */
+class TutorialTest {
+    /** A block of commands, and the block of output that directly follows it, if any. */
+    private static final Pattern STEP =
+            Pattern.compile("```sh\n(.*?)```\n(?:\n```text\n(.*?)```\n)?", Pattern.DOTALL);
+
+    private static final String END_OF_STEP = "=== end of step ===";
+
+    private record Step(String commands, Optional<String> output) {}
+
+    @Test
+    @Timeout(180)
+    void theCommandsPrintWhatThePageShows(@TempDir Path folder) throws Exception {
+        Tools.requireOrSkip("kcat");
+        Tools.requireOrSkip("curl");
+        List<Integer> ports = Ports.free(3);
+        String address = "127.0.0.1:" + ports.get(0);
+        String server =
+                "mlog server --rpc-port %d --bind-addr 127.0.0.1:%d --raft-addr 127.0.0.1:%d "
+                        .formatted(ports.get(0), ports.get(1), ports.get(2));
+        String page =
+                Files.readString(Checkout.root().resolve("docs/getting-started/tutorial.md"))
+                        .replace("127.0.0.1:9094", address)
+                        .replace("mlog server ", server);
+        List<Step> steps =
+                STEP.matcher(page)
+                        .results()
+                        .map(found -> new Step(found.group(1), Optional.ofNullable(found.group(2))))
+                        .toList();
+        assertThat(steps).hasSizeGreaterThan(10);
+
+        String[] printed = run(steps, folder, address).split(END_OF_STEP + "\n", -1);
+
+        assertThat(printed).hasSize(steps.size() + 1);
+        for (int i = 0; i < steps.size(); i++) {
+            Step step = steps.get(i);
+            if (step.output().isPresent()) {
+                String shown = Pattern.quote(comparable(step.output().get()));
+                assertThat(comparable(printed[i]))
+                        .as(step.commands())
+                        .matches("(?s)" + shown.replace("\n...", "\\E.*\\Q"));
+            }
+        }
+        assertThat(folder).isEmptyDirectory();
+    }
+
+    /** The first command that fails ends the shell, and the broker with it. */
+    private static String run(List<Step> steps, Path folder, String address) throws Exception {
+        String script =
+                "set -e -o pipefail; exec 2>&1; trap 'jobs -pr | xargs -r kill -9' EXIT; cd \"$folder\"\n"
+                        + steps.stream()
+                                .map(step -> step.commands() + "echo '" + END_OF_STEP + "'\n")
+                                .collect(Collectors.joining());
+        Launch shell =
+                Launch.of("bash", "-c", script)
+                        .env("PATH", Checkout.root().resolve("bin") + ":" + System.getenv("PATH"))
+                        .env("folder", folder.toString())
+                        .env("no_proxy", "127.0.0.1")
+                        .env("MLOG_ADDRS", address);
+        return Commands.run(Duration.ofSeconds(170), shell).ok().out();
+    }
+
+    /**
+     * Without what differs from run to run, and without the notices of retries on a slow machine.
+     */
+    private static String comparable(String output) {
+        return output.replaceAll("(?m)^mlog: .*\n", "")
+                .replaceAll("\\d{4}-\\d\\d-\\d\\dT[\\d:.]+Z", "TIME")
+                .replaceAll(" id [\\w-]{22} ", " id ID ")
+                .replaceAll(" in [\\d.]+ s, \\d+ records?/s", " in DURATION")
+                .replaceAll(" +", " ")
+                // The bytes of a partition depend on how its records were batched.
+                .replaceAll(" \\d+( \\d+ - online)", " BYTES$1")
+                .strip();
+    }
+}
