@@ -6,7 +6,6 @@ import java.io.PrintWriter;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
-import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import picocli.CommandLine.ArgGroup;
 import picocli.CommandLine.ITypeConverter;
@@ -74,22 +73,12 @@ public class BrokerOptions {
                 .filter(text -> !text.isEmpty());
     }
 
-    /** Reads one address, whose port is optional. */
+    /** Reads one address as the client does, where the port is optional. */
     static final class Address implements ITypeConverter<HostPort> {
-        private static final int DEFAULT_PORT = 9094;
-
-        /** A host with an optional scheme. A number alone is a port that lacks its host. */
-        private static final Pattern WITHOUT_PORT =
-                Pattern.compile("(\\w+://)?(?!\\d+$)([\\w.-]+|\\[[^\\]]+])");
-
         @Override
         public HostPort convert(String text) {
             try {
-                String address = text.strip();
-                return HostPort.typed(
-                        WITHOUT_PORT.matcher(address).matches()
-                                ? address + ":" + DEFAULT_PORT
-                                : text);
+                return ConnectionConfig.builder().addresses(text).build().addresses().getFirst();
             } catch (IllegalArgumentException e) {
                 throw new TypeConversionException(String.valueOf(e.getMessage()));
             }
