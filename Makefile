@@ -17,12 +17,12 @@ SOURCES := pom.xml $(wildcard */pom.xml) $(shell find */src/main 2>/dev/null)
 	local-cluster-stop cluster-up cluster-down cluster-restart cluster-logs create-topic delete-topic \
 	list-topics producer-connect consumer-connect test test-coverage test-one test-slow simulate chaos bench format check api publish clean
 
-help: ## this list
+help: ## show this list
 	@sed -n 's/^\([a-z-]*\):.*## /  make \1: /p' Makefile | awk '{ end = index($$0, ": "); printf "%-28s%s\n", substr($$0, 1, end - 1), substr($$0, end + 2) }'
 
 tools:
 	@NEED_JAVAC=1 bin/find-jdk >/dev/null
-	@command -v mvn >/dev/null || { echo "mlog is built with Maven 3.8.7 or newer and there is no mvn on PATH: install it, e.g. 'apt-get install maven'." >&2; exit 1; }
+	@command -v mvn >/dev/null || { echo "mlog: building requires Maven 3.8.7 or newer, but there is no mvn on PATH: install it, for example with 'apt-get install maven'." >&2; exit 1; }
 
 dist/.built: $(SOURCES)
 	@$(MAKE) --no-print-directory tools
@@ -30,11 +30,11 @@ dist/.built: $(SOURCES)
 	@scripts/compile
 	@"$$JAVA_HOME/bin/java" -XX:TieredStopAtLevel=1 -XX:+UseSerialGC scripts/StackMaps.java cli/target/lib/picocli-*.jar
 	@scripts/assemble dist cli/target/lib/*.jar cli/target/mlog-cli-*.jar
-	@echo "  the ahead-of-time cache, for quick starts"
+	@echo "  creating the ahead-of-time caches for fast startup"
 	@bin/aot-cache make
 	@scripts/build-name >$@
 
-dist: package-files ## for others to install, in target/ (mlog-VERSION.tar.gz, a Debian package, the files of the image)
+dist: package-files ## build mlog-VERSION.tar.gz, the Debian package and the container image files in target/
 	@scripts/package archives
 
 # The jars have the commit's name in them, so they are those of the commit that is checked out.
@@ -44,96 +44,96 @@ package-files:
 	@scripts/package files
 
 target/runtime/release: dist/.built scripts/runtime
-	@echo "making the Java runtime of the distribution"
+	@echo "creating the Java runtime for the distribution"
 	@scripts/runtime target/runtime dist/lib
 
-build: dist/.built ## jars in dist/lib, for bin/mlog and its short names
+build: dist/.built ## compile the jars that bin/mlog runs into dist/lib
 
 # One set of jars serves every executable; each has its target all the same.
 build-server build-producer build-consumer build-topic: build
 
-run: build ## a broker on port 9094; flags in ARGS, such as ARGS='--rpc-port 9194'
+run: build ## run a broker on port 9094; pass flags in ARGS, such as ARGS='--rpc-port 9194'
 	@exec bin/server $(ARGS)
 
-demo: build ## three brokers, one is killed with -9 under load, nothing is lost: in a minute
+demo: build ## kill one of three brokers under load and verify that no record is lost (about a minute)
 	@scripts/demo
 
-local-cluster-start: build ## three brokers on this machine, on ports 9094, 9097 and 9100 if they are free
+local-cluster-start: build ## start three local brokers, on ports 9094, 9097 and 9100 if those are free
 	@scripts/start-local-cluster.sh $(ARGS)
 
-local-cluster-stop: ## stops them; their data stays
+local-cluster-stop: ## stop the local brokers and keep their data
 	@scripts/stop-local-cluster.sh
 
-cluster-up: package-files ## three brokers in Docker, on the same ports; BASE=image with glibc and bash
+cluster-up: package-files ## start three brokers in Docker on ports 9094, 9097 and 9100; BASE=IMAGE sets a base image with glibc and bash
 	@$(COMPOSE) up --build --detach
 	@bin/await-ready 120 $(CLUSTER_ADDRS)
-	@echo "three brokers serve on $(CLUSTER_ADDRS); make cluster-logs shows what they say"
+	@echo "three brokers are ready on $(CLUSTER_ADDRS); run 'make cluster-logs' to see their logs"
 
-cluster-down: ## stops them and removes their data
+cluster-down: ## stop the Docker cluster and delete its data
 	@$(COMPOSE) down --volumes
 
-cluster-restart: ## the same three, with fresh data
+cluster-restart: ## delete the Docker cluster's data and start it again
 	@$(MAKE) --no-print-directory cluster-down
 	@$(MAKE) --no-print-directory cluster-up
 
-cluster-logs: ## their logs, as they come
+cluster-logs: ## follow the logs of the Docker cluster
 	@$(COMPOSE) logs --follow
 
-create-topic: build ## topic=NAME [replicas=N] [partitions=N]
+create-topic: build ## create a topic; topic=NAME [replicas=N] [partitions=N]
 	@$(call need,topic) bin/topic create $(if $(ADDRS),--addrs $(ADDRS)) --topic '$(topic)' $(if $(replicas),--replicas $(replicas)) $(if $(partitions),--partitions $(partitions))
 
-delete-topic: build ## topic=NAME
+delete-topic: build ## delete a topic and its records; topic=NAME
 	@$(call need,topic) bin/topic delete $(if $(ADDRS),--addrs $(ADDRS)) --topic '$(topic)'
 
-list-topics: build ## the topics of the broker at ADDRS
+list-topics: build ## list topics; ADDRS=HOST:PORT selects the broker
 	@bin/topic list $(if $(ADDRS),--addrs $(ADDRS))
 
-producer-connect: build ## topic=NAME: lines that you type become records
+producer-connect: build ## produce each line that you type as a record; topic=NAME
 	@$(call need,topic) bin/producer connect $(if $(ADDRS),--addrs $(ADDRS)) --topic '$(topic)' $(ARGS)
 
-consumer-connect: build ## topic=NAME: prints records as they come, and remembers where it was
+consumer-connect: build ## print a topic's records, resuming from the committed offsets; topic=NAME
 	@$(call need,topic) bin/consumer connect $(if $(ADDRS),--addrs $(ADDRS)) --topic '$(topic)' --id console $(ARGS)
 
-test: build ## the whole ordinary test suite
+test: build ## run all tests except the slow ones
 	@scripts/run-tests test
 
-test-one: build ## CLASS=NAME: one test class
+test-one: build ## run one test class; CLASS=NAME
 	@$(call need,CLASS) scripts/run-tests test -Dtest='$(CLASS)' -Dsurefire.failIfNoSpecifiedTests=false -Dtest.excludedGroups=
 
-test-slow: build ## the tests that take minutes
+test-slow: build ## run the slow tests, which take minutes each
 	@scripts/run-tests test -Dtest.excludedGroups= -Dgroups=slow -Dtest.timeoutSeconds=7200
 
-simulate: tools ## SEEDS=100000 simulated clusters under faults, from a random seed on; or SEED=N, one again
+simulate: tools ## simulate clusters with injected faults; SEEDS=100000 sets the number of runs, SEED=N repeats one run
 	@scripts/run-tests test -pl simulation -am -Dtest=SimulationTest#freshSeedsKeepEveryPromise -Dsurefire.failIfNoSpecifiedTests=false \
 	  -Dsimulation.seeds=$(or $(SEEDS),$(if $(SEED),1,100000)) $(if $(SEED),-Dsimulation.seed=$(SEED)) $(if $(EVENTS),-Dsimulation.events=$(EVENTS)) \
 	  -Dtest.jvm='-Xmx1g -XX:+UseParallelGC' -Dtest.timeoutSeconds=0
 
-chaos: build ## DURATION=2m [SEED=N] [FAULTS=Kill,FullDisk] [SECURE=1]; three brokers under load while everything goes wrong
+chaos: build ## inject faults into three brokers under load; DURATION=2m [SEED=N] [FAULTS=Kill,FullDisk] [SECURE=1]
 	@scripts/run-tests test -pl system-tests -am -Dtest='ChaosTest#nothingIsLostDoubledOrTakenBackForLong' -Dsurefire.failIfNoSpecifiedTests=false \
 	  -Dtest.excludedGroups= -Dtest.timeoutSeconds=0 $(if $(DURATION),-Dmlog.chaos.duration=$(DURATION)) $(if $(SEED),-Dmlog.chaos.seed=$(SEED)) \
 	  $(if $(FAULTS),-Dmlog.chaos.faults=$(FAULTS)) $(if $(SECURE),-Dmlog.chaos.secure=true)
 
-test-coverage: build ## the ordinary tests, and how much of each module they reach
+test-coverage: build ## run the same tests as make test and report the coverage of each module
 	@scripts/run-tests test -Pcoverage
 	@scripts/coverage
 
-bench: build ## against Apache Kafka's own broker, on this machine
+bench: build ## benchmark mlog and Apache Kafka on this machine
 	@benchmarks/compare.sh $(ARGS)
 
-format: tools ## rewrites the sources as make check wants them
+format: tools ## format the source code
 	@$(MVN) -q spotless:apply
 
-check: tools ## format, compiler warnings, the rules between the modules, and the Java API
+check: tools ## check formatting, compiler warnings, module dependencies and Java API compatibility
 	@$(MVN) -q spotless:check
 	@scripts/run-tests test -pl system-tests -am -Dtest=ArchitectureTest,PublicApiTest -Dsurefire.failIfNoSpecifiedTests=false
 
-api: tools ## records what is new in the Java API, which then stays
+api: tools ## record additions to the public Java API, which must stay compatible from then on
 	@scripts/run-tests test -pl system-tests -am -Dtest=PublicApiTest -Dsurefire.failIfNoSpecifiedTests=false -Dmlog.api.record=true
 
-publish: tools ## DIR=FOLDER: the artifacts for programs of others, as a Maven repository
+publish: tools ## write the client and test libraries to a Maven repository; DIR=DIRECTORY
 	@$(call need,DIR) scripts/publish '$(DIR)'
 
-clean: ## removes everything that was built
+clean: ## delete all build output
 	@rm -rf dist target */target benchmarks/*/target system-tests/programs/target
 
-need = $(if $($(1)),,echo "say which: make $@ $(1)=…" >&2; exit 2;)
+need = $(if $($(1)),,echo "$(1) is required: run make $@ $(1)=…" >&2; exit 2;)

@@ -1,6 +1,6 @@
-# An image of one broker: the files of the distribution, which bring their own Java, on any base with glibc and bash.
-# Built from a checkout with `docker build -t mlog -f infra/Dockerfile .` after `make dist`, or by Compose, which does
-# both (make cluster-up).
+# The broker image. The distribution includes a Java runtime, so the base image needs only glibc and bash.
+# To build it in a checkout, run `make dist` and then `docker build -t mlog -f infra/Dockerfile .`.
+# `make cluster-up` builds the image and starts a cluster with Compose.
 ARG BASE=debian:stable-slim
 FROM ${BASE}
 
@@ -16,16 +16,16 @@ COPY infra/image/run-as-kafka /etc/confluent/docker/run
 RUN chmod 755 /usr/local/bin/entrypoint /etc/kafka/docker/run /etc/confluent/docker/run
 USER mlog
 
-# The data directory is a volume of its own, so that records outlive the container.
+# The data directory is a volume, so that records outlive the container.
 VOLUME /var/lib/mlog
 
-# Gossip, Raft, clients. A container's own loopback address would be reached by nobody, so a new cluster needs the files
-# of `mlog security init`, or MLOG_INSECURE=true.
+# The ports are for gossip (9092), Raft (9093) and clients (9094). The broker listens on all interfaces, so a new cluster
+# requires either the files from `mlog security init` or MLOG_INSECURE=true.
 ENV MLOG_DATA_DIR=/var/lib/mlog MLOG_BIND_ADDR=0.0.0.0:9092 MLOG_RAFT_ADDR=0.0.0.0:9093 MLOG_RPC_PORT=9094
 EXPOSE 9092 9093 9094
 HEALTHCHECK --interval=10s --timeout=5s --start-period=60s \
   CMD bin/await-ready 2 "127.0.0.1:$(cat /tmp/mlog-port 2>/dev/null || echo "$MLOG_RPC_PORT")"
 
-# The launcher becomes the JVM, so that the signal of `docker stop` reaches it.
+# The launcher execs the JVM, so that the JVM receives the signal from `docker stop`.
 ENTRYPOINT ["/usr/local/bin/entrypoint"]
 CMD ["server"]

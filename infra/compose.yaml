@@ -1,6 +1,7 @@
-# Three brokers as one cluster, for trying it out. Clients on the host use 127.0.0.1:9094, 9097 and 9100, which is
-# also what the brokers tell them; the brokers reach each other by their names.
-# They have no key, TLS or users, and their ports are published to this machine alone; docs/getting-started/install.md has the secure way.
+# A cluster of three brokers for evaluation. The brokers advertise 127.0.0.1:9094, 9097 and 9100 to clients on the
+# host, and connect to each other by host name.
+# There is no cluster key, TLS or authentication, so the ports are published on loopback only. For a secure setup, see
+# docs/getting-started/install.md.
 name: mlog
 
 x-broker: &broker

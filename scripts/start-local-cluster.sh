@@ -1,14 +1,14 @@
 #!/usr/bin/env bash
-# Starts three brokers on this machine as one cluster, and returns once all three serve. Of a cluster that runs it
-# starts the nodes that have ended.
+# Starts a cluster of three brokers on this machine and waits until all are ready. If the cluster is partly running,
+# starts only the brokers that have stopped.
 #
-#   LOCAL_CLUSTER_DIR   where they store and log (default /tmp/mlog): node1, node2, node3 and node1.log, …; the log
-#                       of the run before is node1.log.1, the brokers' addresses are in the file addrs
-#   LOCAL_CLUSTER_PORT  first of nine ports: node 1 takes three, node 2 the next three, … (default 9092, or 9192,
-#                       9292, … when another program has one of them)
-#   LOCAL_CLUSTER_HOST  address they listen on (default 127.0.0.1); beyond loopback a new cluster needs MLOG_INSECURE=true
+#   LOCAL_CLUSTER_DIR   directory for data and logs (default /tmp/mlog): node1, node2, node3, node1.log, …; the previous
+#                       run's log is node1.log.1, and the file addrs lists the brokers' addresses
+#   LOCAL_CLUSTER_PORT  first of nine consecutive ports, three per broker (default 9092, or 9192, 9292, … if one of
+#                       the nine is in use)
+#   LOCAL_CLUSTER_HOST  listen address (default 127.0.0.1); on any other address, a new cluster needs MLOG_INSECURE=true
 #
-# Arguments go to every broker, such as --cluster-key or --log-level. Stop it with scripts/stop-local-cluster.sh.
+# Arguments such as --log-level are passed to every broker. Stop the cluster with scripts/stop-local-cluster.sh.
 home=$(CDPATH= cd -- "$(dirname -- "$0")/.." && pwd)
 dir=${LOCAL_CLUSTER_DIR:-/tmp/mlog}
 host=${LOCAL_CLUSTER_HOST:-127.0.0.1}
@@ -31,7 +31,7 @@ choose_ports() {
   for first in 9092 9192 9292 9392 9492; do
     is_free "$first" && return
   done
-  echo "mlog: nine ports from 9092, 9192, … 9492 on are all taken: set LOCAL_CLUSTER_PORT" >&2
+  echo "mlog: found no nine consecutive free ports starting at 9092, 9192, … 9492: set LOCAL_CLUSTER_PORT to the first of nine free ports" >&2
   exit 1
 }
 
@@ -48,7 +48,7 @@ for n in $nodes; do
 done
 case $missing in
   '')
-    echo "mlog: the three nodes of the local cluster run already: scripts/stop-local-cluster.sh stops them" >&2
+    echo "mlog: the local cluster is already running: stop it with scripts/stop-local-cluster.sh" >&2
     exit 1
     ;;
   ' 1 2 3')
@@ -76,17 +76,17 @@ done
 waiting=$!
 while kill -0 "$waiting" 2>/dev/null; do
   for n in $nodes; do
-    alive "$n" || { kill "$waiting"; say_and_stop "node $n has ended, its log $dir/node$n.log ends with: $(tail -n 1 "$dir/node$n.log")"; }
+    alive "$n" || { kill "$waiting"; say_and_stop "node-$n exited; the last line of $dir/node$n.log is: $(tail -n 1 "$dir/node$n.log")"; }
   done
   sleep 0.1
 done
-wait "$waiting" || say_and_stop "the cluster does not serve after $patience s; the logs are $dir/node1.log to node3.log"
+wait "$waiting" || say_and_stop "the cluster is not ready after $patience s: see the logs $dir/node1.log to node3.log"
 
 addrs=$host:$(rpc 1),$host:$(rpc 2),$host:$(rpc 3)
 echo "$addrs" >"$dir/addrs"
-echo "three brokers serve: ${addrs//,/, }"
+echo "three brokers are ready: ${addrs//,/, }"
 for n in $nodes; do
   echo "  node-$n  process $(cat "$(pid_file "$n")")  log $dir/node$n.log"
 done
-echo "mlog's commands go to them after: export MLOG_ADDRS=$addrs"
+echo "to use them with mlog commands, run: export MLOG_ADDRS=$addrs"
 echo "stop them with scripts/stop-local-cluster.sh (or make local-cluster-stop)"

@@ -1,6 +1,6 @@
 #!/bin/sh
-# Stops the brokers that scripts/start-local-cluster.sh has started; their data stays.
-# LOCAL_CLUSTER_DIR is the one they were started with (default /tmp/mlog).
+# Stops the brokers that scripts/start-local-cluster.sh started, and keeps their data.
+# LOCAL_CLUSTER_DIR must be the same as when they were started (default /tmp/mlog).
 dir=${LOCAL_CLUSTER_DIR:-/tmp/mlog}
 patience=30
 stopped=0
@@ -15,7 +15,7 @@ for file in "$dir"/node*.pid; do
   tenths=0
   while kill -0 "$pid" 2>/dev/null; do
     if [ "$tenths" -ge $((patience * 10)) ]; then
-      echo "mlog: process $pid did not stop within $patience s and is killed; nothing acknowledged is lost" >&2
+      echo "mlog: process $pid did not stop within $patience s, killing it; no acknowledged records are lost" >&2
       kill -9 "$pid" 2>/dev/null
     fi
     sleep 0.1
@@ -23,4 +23,5 @@ for file in "$dir"/node*.pid; do
   done
   rm -f "$file"
 done
-echo "stopped $stopped brokers; their data stays in $dir"
+[ "$stopped" = 1 ] && brokers=broker || brokers=brokers
+echo "stopped $stopped $brokers; the data is kept in $dir"
