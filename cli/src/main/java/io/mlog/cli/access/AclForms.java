@@ -47,7 +47,7 @@ final class AclForms {
             PrintWriter err = command.commandLine().getErr();
             err.println(
                     command.qualifiedName()
-                            + ": this broker lets everybody do everything until it runs with acls=on");
+                            + ": this broker does not enforce ACLs: restart it with acls=on to enforce them");
             err.flush();
         }
     }

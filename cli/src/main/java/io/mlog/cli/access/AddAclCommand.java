@@ -15,7 +15,10 @@ import picocli.CommandLine.Spec;
 /** Adds ACLs. */
 @Command(
         name = "add",
-        description = "Allow or deny something. A rule that denies wins.",
+        description = {
+            "Add ACLs that allow or deny operations.",
+            "A deny rule takes precedence over an allow rule."
+        },
         mixinStandardHelpOptions = true,
         footerHeading = "%nExamples:%n",
         footer = {
@@ -46,7 +49,7 @@ final class AddAclCommand implements Callable<Integer> {
         if (acl.name().endsWith(Acl.ANY) && (acl.prefixed() || !acl.name().equals(Acl.ANY))) {
             throw new ParameterException(
                     spec.commandLine(),
-                    "'%s' is no pattern: give '*' alone, or the beginning of the names and --prefix"
+                    "invalid wildcard in '%s': use '*' alone for all names, or a prefix without '*' and --prefix"
                             .formatted(acl.name()));
         }
     }

@@ -1,34 +1,52 @@
 package io.mlog.cli.access;
 
 import io.mlog.cli.terminal.ConnectOptions;
+import io.mlog.cli.terminal.Names;
 import io.mlog.cli.terminal.OutputOption;
+import io.mlog.cli.terminal.Printable;
 import io.mlog.client.AdminClient;
+import java.util.Optional;
 import java.util.concurrent.Callable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
+import picocli.CommandLine.Parameters;
+import picocli.CommandLine.Spec;
 
 /** Deletes a user. */
 @Command(
         name = "delete",
-        description = "Delete a user. Its ACLs and quotas stay.",
+        description = {"Delete a user.", "The user's ACLs and quotas are kept."},
         mixinStandardHelpOptions = true,
         footerHeading = "%nExamples:%n",
-        footer = {"  mlog user delete --user alice"})
+        footer = {"  mlog user delete alice"})
 final class DeleteUserCommand implements Callable<Integer> {
 
+    @Spec private CommandSpec spec = CommandSpec.create();
     @Mixin private ConnectOptions connect = new ConnectOptions();
     @Mixin private OutputOption output = new OutputOption();
 
-    @Option(names = "--user", required = true, paramLabel = "NAME", description = "The user.")
-    private String user = "";
+    @Parameters(
+            arity = "0..1",
+            paramLabel = "USER",
+            hideParamSyntax = true,
+            description = "Name of the user.")
+    private Optional<String> argument = Optional.empty();
+
+    @Option(
+            names = "--user",
+            paramLabel = "USER",
+            description = "Alternative to the USER argument.")
+    private Optional<String> option = Optional.empty();
 
     @Override
     public Integer call() {
+        String user = Names.required(spec, "user", argument, option);
         try (AdminClient admin = AdminClient.connect(connect.connection())) {
             admin.deleteUser(user);
         }
-        output.tell("deleted user " + user, "user", user, "deleted", true);
+        output.tell("deleted user " + Printable.of(user), "user", user, "deleted", true);
         return 0;
     }
 }

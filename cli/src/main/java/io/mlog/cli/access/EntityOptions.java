@@ -1,6 +1,7 @@
 package io.mlog.cli.access;
 
 import io.mlog.cli.terminal.OutputOption;
+import io.mlog.cli.terminal.Printable;
 import io.mlog.model.MlogException;
 import io.mlog.model.Principals;
 import io.mlog.model.QuotaEntity;
@@ -12,27 +13,32 @@ import picocli.CommandLine.ParameterException;
 
 /** The options that say whom a quota is for. */
 final class EntityOptions {
-    @Option(names = "--user", paramLabel = "NAME", description = "This user.")
+    @Option(names = "--user", paramLabel = "NAME", description = "User that the quota applies to.")
     private Optional<String> user = Optional.empty();
 
-    @Option(names = "--default-user", description = "Each user without a quota of its own.")
+    @Option(
+            names = "--default-user",
+            description = "The default quota for each user that has no quota of its own.")
     private boolean defaultUser;
 
     @Option(
             names = "--client-id",
             paramLabel = "ID",
-            description = "Kafka clients with this client.id.")
+            description = "client.id of the Kafka clients that the quota applies to.")
     private Optional<String> clientId = Optional.empty();
 
     @Option(
             names = "--default-client-id",
-            description = "Each client id without a quota of its own.")
+            description = "The default quota for each client id that has no quota of its own.")
     private boolean defaultClientId;
 
     QuotaEntity entity(CommandSpec command) {
         if ((defaultUser && user.isPresent()) || (defaultClientId && clientId.isPresent())) {
             throw new ParameterException(
-                    command.commandLine(), "give a name or its default, not both");
+                    command.commandLine(),
+                    defaultUser && user.isPresent()
+                            ? "use --user or --default-user, not both"
+                            : "use --client-id or --default-client-id, not both");
         }
         Optional<String> each = Optional.of(QuotaEntity.DEFAULT);
         try {
@@ -46,7 +52,7 @@ final class EntityOptions {
 
     static void tell(String done, QuotaKey key, QuotaEntity entity, OutputOption output) {
         output.tell(
-                done + " " + key.kafkaName() + " of " + entity,
+                Printable.of(done + " " + key.kafkaName() + " for " + entity),
                 "user",
                 entity.user(),
                 "clientId",

@@ -17,7 +17,7 @@ import picocli.CommandLine.Spec;
 /** Lists ACLs. */
 @Command(
         name = "list",
-        description = "List the ACLs: all, or those that bear on a user or a resource.",
+        description = "List all ACLs, or those that apply to a user or a resource.",
         mixinStandardHelpOptions = true,
         footerHeading = "%nExamples:%n",
         footer = {"  mlog acl list", "  mlog acl list --user alice --topic orders"})
@@ -30,7 +30,7 @@ final class ListAclsCommand implements Callable<Integer> {
     @Option(
             names = "--user",
             paramLabel = "NAME",
-            description = "Only rules for this user, or for everybody.")
+            description = "Show only ACLs that apply to this user, including those for all users.")
     private Optional<String> user = Optional.empty();
 
     @Override

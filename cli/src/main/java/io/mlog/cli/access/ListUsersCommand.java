@@ -14,7 +14,7 @@ import picocli.CommandLine.Spec;
 /** Lists the users. */
 @Command(
         name = "list",
-        description = "List the users that have a password.",
+        description = "List users and their SCRAM mechanisms.",
         mixinStandardHelpOptions = true,
         footerHeading = "%nExamples:%n",
         footer = {"  mlog user list"})

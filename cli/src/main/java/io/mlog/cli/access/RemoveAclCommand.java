@@ -16,8 +16,10 @@ import picocli.CommandLine.Spec;
 /** Removes ACLs. */
 @Command(
         name = "remove",
-        description =
-                "Remove the rules that add makes of the same flags. Exit code 1: there was none.",
+        description = {
+            "Remove ACLs.",
+            "Use the same options as for 'mlog acl add'. The exit code is 1 if no ACL" + " matches."
+        },
         mixinStandardHelpOptions = true,
         footerHeading = "%nExamples:%n",
         footer = {"  mlog acl remove --user shop --producer --topic orders"})
@@ -35,7 +37,7 @@ final class RemoveAclCommand implements Callable<Integer> {
             if (present.isEmpty()) {
                 throw new MlogException(
                         ErrorCode.RESOURCE_NOT_FOUND,
-                        "there is no rule '%s', and nothing was removed: see mlog acl list"
+                        "the ACL '%s' does not exist, so nothing was removed: run 'mlog acl list' to see the ACLs"
                                 .formatted(named.getFirst()));
             }
             admin.alterAcls(List.of(), present);

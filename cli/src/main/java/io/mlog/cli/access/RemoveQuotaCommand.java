@@ -20,7 +20,10 @@ import picocli.CommandLine.Spec;
 /** Removes quotas. */
 @Command(
         name = "remove",
-        description = "Remove the quotas of a user or client. Exit code 1: there was none.",
+        description = {
+            "Remove the quotas of a user or a client id.",
+            "The exit code is 1 if no quota matches."
+        },
         mixinStandardHelpOptions = true,
         footerHeading = "%nExamples:%n",
         footer = {
@@ -37,7 +40,9 @@ final class RemoveQuotaCommand implements Callable<Integer> {
             names = "--quota",
             paramLabel = "NAME",
             split = ",",
-            description = "Only these, as list names them.")
+            description =
+                    "Remove only these quotas: producer_byte_rate, consumer_byte_rate or"
+                            + " request_percentage (default: all).")
     private List<QuotaKey> only = new ArrayList<>();
 
     @Override
@@ -54,7 +59,7 @@ final class RemoveQuotaCommand implements Callable<Integer> {
             if (present.isEmpty()) {
                 throw new MlogException(
                         ErrorCode.RESOURCE_NOT_FOUND,
-                        entity + " has no such quota: see mlog quota list");
+                        entity + " has no such quota: run 'mlog quota list' to see the quotas");
             }
             admin.alterQuota(entity, Map.of(), present);
             present.forEach(key -> EntityOptions.tell("removed", key, entity, output));

@@ -13,19 +13,19 @@ final class ResourceOptions {
             names = "--topic",
             paramLabel = "NAME",
             split = ",",
-            description = "Topics; '*' is all.")
+            description = "Comma-separated topics, or '*' for all topics.")
     private List<String> topics = new ArrayList<>();
 
-    @Option(names = "--group", paramLabel = "ID", description = "A consumer group; repeatable.")
+    @Option(names = "--group", paramLabel = "ID", description = "Consumer group. Can be repeated.")
     private List<String> groups = new ArrayList<>();
 
     @Option(
             names = "--transactional-id",
             paramLabel = "ID",
-            description = "A transactional id; repeatable.")
+            description = "Transactional id. Can be repeated.")
     private List<String> transactionalIds = new ArrayList<>();
 
-    @Option(names = "--cluster", description = "The cluster itself.")
+    @Option(names = "--cluster", description = "The cluster resource.")
     private boolean cluster;
 
     List<String> names(ResourceType type) {

@@ -35,34 +35,38 @@ final class RuleOptions {
             names = "--user",
             required = true,
             paramLabel = "NAME",
-            description = "Who: alice, a certificate's CN=shop, or '*' for everybody.")
+            description =
+                    "User name such as alice, certificate subject such as CN=shop, or '*' for"
+                            + " all users.")
     private String user = "";
 
     @Option(
             names = "--operation",
             paramLabel = "NAME",
             split = ",",
-            description = "${COMPLETION-CANDIDATES}.")
+            description = "Comma-separated operations: ${COMPLETION-CANDIDATES}.")
     private List<Operation> operations = new ArrayList<>();
 
     @Option(
             names = "--producer",
-            description = "WRITE and CREATE of the topics, WRITE of the transactional ids.")
+            description =
+                    "Shorthand for WRITE and CREATE on the topics, and WRITE on the"
+                            + " transactional ids.")
     private boolean producer;
 
-    @Option(names = "--consumer", description = "READ of the topics and groups.")
+    @Option(names = "--consumer", description = "Shorthand for READ on the topics and groups.")
     private boolean consumer;
 
-    @Option(names = "--prefix", description = "Each name stands for all that begin with it.")
+    @Option(names = "--prefix", description = "Treat each resource name as a prefix.")
     private boolean prefix;
 
-    @Option(names = "--deny", description = "Deny in place of allowing.")
+    @Option(names = "--deny", description = "Deny the operations instead of allowing them.")
     private boolean deny;
 
     @Option(
             names = "--host",
             paramLabel = "ADDRESS",
-            description = "Only from this IP address or range, such as 10.0.0.0/8.")
+            description = "Client IP address or range, such as 10.0.0.0/8 (default: any).")
     private String host = Acl.ANY;
 
     static String principal(String user) {
@@ -74,7 +78,7 @@ final class RuleOptions {
         try {
             if (resources.types().isEmpty()) {
                 throw new IllegalArgumentException(
-                        "on what? give --topic, --group, --transactional-id or --cluster");
+                        "no resource is specified: use --topic, --group, --transactional-id or --cluster");
             }
             return resources.types().stream().flatMap(this::rulesOn).distinct().toList();
         } catch (IllegalArgumentException | MlogException e) {
@@ -92,7 +96,7 @@ final class RuleOptions {
         }
         if (all.isEmpty()) {
             throw new IllegalArgumentException(
-                    "no operation on the " + type + " is named: give --operation");
+                    "no operation is specified for the " + type + " resource: use --operation");
         }
         boolean prefixed = prefix && type != ResourceType.CLUSTER;
         return resources.names(type).stream()

@@ -20,7 +20,10 @@ import picocli.CommandLine.Spec;
 /** Sets quotas. */
 @Command(
         name = "set",
-        description = "Limit a user, a client id, or a client id of a user, on each broker.",
+        description = {
+            "Set quotas for a user, a client id, or a combination of both.",
+            "Each broker enforces the quota separately."
+        },
         mixinStandardHelpOptions = true,
         footerHeading = "%nExamples:%n",
         footer = {
@@ -36,16 +39,19 @@ final class SetQuotaCommand implements Callable<Integer> {
     @Option(
             names = "--producer-byte-rate",
             paramLabel = "BYTES",
-            description = "Written in a second.")
+            description = "Maximum bytes produced per second.")
     private Optional<Long> in = Optional.empty();
 
-    @Option(names = "--consumer-byte-rate", paramLabel = "BYTES", description = "Read in a second.")
+    @Option(
+            names = "--consumer-byte-rate",
+            paramLabel = "BYTES",
+            description = "Maximum bytes fetched per second.")
     private Optional<Long> out = Optional.empty();
 
     @Option(
             names = "--request-percentage",
             paramLabel = "PERCENT",
-            description = "Of one thread's time.")
+            description = "Maximum request processing time, as a percentage of one thread.")
     private Optional<Double> time = Optional.empty();
 
     @Override
@@ -58,7 +64,7 @@ final class SetQuotaCommand implements Callable<Integer> {
         if (limits.isEmpty()) {
             throw new ParameterException(
                     spec.commandLine(),
-                    "nothing to set: give --producer-byte-rate, --consumer-byte-rate or --request-percentage");
+                    "nothing to set: use --producer-byte-rate, --consumer-byte-rate or --request-percentage");
         }
         try (AdminClient admin = AdminClient.connect(connect.connection())) {
             admin.alterQuota(entity, limits, List.of());

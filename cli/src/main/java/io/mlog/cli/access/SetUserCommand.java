@@ -3,11 +3,14 @@ package io.mlog.cli.access;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
 import io.mlog.cli.terminal.ConnectOptions;
+import io.mlog.cli.terminal.Names;
 import io.mlog.cli.terminal.OutputOption;
+import io.mlog.cli.terminal.Printable;
 import io.mlog.cli.terminal.Terminal;
 import io.mlog.client.AdminClient;
 import java.io.IOException;
 import java.io.InputStream;
+import java.io.PrintWriter;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Optional;
@@ -17,39 +20,59 @@ import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.ParameterException;
+import picocli.CommandLine.Parameters;
 import picocli.CommandLine.Spec;
 
 /** Makes a user or replaces its password. */
 @Command(
         name = "set",
-        description = "Make a user, or replace its password. It serves SCRAM and PLAIN.",
+        description = {
+            "Create a user or change its password.",
+            "The password is valid for SCRAM-SHA-256, SCRAM-SHA-512 and PLAIN."
+        },
         mixinStandardHelpOptions = true,
         footerHeading = "%nExamples:%n",
         footer = {
-            "  mlog user set --user alice",
-            "  mlog user set --user admin --new-password-file new --node-config /etc/mlog/mlog.conf"
+            "  mlog user set alice",
+            "  mlog user set alice --new-password-file alice.password",
+            "  # Reset a lost password, on the machine of a broker:",
+            "  mlog user set admin --node-config /etc/mlog/mlog.conf"
         })
 final class SetUserCommand implements Callable<Integer> {
     @Spec private CommandSpec spec = CommandSpec.create();
     @Mixin private ConnectOptions connect = new ConnectOptions();
     @Mixin private OutputOption output = new OutputOption();
 
-    @Option(names = "--user", required = true, paramLabel = "NAME", description = "The user.")
-    private String user = "";
+    @Parameters(
+            arity = "0..1",
+            paramLabel = "USER",
+            hideParamSyntax = true,
+            description = "Name of the user.")
+    private Optional<String> argument = Optional.empty();
+
+    @Option(
+            names = "--user",
+            paramLabel = "USER",
+            description = "Alternative to the USER argument.")
+    private Optional<String> option = Optional.empty();
 
     @Option(
             names = "--new-password-file",
             paramLabel = "FILE",
             description =
-                    "Has the new password in its first line; - is stdin (default: a terminal asks).")
+                    "File whose first line is the new password, or - for stdin (default:"
+                            + " prompt).")
     private Optional<String> file = Optional.empty();
 
     @Override
     public Integer call() throws IOException {
+        String user = Names.required(spec, "user", argument, option);
+        String shown = Printable.of(user);
         try (AdminClient admin = AdminClient.connect(connect.connection())) {
-            boolean existed = admin.setUser(user, file.isPresent() ? read(file.get()) : asked());
+            boolean existed =
+                    admin.setUser(user, file.isPresent() ? read(file.get()) : asked(shown));
             output.tell(
-                    existed ? "replaced the password of " + user : "made user " + user,
+                    existed ? "changed the password of " + shown : "created user " + shown,
                     "user",
                     user,
                     "existed",
@@ -62,32 +85,35 @@ final class SetUserCommand implements Callable<Integer> {
         int mostBytes = 4096;
         try (InputStream in = name.equals("-") ? System.in : Files.newInputStream(Path.of(name))) {
             byte[] bytes = in.readNBytes(mostBytes + 1);
-            String line =
-                    new String(bytes, UTF_8)
-                            .replaceFirst("^\uFEFF", "")
-                            .lines()
-                            .findFirst()
-                            .orElse("");
+            String text = new String(bytes, UTF_8).replaceFirst("^\uFEFF", "");
+            String line = text.lines().findFirst().orElse("");
             if (bytes.length > mostBytes
                     || line.isEmpty()
                     || line.contains("\uFFFD")
                     || line.contains("\0")) {
                 throw refused(
-                        "'%s' holds no password: give a line of UTF-8, 1 to %d bytes"
+                        "'%s' contains no valid password: expected one line of UTF-8 text, 1 to %d bytes long"
                                 .formatted(name, mostBytes));
+            }
+            if (text.lines().skip(1).anyMatch(rest -> !rest.isBlank())) {
+                PrintWriter err = spec.commandLine().getErr();
+                err.printf(
+                        "%s: warning: '%s' has more than one line; only the first is used as the password%n",
+                        spec.qualifiedName(), Printable.of(name));
+                err.flush();
             }
             return line;
         }
     }
 
-    private String asked() {
+    private String asked(String user) {
         String typed =
-                Terminal.askSecret("New password of " + user)
+                Terminal.askSecret("New password for " + user)
                         .orElseThrow(() ->
                                 refused(
-                                        "no password was typed at a terminal: give --new-password-file"));
-        if (!Terminal.askSecret("The same again").equals(Optional.of(typed))) {
-            throw refused("the two passwords differ; nothing was changed");
+                                        "cannot prompt for the password without a terminal: use --new-password-file"));
+        if (!Terminal.askSecret("Repeat the password").equals(Optional.of(typed))) {
+            throw refused("the passwords do not match; nothing was changed");
         }
         return typed;
     }

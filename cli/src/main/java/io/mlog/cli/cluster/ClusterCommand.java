@@ -16,19 +16,22 @@ import picocli.CommandLine.Spec;
 /** Shows the nodes of the cluster. */
 @Command(
         name = "cluster",
-        description = "Tell who is in the cluster, who leads it, and whether replicas are in sync.",
+        description = "Show the brokers, the controller and the replication status.",
         mixinStandardHelpOptions = true,
         footerHeading = "%nExamples:%n",
         footer = {
             "  mlog cluster",
-            "  mlog cluster --addrs 127.0.0.1:9094,127.0.0.1:9097",
+            "  mlog cluster -b 127.0.0.1:9094,127.0.0.1:9097",
             "  mlog cluster --output json"
         })
 public final class ClusterCommand implements Callable<Integer> {
     @Spec private CommandSpec spec = CommandSpec.create();
     @Mixin private ConnectOptions connect = new ConnectOptions();
 
-    @Option(names = "--output", paramLabel = "plain|json", description = "json writes one object.")
+    @Option(
+            names = "--output",
+            paramLabel = "plain|json",
+            description = "Output format (default: plain). json prints one object.")
     private Output output = Output.PLAIN;
 
     /** This command and those below it. */

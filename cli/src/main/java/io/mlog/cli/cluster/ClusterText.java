@@ -1,6 +1,8 @@
 package io.mlog.cli.cluster;
 
+import io.mlog.cli.terminal.Printable;
 import io.mlog.cli.terminal.Table;
+import io.mlog.model.Plural;
 import io.mlog.protocol.DescribeCluster;
 import java.util.stream.Collectors;
 
@@ -12,12 +14,12 @@ final class ClusterText {
         Table nodes =
                 new Table(
                         "NODE",
-                        "ID",
+                        "BROKER ID",
                         "ADDRESS",
                         "STATE",
                         "ROLES",
                         "REPLICAS",
-                        "LEADS",
+                        "LEADERS",
                         "OUT OF SYNC",
                         "LAG",
                         "VERSION");
@@ -35,17 +37,16 @@ final class ClusterText {
                     node.version());
         }
         int outOfSync = cluster.nodes().stream().mapToInt(DescribeCluster.Node::outOfSync).sum();
-        return "cluster %s   metadata led by %s   term %d   voters %s\n\n%s\n%s\n%s"
+        return "cluster %s   controller %s   term %d   voters %s\n\n%s\n%s\n%s"
                 .formatted(
                         cluster.clusterId(),
-                        cluster.raft().leader().orElse("nobody"),
+                        cluster.raft().leader().orElse("none"),
                         cluster.raft().term(),
                         String.join(",", cluster.raft().voters()),
                         nodes.text(),
                         outOfSync == 0
                                 ? "all replicas are in sync"
-                                : outOfSync
-                                        + (outOfSync == 1 ? " replica is" : " replicas are")
+                                : Plural.of(outOfSync, "replica is", "replicas are")
                                         + " not in sync",
                         cluster.nodes().stream()
                                 .map(ClusterText::problems)
@@ -60,8 +61,8 @@ final class ClusterText {
         return node.problems()
                 .map(own ->
                         own.stream()
-                                .map(problem -> "%s: %s\n".formatted(node.id(), problem))
+                                .map(problem -> Printable.of(node.id() + ": " + problem) + "\n")
                                 .collect(Collectors.joining()))
-                .orElse(node.id() + " has not said whether anything is wrong with it\n");
+                .orElse(Printable.of(node.id()) + " did not report its health\n");
     }
 }

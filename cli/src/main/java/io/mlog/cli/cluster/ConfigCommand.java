@@ -2,6 +2,7 @@ package io.mlog.cli.cluster;
 
 import io.mlog.cli.terminal.ConnectOptions;
 import io.mlog.cli.terminal.OutputOption;
+import io.mlog.cli.terminal.Printable;
 import io.mlog.cli.terminal.Table;
 import io.mlog.client.AdminClient;
 import io.mlog.protocol.AlterConfigs;
@@ -23,17 +24,19 @@ import picocli.CommandLine.Spec;
 @Command(
         name = "config",
         description = {
-            "Show the settings of a node or the configs of a group, or change them.",
-            "A change takes effect at once, survives restarts, and wins over what nodes are started"
-                    + " with."
+            "Show or change broker settings and consumer group configs.",
+            "A change takes effect immediately, survives restarts, and overrides the"
+                    + " broker's flags, environment variables and configuration file."
         },
         mixinStandardHelpOptions = true,
         footerHeading = "%nExamples:%n",
         footer = {
             "  mlog config",
-            "  mlog config --set retention-ms=86400000              on all nodes",
+            "  # Change a setting on all brokers:",
+            "  mlog config --set retention-ms=86400000",
+            "  # Change a setting on one broker, then remove the override:",
             "  mlog config --set log-level=debug --node node-2",
-            "  mlog config --set log-level= --node node-2           back to what it was started with",
+            "  mlog config --set log-level= --node node-2",
             "  mlog config --group billing --set consumer.session.timeout.ms=30000"
         })
 public final class ConfigCommand implements Callable<Integer> {
@@ -46,7 +49,7 @@ public final class ConfigCommand implements Callable<Integer> {
     @Option(
             names = "--set",
             paramLabel = "NAME=VALUE",
-            description = "A new value; an empty one takes it back; repeatable.")
+            description = "Set a value. An empty value removes the override. Can be repeated.")
     private Map<String, String> changes = new LinkedHashMap<>();
 
     /** A node or a group. */
@@ -54,10 +57,13 @@ public final class ConfigCommand implements Callable<Integer> {
         @Option(
                 names = "--node",
                 paramLabel = "ID",
-                description = "One node (default: a change is for all of them).")
+                description = "Node id of one broker (default: a change applies to all brokers).")
         private Optional<String> node = Optional.empty();
 
-        @Option(names = "--group", paramLabel = "NAME", description = "A consumer group.")
+        @Option(
+                names = "--group",
+                paramLabel = "NAME",
+                description = "Show or change the configs of this consumer group.")
         private Optional<String> group = Optional.empty();
     }
 
@@ -96,13 +102,13 @@ public final class ConfigCommand implements Callable<Integer> {
                                     each.changeable()));
             return;
         }
-        Table table = new Table("NAME", "VALUE", "FROM", "CHANGES");
+        Table table = new Table("NAME", "VALUE", "SOURCE", "CHANGE APPLIES");
         for (DescribeConfigs.Config each : told.configs()) {
             table.row(
                     each.name(),
                     each.value().orElse("-"),
                     from(each.source(), told.node()),
-                    each.changeable() ? "at once" : "by a restart");
+                    each.changeable() ? "immediately" : "after a restart");
         }
         PrintWriter out = spec.commandLine().getOut();
         out.print(table.text());
@@ -112,9 +118,9 @@ public final class ConfigCommand implements Callable<Integer> {
     private static String from(String source, String node) {
         return switch (source) {
             case "node" -> "set for " + node;
-            case "cluster" -> "set for all nodes";
+            case "cluster" -> "set for all brokers";
             case "group" -> "set for the group";
-            case "start" -> "start of " + node;
+            case "start" -> "startup config of " + node;
             default -> source;
         };
     }
@@ -128,14 +134,15 @@ public final class ConfigCommand implements Callable<Integer> {
         String owner =
                 whose.group
                         .map(group -> "group " + group)
-                        .orElseGet(() -> whose.node.orElse("all nodes"));
+                        .orElseGet(() -> whose.node.orElse("all brokers"));
         output.tell(
-                "set for %s: %s"
-                        .formatted(
-                                owner,
-                                changed.configs().isEmpty()
-                                        ? "nothing"
-                                        : new TreeMap<>(changed.configs())),
+                Printable.of(
+                        "overrides for %s: %s"
+                                .formatted(
+                                        owner,
+                                        changed.configs().isEmpty()
+                                                ? "none"
+                                                : new TreeMap<>(changed.configs()))),
                 "configs",
                 new TreeMap<>(changed.configs()));
     }

@@ -1,32 +1,39 @@
 package io.mlog.cli.cluster;
 
 import io.mlog.cli.terminal.BrokerOptions;
+import io.mlog.cli.terminal.Names;
 import io.mlog.cli.terminal.OutputOption;
+import io.mlog.cli.terminal.Printable;
 import io.mlog.client.AdminClient;
+import io.mlog.model.Plural;
 import io.mlog.protocol.LeaveCluster;
 import java.io.PrintWriter;
 import java.util.Locale;
+import java.util.Optional;
 import java.util.concurrent.Callable;
 import java.util.concurrent.TimeUnit;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
+import picocli.CommandLine.ParameterException;
+import picocli.CommandLine.Parameters;
 import picocli.CommandLine.Spec;
 
 /** Removes a node from the cluster for good. */
 @Command(
         name = "leave",
         description = {
-            "Take a node out of the cluster for good, alive or dead.",
-            "Its replicas are copied to other nodes first; then it is forgotten, and its process"
-                    + " ends by itself. Stopped half-way, the command goes on when it is run again."
+            "Decommission a broker permanently, whether it is running or offline.",
+            "The broker's replicas are first reassigned to other brokers. The broker"
+                    + " is then removed from the cluster, and its process exits. If the command"
+                    + " is interrupted, run it again to continue."
         },
         mixinStandardHelpOptions = true,
         footerHeading = "%nExamples:%n",
         footer = {
-            "  mlog cluster leave --node node-4",
-            "  mlog cluster leave --addrs 127.0.0.1:9094 --node node-3 --fewer-replicas"
+            "  mlog cluster leave node-4",
+            "  mlog cluster leave node-3 --fewer-replicas -b 127.0.0.1:9094"
         })
 final class LeaveCommand implements Callable<Integer> {
     private static final long ASK_AGAIN_MS = 500;
@@ -35,27 +42,41 @@ final class LeaveCommand implements Callable<Integer> {
     @Mixin private BrokerOptions connect = new BrokerOptions();
     @Mixin private OutputOption output = new OutputOption();
 
+    @Parameters(
+            arity = "0..1",
+            paramLabel = "NODE",
+            hideParamSyntax = true,
+            description = "Node id of the broker, as shown by 'mlog cluster'.")
+    private Optional<String> argument = Optional.empty();
+
     @Option(
             names = "--node",
-            paramLabel = "ID",
-            required = true,
-            description = "The node that is to leave, as mlog cluster names it.")
-    private String node = "";
+            paramLabel = "NODE",
+            description = "Alternative to the NODE argument.")
+    private Optional<String> option = Optional.empty();
 
     @Option(
             names = "--fewer-replicas",
-            description = "Let partitions have fewer replicas when no other node is there for one.")
+            description =
+                    "Reduce the replication factor of a partition if no other broker can take"
+                            + " its replica.")
     private boolean fewerReplicas;
 
     @Option(
             names = "--timeout",
             paramLabel = "SECONDS",
             defaultValue = "3600",
-            description = "How long to wait (default: ${DEFAULT-VALUE}).")
+            description = "How long to wait for the broker to leave (default: ${DEFAULT-VALUE}).")
     private int timeoutSeconds;
 
     @Override
     public Integer call() throws InterruptedException {
+        String node =
+                Names.optional(spec, "node", argument, option)
+                        .orElseThrow(() ->
+                                new ParameterException(
+                                        spec.commandLine(),
+                                        "the node id is missing: give it as an argument or with --node"));
         long deadline = System.nanoTime() + TimeUnit.SECONDS.toNanos(timeoutSeconds);
         String told = "";
         try (AdminClient admin = AdminClient.connect(connect.connection())) {
@@ -64,7 +85,7 @@ final class LeaveCommand implements Callable<Integer> {
                             .anyMatch(each -> each.id().equals(node));
             while (true) {
                 LeaveCluster.Response progress = admin.leave(node, fewerReplicas);
-                String now = text(progress, known);
+                String now = Printable.of(text(progress, known));
                 if (!now.equals(told)) {
                     told = now;
                     output.tell(
@@ -82,8 +103,8 @@ final class LeaveCommand implements Callable<Integer> {
                 if (System.nanoTime() - deadline > 0) {
                     say(
                             spec.commandLine().getErr(),
-                            "%s has not left after %d s; run this again to go on"
-                                    .formatted(node, timeoutSeconds));
+                            "%s has not left the cluster after %d s: run this command again to continue"
+                                    .formatted(Printable.of(node), timeoutSeconds));
                     return 1;
                 }
                 TimeUnit.MILLISECONDS.sleep(ASK_AGAIN_MS);
@@ -99,15 +120,15 @@ final class LeaveCommand implements Callable<Integer> {
     private static String text(LeaveCluster.Response progress, boolean known) {
         return switch (progress.phase()) {
             case MOVING ->
-                    "%s: replicas of %d partitions are being copied to other nodes"
-                            .formatted(progress.node(), progress.partitions());
-            case LEAVING ->
-                    progress.node() + ": has no replicas any more, leaves the metadata quorum";
+                    "%s: reassigning %s to other brokers"
+                            .formatted(
+                                    progress.node(), Plural.of(progress.partitions(), "partition"));
+            case LEAVING -> progress.node() + ": no replicas remain, leaving the metadata quorum";
             case LEFT ->
                     progress.node()
                             + (known
                                     ? " has left the cluster"
-                                    : " is no node of the cluster; nothing was to be done");
+                                    : " is not a member of the cluster; nothing was changed");
         };
     }
 }

@@ -22,9 +22,10 @@ import picocli.CommandLine.Spec;
 @Command(
         name = "dump",
         description = {
-            "Print files of a data directory readably: segments, indexes, checkpoints, the metadata"
-                    + " log and its snapshots.",
-            "Exit code 1: something in them is damaged."
+            "Print the contents of files in a data directory.",
+            "The command reads segments, indexes, checkpoints, the metadata log and"
+                    + " its snapshots. The exit code is 1 if a file is corrupt or cannot be"
+                    + " read."
         },
         mixinStandardHelpOptions = true,
         footerHeading = "%nExamples:%n",
@@ -35,16 +36,16 @@ import picocli.CommandLine.Spec;
 public final class DumpCommand implements Callable<Integer> {
     @Spec private CommandSpec spec = CommandSpec.create();
 
-    @Parameters(paramLabel = "FILE", arity = "1..*", description = "The files, in this order.")
+    @Parameters(paramLabel = "FILE", arity = "1..*", description = "Files to print.")
     private List<Path> files = new ArrayList<>();
 
-    @Option(names = "--records", description = "Print the records of each batch, too.")
+    @Option(names = "--records", description = "Also print the records of each batch.")
     private boolean records;
 
     @Option(
             names = "--output",
             paramLabel = "plain|json",
-            description = "json writes an object for each line.")
+            description = "Output format (default: plain). json prints one object per line.")
     private Output output = Output.PLAIN;
 
     @Override

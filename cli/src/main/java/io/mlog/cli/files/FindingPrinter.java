@@ -2,6 +2,8 @@ package io.mlog.cli.files;
 
 import io.mlog.cli.terminal.JsonText;
 import io.mlog.cli.terminal.Output;
+import io.mlog.cli.terminal.Printable;
+import io.mlog.model.Plural;
 import io.mlog.storage.file.Damage;
 import io.mlog.storage.inspect.CheckListener;
 import io.mlog.storage.inspect.CheckTotals;
@@ -60,7 +62,7 @@ final class FindingPrinter implements CheckListener {
     @Override
     public void progress(long checkedBytes) {
         if (watched) {
-            err.printf(Locale.ROOT, "\r%.1f GB of log checked", checkedBytes / 1e9);
+            err.printf(Locale.ROOT, "\r%.1f GB of log data checked", checkedBytes / 1e9);
             err.flush();
             progressShown = true;
         }
@@ -69,7 +71,7 @@ final class FindingPrinter implements CheckListener {
     private void print(String type, String prefix, Damage damage) {
         endProgress();
         switch (form) {
-            case PLAIN -> out.println(prefix + damage);
+            case PLAIN -> out.println(Printable.of(prefix + damage));
             case JSON -> out.println(JsonText.of(json(type, damage)));
         }
         out.flush();
@@ -99,15 +101,15 @@ final class FindingPrinter implements CheckListener {
     }
 
     private static String summary(CheckTotals totals) {
-        return "%s: %d partitions, %d segments, %d batches, %d bytes of log; %d findings, %d notes"
+        return "%s: %s, %s, %s, %s of log data; %s, %s"
                 .formatted(
-                        totals.findings() == 0 ? "sound" : "damaged",
-                        totals.partitions(),
-                        totals.segments(),
-                        totals.batches(),
-                        totals.bytes(),
-                        totals.findings(),
-                        totals.notes());
+                        totals.findings() == 0 ? "ok" : "corrupt",
+                        Plural.of(totals.partitions(), "partition"),
+                        Plural.of(totals.segments(), "segment"),
+                        Plural.of(totals.batches(), "batch", "batches"),
+                        Plural.of(totals.bytes(), "byte"),
+                        Plural.of(totals.findings(), "finding"),
+                        Plural.of(totals.notes(), "note"));
     }
 
     private static Map<String, Object> json(CheckTotals totals) {

@@ -2,6 +2,7 @@ package io.mlog.cli.files;
 
 import io.mlog.cli.terminal.JsonText;
 import io.mlog.cli.terminal.Output;
+import io.mlog.cli.terminal.Printable;
 import io.mlog.storage.inspect.DumpLine;
 import java.io.BufferedWriter;
 import java.io.IOException;
@@ -56,7 +57,8 @@ final class LinePrinter implements Consumer<DumpLine> {
         line.fields()
                 .forEach((name, value) ->
                         text.append(' ').append(name).append('=').append(JsonText.of(value)));
-        return text.toString();
+        // JSON leaves DEL and the C1 controls unescaped, and terminals act on those too.
+        return Printable.of(text.toString());
     }
 
     private static String json(DumpLine line) {

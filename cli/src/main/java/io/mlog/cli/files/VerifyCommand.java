@@ -25,9 +25,11 @@ import picocli.CommandLine.Spec;
 @Command(
         name = "verify",
         description = {
-            "Check every batch, index and checkpoint of a data directory that no broker uses.",
-            "Prints a line for each finding, and a note for what a crash left and the next start"
-                    + " mends. Exit code 0: nothing was found."
+            "Check a stopped broker's data directory for corruption.",
+            "The command checks every batch, index and checkpoint, and prints one line"
+                    + " per finding. Notes describe the effects of a crash that the broker"
+                    + " repairs at its next start. The exit code is 0 if there are no findings,"
+                    + " and 1 otherwise."
         },
         mixinStandardHelpOptions = true,
         footerHeading = "%nExamples:%n",
@@ -42,7 +44,8 @@ public final class VerifyCommand implements Callable<Integer> {
             names = "--output",
             paramLabel = "plain|json",
             description =
-                    "json writes an object for each finding and note, and a summary at the end.")
+                    "Output format (default: plain). json prints one object per finding or"
+                            + " note, followed by a summary.")
     private Output output = Output.PLAIN;
 
     @Override

@@ -16,35 +16,53 @@ import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
+import picocli.CommandLine.ParameterException;
+import picocli.CommandLine.Parameters;
 import picocli.CommandLine.Spec;
 
 /** Makes the folder of a node that joins later. */
 @Command(
         name = "add-node",
-        description =
-                "Make the certificate and configuration of a further node, and add it to the peers of the others.",
+        description = {
+            "Generate the certificate and configuration for an additional broker.",
+            "The new broker is also added as a peer to the configuration files of the"
+                    + " other brokers in DIR."
+        },
         mixinStandardHelpOptions = true,
         footerHeading = "%nExamples:%n",
-        footer = "  mlog security add-node --dir secure --host log4")
+        footer = {"  mlog security add-node log4 --dir secure"})
 final class AddNodeCommand implements Callable<Integer> {
     @Spec private CommandSpec spec = CommandSpec.create();
     @Mixin private FolderOptions options = new FolderOptions();
     @Mixin private NodeOptions nodeOptions = new NodeOptions();
 
+    @Parameters(
+            arity = "0..1",
+            paramLabel = "HOST[:PORT]",
+            hideParamSyntax = true,
+            converter = NodeAddress.Typed.class,
+            description =
+                    "Address at which clients reach the new broker. The default port is 9094.")
+    private Optional<NodeAddress> argument = Optional.empty();
+
     @Option(
             names = "--host",
-            required = true,
             paramLabel = "HOST[:PORT]",
             converter = NodeAddress.Typed.class,
-            description = "The node, as clients reach it.")
-    private Optional<NodeAddress> host = Optional.empty();
+            description = "Alternative to the HOST argument.")
+    private Optional<NodeAddress> option = Optional.empty();
 
     @Override
     public Integer call() throws IOException {
+        if (argument.isPresent() == option.isPresent()) {
+            throw new ParameterException(
+                    spec.commandLine(),
+                    "specify the host once, either as an argument or with --host");
+        }
+        NodeAddress address = argument.or(() -> option).orElseThrow();
         SecurityFolder folder = options.folder();
         List<SettingValues> present = folder.nodes();
         List<NodeAddress> peers = present.stream().map(NodeAddress::of).toList();
-        NodeAddress address = host.orElseThrow();
         NodeFiles node =
                 new NodeFiles(
                         folder.root().resolve(address.folderName()),
@@ -78,12 +96,13 @@ final class AddNodeCommand implements Callable<Integer> {
         files.create();
         updated.replace();
         PrintWriter out = spec.commandLine().getOut();
-        out.println("Copy the folder of " + node.nodeId() + " to its machine, and start it:");
+        out.println(
+                "Copy the directory of " + node.nodeId() + " to its machine and start the broker:");
         out.println("  mlog server --config " + node.configFile());
         out.println(
-                "These files now name it as a peer. Copy each to its machine; no restart is needed:");
+                "These files now list the new broker as a peer. Copy each to its broker; no restart is needed:");
         configs.forEach(config -> out.println("  " + config));
-        out.println("A node without peers bootstraps a second cluster after it loses its disk.");
+        out.println("A broker without peers bootstraps a second cluster if it loses its disk.");
         out.flush();
         return 0;
     }

@@ -70,7 +70,7 @@ record ClientFiles(Path folder, List<NodeAddress> nodes, String caPem) {
         files.add(
                 configFile(),
                 """
-                # For mlog's commands (--client-config, MLOG_CLIENT_CONFIG) and Java client. Files are found beside this one.
+                # For mlog's commands (--client-config, MLOG_CLIENT_CONFIG) and Java client. Paths are relative to this file.
                 addrs=%s
                 tls-ca=ca.pem
                 %s\
@@ -79,7 +79,7 @@ record ClientFiles(Path folder, List<NodeAddress> nodes, String caPem) {
         files.add(
                 folder.resolve("kafka.properties"),
                 """
-                # For Kafka's Java client and tools (--command-config). Correct the locations when this folder moves.
+                # For Kafka's Java client and tools (--command-config). Update the paths if you move this directory.
                 bootstrap.servers=%s
                 ssl.truststore.type=PEM
                 ssl.truststore.location=%s
@@ -89,7 +89,7 @@ record ClientFiles(Path folder, List<NodeAddress> nodes, String caPem) {
         files.add(
                 folder.resolve("librdkafka.conf"),
                 """
-                # For librdkafka and kcat (-F). Correct the locations when this folder moves.
+                # For librdkafka and kcat (-F). Update the paths if you move this directory.
                 bootstrap.servers=%s
                 ssl.endpoint.identification.algorithm=https
                 ssl.ca.location=%s
@@ -113,12 +113,12 @@ record ClientFiles(Path folder, List<NodeAddress> nodes, String caPem) {
         public String convert(String text) {
             if (!text.matches("[A-Za-z0-9][A-Za-z0-9._@-]{0,63}")) {
                 throw new TypeConversionException(
-                        "'%s' is refused: give 1 to 64 letters, digits, '.', '_', '@' or '-', beginning with a letter or digit"
+                        "'%s' is not a valid name: use 1 to 64 letters, digits, '.', '_', '@' or '-', starting with a letter or digit"
                                 .formatted(text));
             }
             if (Principals.isReserved(text)) {
                 throw new TypeConversionException(
-                        "'%s' is a name of mlog's own: choose another".formatted(text));
+                        "'%s' is reserved by mlog: choose another name".formatted(text));
             }
             return text;
         }

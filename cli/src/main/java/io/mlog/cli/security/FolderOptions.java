@@ -20,13 +20,13 @@ final class FolderOptions {
             names = "--dir",
             required = true,
             paramLabel = "DIR",
-            description = "The folder of the CA and of all that it has issued.")
+            description = "Directory that contains the CA and the generated files.")
     private Path dir = Path.of("");
 
     @Option(
             names = "--days",
             paramLabel = "N",
-            description = "How long certificates of nodes and clients hold (default: 730).")
+            description = "Validity of broker and client certificates, in days (default: 730).")
     private int days = 730;
 
     SecurityFolder folder() {
@@ -37,7 +37,7 @@ final class FolderOptions {
         if (days < 1 || days > AUTHORITY_DAYS) {
             throw new ParameterException(
                     command.commandLine(),
-                    "--days %d is refused: give 1 to %d, the days of the CA"
+                    "--days %d is out of range: use 1 to %d, the validity of the CA"
                             .formatted(days, AUTHORITY_DAYS));
         }
         return Validity.forDays(days);

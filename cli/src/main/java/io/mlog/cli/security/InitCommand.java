@@ -17,8 +17,12 @@ import picocli.CommandLine.Spec;
 /** Makes every file that a new secure cluster needs. */
 @Command(
         name = "init",
-        description =
-                "Make a CA, the nodes' certificates and configuration, the cluster key, a first user and its client files. Overwrites nothing.",
+        description = {
+            "Generate all files for a new secure cluster.",
+            "The command creates a CA, a certificate and a configuration file for each"
+                    + " broker, the cluster key, and a super user with client configuration"
+                    + " files. It never overwrites existing files."
+        },
         mixinStandardHelpOptions = true,
         footerHeading = "%nExamples:%n",
         footer = {
@@ -38,14 +42,15 @@ final class InitCommand implements Callable<Integer> {
             hideParamSyntax = true,
             converter = NodeAddress.Typed.class,
             description =
-                    "The nodes, as clients reach them. PORT is 9094 unless given; a node also takes the two below it.")
+                    "Addresses at which clients reach the brokers. The default port is 9094."
+                            + " Each broker also uses the two ports below its client port.")
     private List<NodeAddress> hosts = new ArrayList<>();
 
     @Option(
             names = "--user",
             paramLabel = "NAME",
             converter = ClientFiles.Name.class,
-            description = "The first user, who may do everything (default: admin).")
+            description = "Name of the initial super user (default: admin).")
     private String user = "admin";
 
     @Override
@@ -82,7 +87,7 @@ final class InitCommand implements Callable<Integer> {
     private String firstUser() {
         return """
 
-        # This node creates the first user. Once the cluster runs, the next line and its file can be removed.
+        # This broker creates the first user. Once the cluster is running, you can remove the next line and the password file.
         bootstrap-user=%s:first-password
         """
                 .formatted(user);
@@ -90,7 +95,8 @@ final class InitCommand implements Callable<Integer> {
 
     private List<NodeFiles> nodes(SecurityFolder folder) {
         if (hosts.isEmpty()) {
-            throw new ParameterException(spec.commandLine(), "--hosts names no host");
+            throw new ParameterException(
+                    spec.commandLine(), "--hosts is empty: specify at least one host");
         }
         List<NodeFiles> nodes = new ArrayList<>();
         for (int i = 0; i < hosts.size(); i++) {
@@ -109,17 +115,18 @@ final class InitCommand implements Callable<Integer> {
 
     private void tell(SecurityFolder folder, List<NodeFiles> nodes, ClientFiles client) {
         PrintWriter out = spec.commandLine().getOut();
-        out.println("Copy each node's folder to its machine, anywhere, and start it:");
+        out.println(
+                "Copy each broker's directory to any location on its machine and start the broker:");
         nodes.forEach(node -> out.println("  mlog server --config " + node.configFile()));
-        out.println("Then, as " + user + ":");
+        out.println("Then connect as " + user + ":");
         out.println("  export MLOG_CLIENT_CONFIG=" + client.configFile());
         out.println("  mlog topic list");
         out.println(
-                "Beside that file: the password, kafka.properties for Kafka's Java client and tools, librdkafka.conf for kcat -F.");
+                "The same directory contains the password, kafka.properties for Kafka's Java client and tools, and librdkafka.conf for kcat -F.");
         out.println(
                 "Keep "
                         + folder.root()
-                        + " secret and safe: it adds nodes and clients, and renews certificates.");
+                        + " private and back it up: you need it to add brokers and clients, and to renew certificates.");
         out.flush();
     }
 }

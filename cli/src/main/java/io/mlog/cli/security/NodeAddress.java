@@ -40,7 +40,7 @@ record NodeAddress(HostPort client, HostPort gossip) {
         for (NodeAddress other : others) {
             if (other.host().equals(host()) && Math.abs(other.client.port() - client.port()) < 3) {
                 throw new IllegalArgumentException(
-                        "%s and %s would share ports: a node takes its PORT and the two below"
+                        "%s and %s would share ports: each broker uses its client port and the two ports below it, so choose ports at least 3 apart"
                                 .formatted(other.client, client));
             }
         }
@@ -60,7 +60,7 @@ record NodeAddress(HostPort client, HostPort gossip) {
                 String host = Authority.checkHost(client.host());
                 if (HostPort.isEveryAddress(host) || host.startsWith("*") || client.port() < 3) {
                     throw new IllegalArgumentException(
-                            "nobody can connect to '%s': give the address that clients use"
+                            "clients cannot connect to '%s': specify the host name or IP address that clients use"
                                     .formatted(typed));
                 }
                 return new NodeAddress(client, new HostPort(host, client.port() - 2));

@@ -14,7 +14,8 @@ import java.util.stream.Stream;
 record NodeFiles(Path folder, String nodeId, NodeAddress address, List<NodeAddress> peers) {
     private static final String CONFIG =
             """
-            # A node of a secure cluster; all settings: mlog server --help. Files are found beside this one.
+            # Settings of a broker in a secure cluster. To list all settings, run mlog server --help.
+            # Certificate and password paths are relative to this file.
             node-id=%s
             data-dir=%s
             advertise-addr=%s

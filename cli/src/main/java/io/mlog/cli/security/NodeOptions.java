@@ -15,14 +15,16 @@ final class NodeOptions {
             split = ",",
             hideParamSyntax = true,
             description =
-                    "Further names and IP addresses for the certificates, such as a load balancer's.")
+                    "Additional host names and IP addresses for the broker certificates, such"
+                            + " as those of a load balancer.")
     private List<String> names = new ArrayList<>();
 
     @Option(
             names = "--data-dir",
             paramLabel = "DIR",
             description =
-                    "Where a node stores records (default: /var/lib/mlog; on loopback, data in the node's folder).")
+                    "Data directory of each broker (default: /var/lib/mlog, or the"
+                            + " subdirectory data of the broker's directory for a loopback host).")
     private Optional<Path> dataDir = Optional.empty();
 
     /** What its certificate names: loopback too, for commands on its own machine. */

@@ -51,7 +51,7 @@ final class PrivateFiles {
         if (Files.exists(file, LinkOption.NOFOLLOW_LINKS)) {
             throw new IOException(
                     file
-                            + " is there already, and nothing is overwritten: choose another name, or see mlog security --help for adding and renewing");
+                            + " already exists and is not overwritten: choose another name, or see mlog security --help for how to add brokers and clients or renew certificates");
         }
     }
 

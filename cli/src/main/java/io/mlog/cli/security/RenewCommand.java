@@ -22,8 +22,10 @@ import picocli.CommandLine.Spec;
 /** Replaces the certificates of a folder, whether they have expired or not. */
 @Command(
         name = "renew",
-        description =
-                "Replace the keys and certificates of all nodes and clients; passwords and the cluster key stay.",
+        description = {
+            "Replace the keys and certificates of all brokers and clients.",
+            "Passwords and the cluster key do not change."
+        },
         mixinStandardHelpOptions = true,
         footerHeading = "%nExamples:%n",
         footer = {"  mlog security renew --dir secure", "  mlog security renew --dir secure --ca"})
@@ -34,19 +36,21 @@ final class RenewCommand implements Callable<Integer> {
     @Option(
             names = "--ca",
             description =
-                    "Also give the CA ten years from now. It keeps its key: old and new files accept each other.")
+                    "Also renew the CA certificate for ten years. The CA keeps its key, so old"
+                            + " and new certificates work together.")
     private boolean ca;
 
     @Option(
             names = "--new-ca",
             description =
-                    "Replace a CA whose key is lost or stolen. Old and new files refuse each other.")
+                    "Replace a CA whose key is lost or compromised. Old and new certificates"
+                            + " do not work together.")
     private boolean newCa;
 
     @Override
     public Integer call() throws IOException {
         if (ca && newCa) {
-            throw new ParameterException(spec.commandLine(), "give --ca or --new-ca, not both");
+            throw new ParameterException(spec.commandLine(), "use --ca or --new-ca, not both");
         }
         SecurityFolder folder = options.folder();
         Validity validity = options.validity();
@@ -63,7 +67,7 @@ final class RenewCommand implements Callable<Integer> {
                                     holder.resolve(SecurityFolder.CA),
                                     authority.identity().certificatePem()));
         }
-        Table table = new Table("FILE", "NAME", "EXPIRES");
+        Table table = new Table("FILE", "SUBJECT", "EXPIRES");
         table.row(SecurityFolder.CA, authority.identity().subject(), authority.identity().expiry());
         for (Path file : identities(holders)) {
             Identity old = Identity.read(file);
@@ -76,7 +80,7 @@ final class RenewCommand implements Callable<Integer> {
         PrintWriter out = spec.commandLine().getOut();
         out.print(table.text());
         out.println(
-                "Copy each folder's .pem files to its machine. Brokers read them without a restart.");
+                "Copy the .pem files of each broker and client to its machine. Brokers reload them without a restart.");
         out.flush();
         return 0;
     }

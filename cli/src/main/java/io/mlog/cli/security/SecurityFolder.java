@@ -41,7 +41,7 @@ record SecurityFolder(Path root) {
     Authority authority() throws IOException {
         if (Files.notExists(authorityKey())) {
             throw new IOException(
-                    "there is no %s: put it back; if it is lost, mlog security renew --new-ca replaces the CA"
+                    "the CA key %s is missing: restore it, or replace the CA with mlog security renew --new-ca"
                             .formatted(authorityKey()));
         }
         return new Authority(Identity.read(authorityKey()));
@@ -63,7 +63,7 @@ record SecurityFolder(Path root) {
         List<Path> nodes = foldersWith(root, NODE_CONFIG);
         if (nodes.isEmpty()) {
             throw new IOException(
-                    "%s has no folder of a node: give the --dir that mlog security init has filled"
+                    "%s contains no broker directories: set --dir to the directory created by mlog security init"
                             .formatted(root));
         }
         return nodes;

@@ -89,7 +89,7 @@ public final class ServerCommand implements Callable<Integer> {
         Optional<Path> others = FileOwner.ofAnother(dataDir);
         if (others.isPresent()) {
             System.err.println(
-                    "mlog server: data directory %s cannot be used: %s, or name another directory by --data-dir"
+                    "mlog server: data directory %s cannot be used: %s, or choose another directory with --data-dir"
                             .formatted(dataDir, FileOwner.sentence(others.get())));
             return 1;
         }

@@ -15,13 +15,18 @@ final class ServerHelp {
         out.append(
                 """
                 Usage: mlog server [FLAG]…
-                Run a broker until SIGTERM or ^C.
+                Run a broker until it receives SIGTERM or you press Ctrl-C.
 
-                Each flag is also a variable, MLOG_ and its name in capitals (MLOG_RPC_PORT), and an entry of the
-                file given by --config (rpc-port=9094). A flag wins over a variable, a variable over the file.
+                Each setting can be given as a flag (--rpc-port 9094), an environment variable (MLOG_RPC_PORT=9094)
+                or a line in the configuration file (rpc-port=9094). Flags override environment variables, which
+                override the file.
 
                 """);
-        row(out, "--config FILE", "", "Lines name=value; # begins a comment. Also MLOG_CONFIG.");
+        row(
+                out,
+                "--config FILE",
+                "",
+                "Configuration file with one name=value per line; # starts a comment. Can also be set with MLOG_CONFIG.");
         for (Setting<?> setting : Settings.all()) {
             row(
                     out,
@@ -32,7 +37,7 @@ final class ServerHelp {
                     setting.defaultText().map(text -> " (default: " + text + ")").orElse(""),
                     setting.meaning());
         }
-        row(out, "--verbose", "", "Print the stack trace of a start that fails.");
+        row(out, "--verbose", "", "Print the stack trace if the broker fails to start.");
         out.append(
                 """
 

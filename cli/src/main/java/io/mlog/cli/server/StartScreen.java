@@ -35,7 +35,7 @@ final class StartScreen {
           ready in    %d ms
 
         %s
-        ^C stops the broker.
+        Ctrl-C stops the broker.
         """
                 .formatted(
                         version,
@@ -44,7 +44,7 @@ final class StartScreen {
                         clientAddress,
                         config.network()
                                 .advertisedClientAddress()
-                                .map(told -> ", told to clients as " + told)
+                                .map(told -> ", advertised as " + told)
                                 .orElse(""),
                         config.node().raftAddress(),
                         sealing(config.node()),
@@ -59,38 +59,39 @@ final class StartScreen {
         if (security.requiresTls() || security.login() == Demand.REQUIRED) {
             return
 """
-Try it in another terminal, with the files of a client from 'mlog security init':
+Try it in another terminal. DIR is the directory created by 'mlog security init':
   export MLOG_CLIENT_CONFIG=DIR/clients/admin/client.conf
-  mlog producer connect --topic hello            each line you type is a record; ^D ends
-  mlog consumer connect --topic hello --id me    prints them, and resumes where it was
+  echo hello | mlog produce hello
+  mlog consume hello
   kcat -F DIR/clients/admin/librdkafka.conf -C -t hello -e
-  %s://%s/                        in a browser
+Web console: %s://%s/
 """
                     .formatted(security.tls().isPresent() ? "https" : "http", address);
         }
-        String addrs = address.equals(DEFAULT_CLIENT_ADDRESS) ? "" : " --addrs " + address;
+        String addrs = address.equals(DEFAULT_CLIENT_ADDRESS) ? "" : " -b " + address;
         return
 """
 Try it in another terminal:
-  bin/producer connect%s --topic hello            each line you type is a record; ^D ends
-  bin/consumer connect%s --topic hello --id me    prints them, and resumes where it was
-  kcat -P -b %s -t hello                 the same with a Kafka client
+  echo hello | mlog produce hello%s
+  mlog consume hello%s
+Or use a Kafka client:
+  echo hello | kcat -P -b %s -t hello
   kcat -C -b %s -t hello -e
-  http://%s/                              in a browser
+Web console: http://%s/
 """
                 .formatted(addrs, addrs, address, address, address);
     }
 
     private static String sealing(NodeConfig node) {
         if (node.clusterKeys().isEmpty()) {
-            return "in clear: no cluster-key";
+            return "plaintext: no cluster-key";
         }
-        return node.sealingOptional() ? "sealing optional" : "sealed with the cluster-key";
+        return node.sealingOptional() ? "encryption optional" : "encrypted with the cluster-key";
     }
 
     private static String security(SecurityConfig security) {
         if (security.isOff()) {
-            return "none: whoever reaches the port may do everything";
+            return "none: any client that can connect has full access";
         }
         String tls =
                 security.tls()
@@ -99,7 +100,7 @@ Try it in another terminal:
                                         + ", client certificates "
                                         + word(on.clientCertificates()))
                         .orElse("off");
-        return "TLS %s, login %s, ACLs %s"
+        return "TLS %s, authentication %s, ACLs %s"
                 .formatted(tls, word(security.login()), word(security.acls()));
     }
 
@@ -115,7 +116,7 @@ Try it in another terminal:
                 .filter(absolute::startsWith)
                 .findFirst()
                 .map(temporary ->
-                        "the data directory %s is under %s, which the system may empty at a restart: use --data-dir to keep the data"
+                        "the data directory %s is under %s, which the operating system may clear on reboot: set --data-dir to a permanent location"
                                 .formatted(absolute, temporary));
     }
 
@@ -123,7 +124,7 @@ Try it in another terminal:
         return switch (flush) {
             case GROUP -> "flush=group: acks=all is acknowledged once it is fsynced";
             case OS ->
-                    "flush=os: acknowledged records survive the death of the process, NOT a power"
+                    "flush=os: acknowledged records survive a process crash, NOT a power"
                             + " failure";
         };
     }

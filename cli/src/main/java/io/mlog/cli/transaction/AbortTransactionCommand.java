@@ -1,6 +1,7 @@
 package io.mlog.cli.transaction;
 
 import io.mlog.cli.terminal.ConnectOptions;
+import io.mlog.cli.terminal.Names;
 import io.mlog.cli.terminal.OutputOption;
 import io.mlog.client.AdminClient;
 import io.mlog.model.TopicPartition;
@@ -12,19 +13,22 @@ import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.ParameterException;
+import picocli.CommandLine.Parameters;
 import picocli.CommandLine.Spec;
 
 /** Aborts a transaction by its id, or one that hangs by its place. */
 @Command(
         name = "abort",
         description = {
-            "Abort the ongoing transaction of an id, as its time-out would.",
-            "One that no coordinator knows is named by its place, as mlog why partition tells it."
+            "Abort an open transaction, as if it had timed out.",
+            "To abort a hanging transaction that no coordinator knows, specify its"
+                    + " topic, partition and first offset instead of an id. 'mlog why partition'"
+                    + " shows these values."
         },
         mixinStandardHelpOptions = true,
         footerHeading = "%nExamples:%n",
         footer = {
-            "  mlog transaction abort --id payments",
+            "  mlog transaction abort payments",
             "  mlog transaction abort --topic orders --partition 0 --offset 42"
         })
 final class AbortTransactionCommand implements Callable<Integer> {
@@ -32,26 +36,39 @@ final class AbortTransactionCommand implements Callable<Integer> {
     @Mixin private ConnectOptions connect = new ConnectOptions();
     @Mixin private OutputOption output = new OutputOption();
 
-    @Option(names = "--id", paramLabel = "ID", description = "The transactional id.")
-    private Optional<String> id = Optional.empty();
+    @Parameters(arity = "0..1", paramLabel = "ID", description = "Transactional id.")
+    private Optional<String> argument = Optional.empty();
 
-    @Option(names = "--topic", paramLabel = "NAME", description = "The topic in which it hangs.")
+    @Option(names = "--id", paramLabel = "ID", description = "Alternative to the ID argument.")
+    private Optional<String> option = Optional.empty();
+
+    @Option(
+            names = "--topic",
+            paramLabel = "NAME",
+            description = "Topic of the hanging transaction.")
     private Optional<String> topic = Optional.empty();
 
-    @Option(names = "--partition", paramLabel = "N", description = "The partition of that topic.")
+    @Option(
+            names = "--partition",
+            paramLabel = "N",
+            description = "Partition of the hanging transaction.")
     private Optional<Integer> partition = Optional.empty();
 
-    @Option(names = "--offset", paramLabel = "N", description = "Its first offset there.")
+    @Option(
+            names = "--offset",
+            paramLabel = "N",
+            description = "First offset of the hanging transaction.")
     private Optional<Long> offset = Optional.empty();
 
     @Override
     public Integer call() {
-        check();
+        Optional<String> id = Names.optional(spec, "id", argument, option);
+        check(id);
         try (AdminClient admin = AdminClient.connect(connect.connection())) {
             if (id.isPresent()) {
                 admin.abortTransaction(id.get());
                 output.tell(
-                        "aborted the transaction of " + id.get(),
+                        TransactionForms.aborted(id.get()),
                         "transactionalId",
                         id.get(),
                         "aborted",
@@ -76,17 +93,19 @@ final class AbortTransactionCommand implements Callable<Integer> {
         return 0;
     }
 
-    private void check() {
+    private void check(Optional<String> id) {
         if (Stream.of(topic, partition, offset)
                 .anyMatch(each -> each.isPresent() == id.isPresent())) {
             throw new ParameterException(
                     spec.commandLine(),
-                    "give either --id, or all of --topic, --partition and --offset");
+                    "specify either a transactional id, or all of --topic, --partition and --offset");
         }
         if (partition.orElse(0) < 0) {
             throw new ParameterException(
                     spec.commandLine(),
-                    "--partition " + partition.orElseThrow() + " is not a number from 0 on");
+                    "--partition "
+                            + partition.orElseThrow()
+                            + " is invalid: it must be 0 or greater");
         }
     }
 }

@@ -1,41 +1,54 @@
 package io.mlog.cli.transaction;
 
 import io.mlog.cli.terminal.ConnectOptions;
+import io.mlog.cli.terminal.Names;
 import io.mlog.cli.terminal.OutputOption;
 import io.mlog.client.AdminClient;
 import io.mlog.protocol.TransactionStatus;
 import java.io.PrintWriter;
+import java.util.Optional;
 import java.util.concurrent.Callable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
+import picocli.CommandLine.ParameterException;
+import picocli.CommandLine.Parameters;
 import picocli.CommandLine.Spec;
 
 /** Describes a transactional id. */
 @Command(
         name = "describe",
-        description = "Show the latest transaction of an id, with its partitions.",
+        description = "Show the latest transaction of a transactional id and its partitions.",
         mixinStandardHelpOptions = true,
         footerHeading = "%nExamples:%n",
         footer = {
-            "  mlog transaction describe --id payments",
-            "  mlog transaction describe --id payments --output json"
+            "  mlog transaction describe payments",
+            "  mlog transaction describe payments --output json"
         })
 final class DescribeTransactionCommand implements Callable<Integer> {
     @Spec private CommandSpec spec = CommandSpec.create();
     @Mixin private ConnectOptions connect = new ConnectOptions();
     @Mixin private OutputOption output = new OutputOption();
 
-    @Option(
-            names = "--id",
+    @Parameters(
+            arity = "0..1",
             paramLabel = "ID",
-            required = true,
-            description = "The transactional id.")
-    private String id = "";
+            hideParamSyntax = true,
+            description = "Transactional id.")
+    private Optional<String> argument = Optional.empty();
+
+    @Option(names = "--id", paramLabel = "ID", description = "Alternative to the ID argument.")
+    private Optional<String> option = Optional.empty();
 
     @Override
     public Integer call() {
+        String id =
+                Names.optional(spec, "id", argument, option)
+                        .orElseThrow(() ->
+                                new ParameterException(
+                                        spec.commandLine(),
+                                        "the transactional id is missing: give it as an argument or with --id"));
         TransactionStatus transaction;
         try (AdminClient admin = AdminClient.connect(connect.connection())) {
             transaction = admin.describeTransaction(id);

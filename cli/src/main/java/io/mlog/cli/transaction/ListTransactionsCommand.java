@@ -2,6 +2,7 @@ package io.mlog.cli.transaction;
 
 import io.mlog.cli.terminal.ConnectOptions;
 import io.mlog.cli.terminal.OutputOption;
+import io.mlog.cli.terminal.Printable;
 import io.mlog.client.AdminClient;
 import io.mlog.client.TransactionList;
 import java.io.PrintWriter;
@@ -15,7 +16,11 @@ import picocli.CommandLine.Spec;
 /** Lists transactions by their ids. */
 @Command(
         name = "list",
-        description = "List the open transactions. Exit code 1: there may be more.",
+        description = {
+            "List open transactions.",
+            "The exit code is 1 if the list may be incomplete, for example because a"
+                    + " coordinator is unavailable."
+        },
         mixinStandardHelpOptions = true,
         footerHeading = "%nExamples:%n",
         footer = {"  mlog transaction list", "  mlog transaction list --all --output json"})
@@ -24,7 +29,9 @@ final class ListTransactionsCommand implements Callable<Integer> {
     @Mixin private ConnectOptions connect = new ConnectOptions();
     @Mixin private OutputOption output = new OutputOption();
 
-    @Option(names = "--all", description = "List ids without an open transaction, too.")
+    @Option(
+            names = "--all",
+            description = "Also list transactional ids that have no open transaction.")
     private boolean all;
 
     @Override
@@ -40,11 +47,13 @@ final class ListTransactionsCommand implements Callable<Integer> {
             out.print(TransactionForms.table(list.transactions()));
         } else if (list.gaps().isEmpty()) {
             out.println(
-                    all ? "no transactional ids" : "no open transactions; --all lists every id");
+                    all
+                            ? "no transactional ids"
+                            : "no open transactions; use --all to list all transactional ids");
         }
         out.flush();
         PrintWriter err = spec.commandLine().getErr();
-        list.gaps().forEach(gap -> err.println(spec.qualifiedName() + ": " + gap));
+        list.gaps().forEach(gap -> err.println(spec.qualifiedName() + ": " + Printable.of(gap)));
         err.flush();
         return list.gaps().isEmpty() ? 0 : 1;
     }

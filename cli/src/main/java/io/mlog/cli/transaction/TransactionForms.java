@@ -1,6 +1,7 @@
 package io.mlog.cli.transaction;
 
 import io.mlog.cli.terminal.JsonText;
+import io.mlog.cli.terminal.Printable;
 import io.mlog.cli.terminal.Table;
 import io.mlog.protocol.TransactionStatus;
 import java.time.Instant;
@@ -17,11 +18,11 @@ final class TransactionForms {
     static String table(List<TransactionStatus> transactions) {
         Table table =
                 new Table(
-                        "ID",
+                        "TRANSACTIONAL ID",
                         "STATE",
-                        "PRODUCER",
+                        "PRODUCER ID",
                         "EPOCH",
-                        "BEGAN",
+                        "STARTED",
                         "TIMES OUT",
                         "PARTITIONS",
                         "COORDINATOR");
@@ -47,10 +48,14 @@ final class TransactionForms {
                     case "Ongoing" -> "open in " + partitions;
                     case "PrepareCommit", "PrepareAbort" ->
                             partitions.isEmpty()
-                                    ? "every partition has its marker"
-                                    : "markers wait for " + partitions;
+                                    ? "transaction markers are written to all partitions"
+                                    : "waiting to write transaction markers to " + partitions;
                     default -> "no transaction is open";
                 };
+    }
+
+    static String aborted(String transactionalId) {
+        return "aborted the transaction of " + Printable.of(transactionalId);
     }
 
     static String json(TransactionStatus transaction) {

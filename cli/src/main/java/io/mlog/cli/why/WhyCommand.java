@@ -23,8 +23,9 @@ import picocli.CommandLine.Spec;
 @Command(
         name = "why",
         description = {
-            "Explain why a topic, a partition or a consumer group is as it is: who leads, who is in"
-                    + " sync, what holds records back, what was refused, who reads, who left and why."
+            "Diagnose the cluster, a topic, a partition or a consumer group.",
+            "The output covers leaders, the ISR, anything that blocks consumers,"
+                    + " rejected requests, and the group members that joined or left."
         },
         mixinStandardHelpOptions = true,
         footerHeading = "%nExamples:%n",
@@ -42,14 +43,14 @@ public final class WhyCommand implements Callable<Integer> {
     @Parameters(
             index = "0",
             paramLabel = "cluster|topic|partition|group",
-            description = "What is to be explained.")
+            description = "Type of the object to diagnose.")
     private Kind kind = Kind.TOPIC;
 
     @Parameters(
             index = "1",
             arity = "0..1",
             paramLabel = "NAME",
-            description = "Its name; of a partition the topic's, a dash and its number.")
+            description = "Name of the topic or group, or TOPIC-NUMBER for a partition.")
     private String name = "";
 
     /** The things that can be explained. */
@@ -66,8 +67,9 @@ public final class WhyCommand implements Callable<Integer> {
             throw new ParameterException(
                     spec.commandLine(),
                     name.isEmpty()
-                            ? "Missing required parameter: 'NAME'"
-                            : "the cluster has no NAME: leave out '%s'".formatted(name));
+                            ? "the %s name is missing: give it as the next argument"
+                                    .formatted(kind.name().toLowerCase(Locale.ROOT))
+                            : "'cluster' takes no name: remove '%s'".formatted(name));
         }
         List<String> sentences;
         List<Finding> findings;
@@ -78,7 +80,7 @@ public final class WhyCommand implements Callable<Integer> {
                     switch (kind) {
                         case CLUSTER ->
                                 findings.isEmpty()
-                                        ? List.of("All is well.")
+                                        ? List.of("No problems found.")
                                         : findings.stream().map(Finding::sentence).toList();
                         case TOPIC -> admin.whyTopic(name);
                         case PARTITION -> admin.whyPartition(partition());
@@ -104,7 +106,7 @@ public final class WhyCommand implements Callable<Integer> {
         if (dash < 1 || !number.matches("[0-9]{1,9}")) {
             throw new ParameterException(
                     spec.commandLine(),
-                    "'%s' is no partition: give the topic, a dash and the number, such as orders-0"
+                    "'%s' is not a partition name: use TOPIC-NUMBER, such as orders-0"
                             .formatted(name));
         }
         return new TopicPartition(name.substring(0, dash), Integer.parseInt(number));

@@ -15,11 +15,11 @@ final class ClusterTextTest {
         assertThat(ClusterText.describe(cluster(Optional.of("node-1"), 2)))
                 .isEqualTo(
                         """
-                        cluster c1   metadata led by node-1   term 7   voters node-1,node-2
+                        cluster c1   controller node-1   term 7   voters node-1,node-2
 
-                        NODE    ID  ADDRESS         STATE   ROLES         REPLICAS  LEADS  OUT OF SYNC  LAG  VERSION
-                        node-1  1   127.0.0.1:9094  up      broker,voter  4         3      0            -    0.1.0
-                        node-2  2   127.0.0.1:9097  failed  broker        4         0      2            17   0.1.0
+                        NODE    BROKER ID  ADDRESS         STATE   ROLES         REPLICAS  LEADERS  OUT OF SYNC  LAG  VERSION
+                        node-1  1          127.0.0.1:9094  up      broker,voter  4         3        0            -    0.1.0
+                        node-2  2          127.0.0.1:9097  failed  broker        4         0        2            17   0.1.0
 
                         2 replicas are not in sync
                         """);
@@ -28,7 +28,7 @@ final class ClusterTextTest {
     @Test
     void aClusterInOrderSaysSo() {
         assertThat(ClusterText.describe(cluster(Optional.empty(), 0)))
-                .contains("metadata led by nobody")
+                .contains("controller none")
                 .endsWith("\nall replicas are in sync\n");
     }
 
@@ -46,9 +46,15 @@ final class ClusterTextTest {
         assertThat(ClusterText.describe(cluster(Optional.of(List.of("its disk is full", "b")))))
                 .endsWith("\nnode-1: its disk is full\nnode-1: b\n");
         assertThat(ClusterText.describe(cluster(Optional.empty())))
-                .endsWith("\nnode-1 has not said whether anything is wrong with it\n");
+                .endsWith("\nnode-1 did not report its health\n");
         assertThat(ClusterJson.of(cluster(Optional.of(List.of("its disk is full")))))
                 .contains("\"problems\":[\"its disk is full\"]", "\"problems\":null");
+    }
+
+    @Test
+    void controlCharactersInAProblemAreEscaped() {
+        assertThat(ClusterText.describe(cluster(Optional.of(List.of("a\033[2J\nb")))))
+                .endsWith("\nnode-1: a\\u001b[2J\\u000ab\n");
     }
 
     private static DescribeCluster.Response cluster(Optional<String> leader, int outOfSync) {

@@ -3,6 +3,7 @@ package io.mlog.cli.files;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.mlog.cli.Mlog;
+import io.mlog.cli.terminal.Output;
 import io.mlog.core.producer.ProducerStates;
 import io.mlog.model.TopicId;
 import io.mlog.model.TopicPartition;
@@ -10,6 +11,7 @@ import io.mlog.records.Codec;
 import io.mlog.records.RecordBatchBuilder;
 import io.mlog.storage.DataDirectory;
 import io.mlog.storage.file.RealFileStore;
+import io.mlog.storage.inspect.DumpLine;
 import io.mlog.storage.log.PartitionLog;
 import io.mlog.storage.log.ProducerState;
 import io.mlog.storage.segment.LogConfig;
@@ -60,7 +62,7 @@ final class FileCommandsTest {
         assertThat(run("verify", data.toString())).isZero();
         assertThat(out.toString())
                 .isEqualTo(
-                        "sound: 1 partitions, 1 segments, 2 batches, %d bytes of log; 0 findings, 0 notes\n"
+                        "ok: 1 partition, 1 segment, 2 batches, %d bytes of log data; 0 findings, 0 notes\n"
                                 .formatted(size));
         assertThat(run("verify", data.toString(), "--output", "json")).isZero();
         assertThat(out.toString())
@@ -76,7 +78,7 @@ final class FileCommandsTest {
         assertThat(out.toString().lines().findFirst().orElseThrow())
                 .startsWith(segment + " at position 0 (offset ")
                 .contains("): expected CRC-32C ", ", found ");
-        assertThat(out.toString()).contains("damaged: 1 partitions", "1 findings");
+        assertThat(out.toString()).contains("corrupt: 1 partition,", "; 1 finding,");
         assertThat(run("verify", data.toString(), "--output", "json")).isEqualTo(1);
         assertThat(out.toString())
                 .startsWith("{\"type\":\"finding\",\"file\":\"" + segment + "\",\"position\":0,");
@@ -163,6 +165,14 @@ final class FileCommandsTest {
         flip(segment, 70);
         assertThat(run("dump", segment.toString())).isEqualTo(1);
         assertThat(out.toString()).contains("damage position=0 ", "whole=false");
+    }
+
+    @Test
+    void plainOutputEscapesAllControlCharacters() {
+        LinePrinter printer = new LinePrinter(new PrintWriter(out), Output.PLAIN);
+        printer.accept(DumpLine.of("transaction", "id", "a\033\233b"));
+        printer.flush();
+        assertThat(out.toString()).isEqualTo("transaction id=\"a\\u001b\\u009bb\"\n");
     }
 
     private static void flip(Path file, int position) throws IOException {

@@ -121,7 +121,9 @@ final class TransactionFilesTest {
         bytes[2 * records(1).remaining() + 70] ^= 1;
         Files.write(file("orders", ".log"), bytes);
 
-        assertThat(run(1, "verify", data)).contains("1 findings").doesNotContain("openTransaction");
+        assertThat(run(1, "verify", data))
+                .contains("; 1 finding,")
+                .doesNotContain("openTransaction");
     }
 
     @Test

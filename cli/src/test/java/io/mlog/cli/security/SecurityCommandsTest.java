@@ -69,11 +69,11 @@ final class SecurityCommandsTest {
         for (String again :
                 List.of("init --hosts b", "add-node --host a", "add-client --name admin")) {
             assertThat(run(again)).isEqualTo(1);
-            assertThat(said).contains("is there already");
+            assertThat(said).contains("already exists");
         }
         assertThat(contents()).isEqualTo(before);
-        assertThat(run("add-node --host b")).isZero();
-        assertThat(run("add-client --name shop")).isZero();
+        assertThat(run("add-node b")).isZero();
+        assertThat(run("add-client shop")).isZero();
 
         Path firstConfig = dir.resolve("a/mlog.conf");
         assertThat(Files.readAllLines(firstConfig))
@@ -125,12 +125,17 @@ final class SecurityCommandsTest {
             value = {
                 "init --hosts ../a | cannot name '../a'",
                 "init --hosts 300.1.1.1 | cannot name",
-                "init --hosts 0.0.0.0 | nobody can connect",
+                "init --hosts 0.0.0.0 | clients cannot connect",
                 "init --hosts a,A | would share ports",
-                "init --hosts a --days 0 | give 1 to 3650",
+                "init --hosts a --days 0 | use 1 to 3650",
                 "init --hosts a --user mlog-node | choose another",
                 "add-client --name ../x | 1 to 64 letters",
-                "renew | has no folder of a node"
+                "add-client ../x | 1 to 64 letters",
+                "add-client | the client name is missing",
+                "add-client a --name b | given twice",
+                "add-node | specify the host once",
+                "add-node a --host b | specify the host once",
+                "renew | contains no broker directories"
             })
     void aMistakeIsNamedAndLeavesNothing(String words, String refusal) {
         assertThat(run(words)).isNotZero();

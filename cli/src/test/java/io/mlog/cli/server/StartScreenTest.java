@@ -12,13 +12,13 @@ final class StartScreenTest {
     @Test
     void commandsNameTheAddressOnlyWhereItIsNotTheDefault() {
         assertThat(screen(new HostPort("127.0.0.1", 9094)))
-                .contains("bin/producer connect --topic hello")
+                .contains("mlog produce hello\n")
                 .contains("kcat -P -b 127.0.0.1:9094")
                 .contains("http://127.0.0.1:9094/")
                 .contains("ready in    321 ms");
         assertThat(screen(new HostPort("127.0.0.1", 1234)))
-                .contains("bin/producer connect --addrs 127.0.0.1:1234 --topic hello")
-                .contains("bin/consumer connect --addrs 127.0.0.1:1234 --topic hello");
+                .contains("mlog produce hello -b 127.0.0.1:1234")
+                .contains("mlog consume hello -b 127.0.0.1:1234");
     }
 
     @Test
@@ -31,7 +31,7 @@ final class StartScreenTest {
     void durabilityAndAdvertisedAddressAreShown() {
         assertThat(screen(new HostPort("127.0.0.1", 1), "--flush=os", "--advertise-addr=node1"))
                 .contains("NOT a power failure")
-                .contains("told to clients as node1:9094");
+                .contains("advertised as node1:9094");
         assertThat(screen(new HostPort("127.0.0.1", 1))).contains("once it is fsynced");
     }
 
@@ -39,7 +39,7 @@ final class StartScreenTest {
     void whatIsOnIsToldAndTheCommandsFitIt() {
         HostPort address = new HostPort("127.0.0.1", 1);
         String key = "one-key-of-22-characters";
-        assertThat(screen(address)).contains("in clear", "security    none");
+        assertThat(screen(address)).contains("plaintext", "security    none");
         assertThat(
                         screen(
                                 address,
@@ -49,8 +49,8 @@ final class StartScreenTest {
                                 "--login=optional",
                                 "--acls=trial"))
                 .contains(
-                        "sealed with",
-                        "TLS required, client certificates off, login optional, ACLs trial")
+                        "encrypted with",
+                        "TLS required, client certificates off, authentication optional, ACLs trial")
                 .contains("MLOG_CLIENT_CONFIG", "https://127.0.0.1:1/")
                 .doesNotContain(key, "kcat -P -b");
     }
