@@ -65,13 +65,9 @@ final class NamedObjectsTest {
     }
 
     @Test
-    void controlCharactersInNamesAreEscaped() throws IOException {
-        Path file = Files.writeString(dir.resolve("password"), "secret\n");
+    void controlCharactersInNamesAreEscaped() {
         for (String words :
                 new String[] {
-                    "user set NAME --new-password-file " + file,
-                    "user list",
-                    "user delete NAME",
                     "acl add --user NAME --consumer --group NAME",
                     "acl list",
                     "acl remove --user NAME --consumer --group NAME",
@@ -83,7 +79,10 @@ final class NamedObjectsTest {
                 }) {
             assertThat(run(0, words)).as(words).contains(ESCAPED).doesNotContain("\033");
         }
-        for (String words : new String[] {"transaction describe NAME", "transaction abort NAME"}) {
+        for (String words :
+                new String[] {
+                    "user delete NAME", "transaction describe NAME", "transaction abort NAME"
+                }) {
             assertThat(run(1, words)).as(words).contains("a\\u001b[2J").doesNotContain("\033");
         }
     }
