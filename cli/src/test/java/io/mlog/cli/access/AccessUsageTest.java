@@ -3,8 +3,11 @@ package io.mlog.cli.access;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.mlog.cli.Mlog;
+import java.io.IOException;
 import java.io.PrintWriter;
 import java.io.StringWriter;
+import java.net.InetAddress;
+import java.net.ServerSocket;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
@@ -30,11 +33,15 @@ final class AccessUsageTest {
                 "topic list --login a --password hunter2 | can see flags",
                 "user list --node-config f --login a | a login of its own"
             })
-    void aMistakeIsWrongUsageWithItsRemedy(String words, String remedy) {
+    void aMistakeIsWrongUsageWithItsRemedy(String words, String remedy) throws IOException {
         StringWriter err = new StringWriter();
 
-        assertThat(Mlog.commandLine().setErr(new PrintWriter(err, true)).execute(words.split(" ")))
-                .isEqualTo(2);
+        // Some commands prepare their connection first, and must not reach the default port.
+        try (ServerSocket own = new ServerSocket(0, 1, InetAddress.getLoopbackAddress())) {
+            String[] line = (words + " --addrs 127.0.0.1:" + own.getLocalPort()).split(" ");
+            assertThat(Mlog.commandLine().setErr(new PrintWriter(err, true)).execute(line))
+                    .isEqualTo(2);
+        }
         assertThat(err.toString()).contains(remedy).doesNotContain("hunter2");
     }
 }
