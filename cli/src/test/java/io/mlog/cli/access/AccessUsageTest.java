@@ -3,8 +3,11 @@ package io.mlog.cli.access;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.mlog.cli.Mlog;
+import java.io.IOException;
 import java.io.PrintWriter;
 import java.io.StringWriter;
+import java.net.InetAddress;
+import java.net.ServerSocket;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
@@ -14,27 +17,31 @@ final class AccessUsageTest {
     @CsvSource(
             delimiter = '|',
             value = {
-                "acl add --user a --producer | on what?",
-                "acl add --user a --topic t | give --operation",
-                "acl add --user a --producer --topic t --group g | no operation on the GROUP",
-                "acl add --user a --producer --topic t* | is no pattern",
-                "acl add --user a --producer --topic * --prefix | is no pattern",
+                "acl add --user a --producer | no resource is specified",
+                "acl add --user a --topic t | use --operation",
+                "acl add --user a --producer --topic t --group g | no operation is specified for the GROUP",
+                "acl add --user a --producer --topic t* | invalid wildcard in 't*'",
+                "acl add --user a --producer --topic * --prefix | invalid wildcard in '*'",
                 "acl add --user a --producer --topic t --host there | an IP address",
                 "quota set --producer-byte-rate 1 | name one",
                 "quota set --user a | nothing to set",
                 "quota remove --user a --default-user | not both",
-                "user set --user a | give --new-password-file",
-                "user set --user a --new-password-file /dev/null | holds no password",
-                "user set --user a --new-password-file /dev/zero | holds no password",
+                "user set --user a | use --new-password-file",
+                "user set --user a --new-password-file /dev/null | contains no valid password",
+                "user set --user a --new-password-file /dev/zero | contains no valid password",
                 "user set --user a --new-password=hunter2 | can see flags",
                 "topic list --login a --password hunter2 | can see flags",
                 "user list --node-config f --login a | cannot be combined with"
             })
-    void aMistakeIsWrongUsageWithItsRemedy(String words, String remedy) {
+    void aMistakeIsWrongUsageWithItsRemedy(String words, String remedy) throws IOException {
         StringWriter err = new StringWriter();
 
-        assertThat(Mlog.commandLine().setErr(new PrintWriter(err, true)).execute(words.split(" ")))
-                .isEqualTo(2);
+        // Some commands prepare their connection first, and must not reach the default port.
+        try (ServerSocket own = new ServerSocket(0, 1, InetAddress.getLoopbackAddress())) {
+            String[] line = (words + " --addrs 127.0.0.1:" + own.getLocalPort()).split(" ");
+            assertThat(Mlog.commandLine().setErr(new PrintWriter(err, true)).execute(line))
+                    .isEqualTo(2);
+        }
         assertThat(err.toString()).contains(remedy).doesNotContain("hunter2");
     }
 }
