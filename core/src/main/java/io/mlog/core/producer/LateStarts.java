@@ -15,7 +15,10 @@ public final class LateStarts {
     /** Beyond it the producer that was sent back longest ago is sent back once more. */
     private static final int MOST = 1000;
 
-    private final LinkedHashMap<Long, Integer> lastSentBack = new LinkedHashMap<>();
+    private final LinkedHashMap<Long, Round> lastSentBack = new LinkedHashMap<>();
+
+    /** The sequences of the first and the last rejected batch since the producer last went back. */
+    private record Round(int first, int last) {}
 
     public int size() {
         return lastSentBack.size();
@@ -35,11 +38,13 @@ public final class LateStarts {
 
     /** Judges the batch of an unknown producer. */
     public SequenceOutcome check(long producerId, int sequence) {
-        Integer before = lastSentBack.remove(producerId);
-        if (sequence == 0 || (before != null && sequence <= before)) {
+        Round before = lastSentBack.remove(producerId);
+        if (sequence == 0 || (before != null && sequence <= before.first)) {
             return SequenceOutcome.Accept.INSTANCE;
         }
-        lastSentBack.put(producerId, sequence);
+        // A retry that starts within the last round may have lost its oldest batch on the way.
+        boolean sameRound = before != null && sequence > before.last;
+        lastSentBack.put(producerId, new Round(sameRound ? before.first : sequence, sequence));
         keep(MOST);
         // The error after which every client repeats, knowing that nothing was written.
         return new SequenceOutcome.Refuse(
