@@ -49,6 +49,7 @@ import io.mlog.kafka.transactions.InitProducerIdHandler;
 import io.mlog.kafka.transactions.ListTransactionsHandler;
 import io.mlog.kafka.transactions.WriteTxnMarkersHandler;
 import io.mlog.model.MlogException;
+import io.mlog.model.Plural;
 import io.mlog.services.BrokerService;
 import io.mlog.services.ConfigService;
 import io.mlog.services.GroupApi;
@@ -270,11 +271,11 @@ public final class KafkaApi {
             call.guard(() -> ApiVersionsHandler.answerUnknownVersion(call));
         } else {
             call.close(
-                    "versions "
+                    "only versions "
                             + handler.versions().minVersion()
                             + " to "
                             + handler.versions().maxVersion()
-                            + " are answered");
+                            + " are supported");
         }
         return call.waiting();
     }
@@ -339,7 +340,7 @@ public final class KafkaApi {
             parsed = handler.parse(reader, call.version());
         } catch (MlogException e) {
             ByteBuffer unread = body;
-            String why = "request of " + sizeBytes + " bytes refused: " + e.reason();
+            String why = "request of " + sizeBytes + " bytes rejected: " + e.reason();
             call.guard(() -> handler.refuse(unread, call, why));
             return;
         } catch (RuntimeException e) {
@@ -359,8 +360,8 @@ public final class KafkaApi {
         return new KafkaReply.Close(
                 NO_API,
                 "a frame of "
-                        + sizeBytes
-                        + " bytes from "
+                        + Plural.of(sizeBytes, "byte")
+                        + " from "
                         + connection.remoteAddress()
                         + " is shorter than a Kafka request header");
     }
@@ -368,6 +369,6 @@ public final class KafkaApi {
     private static KafkaReply notOffered(short key, short version, KafkaConnection connection) {
         String api = ApiKeys.hasId(key) ? ApiKeys.forId(key).name : NO_API;
         return new KafkaReply.Close(
-                NO_API, Call.describe(api, key, version, connection) + "this API is not answered");
+                NO_API, Call.describe(api, key, version, connection) + "this API is not supported");
     }
 }

@@ -608,7 +608,9 @@ final class ManyElementsTest {
                         .containsIgnoringCase("errorCode=" + Errors.POLICY_VIOLATION.code());
             } else {
                 assertThat(KafkaExchange.closed(reply))
-                        .contains((shape.max + 1) + " elements", "have " + shape.max + " in all")
+                        .contains(
+                                (shape.max + 1) + " elements",
+                                "limit of " + shape.max + " array elements")
                         .doesNotContain("malformed");
             }
         }

@@ -78,7 +78,8 @@ final class PlacementTest {
                 reassign(1, more.duplicate().setAllowReplicationFactorChange(false));
 
         assertThat(refused.errorCode()).isEqualTo(ErrorCode.INVALID_REPLICATION_FACTOR.kafkaCode());
-        assertThat(refused.errorMessage()).contains("2 replicas were named; the partition has 1");
+        assertThat(refused.errorMessage())
+                .contains("has 2 replicas, but the replication factor is 1");
         assertThat(reassign(1, more).errorCode()).isZero();
     }
 

@@ -109,7 +109,7 @@ final class ReplicaFetchTest {
                                         ErrorCode.NONE,
                                         Optional.of(new OffsetAndEpoch(-1, -1)),
                                         slice(0))));
-        assertThat(KafkaExchange.closed(send(COMMAND))).contains("logs cannot part");
+        assertThat(KafkaExchange.closed(send(COMMAND))).contains("invalid diverging epoch");
         assertThat(slicesOut).isZero();
     }
 

@@ -37,7 +37,7 @@ final class SecurityTest {
                 DescribeAclsResponseData::new,
                 told -> {
                     assertThat(told.errorCode()).isEqualTo(DISABLED);
-                    assertThat(told.errorMessage()).contains("no ACLs");
+                    assertThat(told.errorMessage()).contains("authorization is disabled");
                     assertThat(told.resources()).isEmpty();
                 });
     }

@@ -6,6 +6,7 @@ import static io.mlog.records.BatchHeader.SIZE;
 
 import io.mlog.model.ErrorCode;
 import io.mlog.model.MlogException;
+import io.mlog.model.Plural;
 import java.nio.ByteBuffer;
 import java.util.zip.CRC32C;
 
@@ -47,7 +48,9 @@ public final class BatchCheck {
             if (count > limits.maxBatches()) {
                 throw refuse(
                         ErrorCode.INVALID_RECORD,
-                        "more than " + limits.maxBatches() + " record batches for one partition");
+                        "the request has more than "
+                                + Plural.of(limits.maxBatches(), "record batch", "record batches")
+                                + " for one partition");
             }
             one(batches, at, limits);
             at += BatchHeader.sizeBytes(batches, at);
@@ -120,7 +123,7 @@ public final class BatchCheck {
                             : ErrorCode.CORRUPT_MESSAGE,
                     "the record batch at byte "
                             + (at - buffer.position())
-                            + " is not one: "
+                            + " is invalid: "
                             + state.describe());
         }
         attributes(BatchHeader.attributes(buffer, at));
@@ -157,7 +160,8 @@ public final class BatchCheck {
         if ((attributes & ~PRODUCER_ATTRIBUTES) != 0) {
             throw refuse(
                     ErrorCode.INVALID_RECORD,
-                    "attributes 0x" + Integer.toHexString(attributes & 0xFFFF) + " are not known");
+                    "the record batch has unknown attributes 0x"
+                            + Integer.toHexString(attributes & 0xFFFF));
         }
         Codec.of(attributes & 0x07);
     }
@@ -166,14 +170,16 @@ public final class BatchCheck {
         int count = BatchHeader.recordCount(buffer, at);
         int lastDelta = BatchHeader.lastOffsetDelta(buffer, at);
         if (count < 1) {
-            throw refuse(ErrorCode.INVALID_RECORD, "a record batch of " + count + " records");
+            throw refuse(
+                    ErrorCode.INVALID_RECORD,
+                    "the record batch has an invalid record count of " + count);
         }
         if (lastDelta != count - 1) {
             throw refuse(
                     ErrorCode.INVALID_RECORD,
                     "a record batch of "
-                            + count
-                            + " records has last offset delta "
+                            + Plural.of(count, "record")
+                            + " has last offset delta "
                             + lastDelta
                             + ", expected "
                             + (count - 1));
@@ -184,11 +190,10 @@ public final class BatchCheck {
                         && (long) count * LEAST_RECORD_BYTES > recordsBytes)) {
             throw refuse(
                     ErrorCode.INVALID_RECORD,
-                    "a record batch says it has "
-                            + count
-                            + " records in "
-                            + recordsBytes
-                            + " bytes, too few for them");
+                    "the record batch declares "
+                            + Plural.of(count, "record")
+                            + ", which cannot fit in "
+                            + Plural.of(recordsBytes, "byte"));
         }
     }
 
@@ -215,7 +220,7 @@ public final class BatchCheck {
                             + epoch
                             + " and base sequence "
                             + sequence
-                            + " do not go together: all are -1, or none is negative");
+                            + " are inconsistent: all must be -1, or none may be negative");
         }
     }
 

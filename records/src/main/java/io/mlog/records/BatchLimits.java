@@ -24,7 +24,7 @@ public record BatchLimits(
                         && maxFutureMs >= 0;
         if (!possible) {
             throw new IllegalArgumentException(
-                    "no such limits: %d bytes, %d batches, %d bytes a record, %d ms back, %d ms ahead"
+                    "invalid limits: batch size %d bytes, batch count %d, record size %d bytes, timestamps %d ms in the past and %d ms in the future"
                             .formatted(
                                     maxBatchBytes,
                                     maxBatches,

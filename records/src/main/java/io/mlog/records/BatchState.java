@@ -1,5 +1,7 @@
 package io.mlog.records;
 
+import io.mlog.model.Plural;
+
 /**
  * The result of {@link BatchCheck#whole} for a place where a record batch should start. The caller
  * decides whether a problem is a torn tail, corruption, or a client's mistake.
@@ -45,15 +47,17 @@ public sealed interface BatchState {
     /** The result as the end of a sentence, with its values. */
     default String describe() {
         return switch (this) {
-            case Whole() -> "a whole batch";
+            case Whole() -> "a complete batch";
             case Truncated(long needed, int found) ->
-                    "cut short: needs " + needed + " bytes, has " + found;
+                    "it is truncated: expected " + Plural.of(needed, "byte") + ", found " + found;
             case BadLength(int least, int found) ->
-                    "its length field is " + found + ", the least possible is " + least;
+                    "its length field is " + found + ", below the minimum of " + least;
             case BadMagic(byte found) ->
                     "its magic byte is " + found + ", expected " + BatchHeader.MAGIC;
             case BadCrc(long expected, long found) ->
-                    String.format("its checksum is 0x%08x, its bytes have 0x%08x", expected, found);
+                    String.format(
+                            "its stored checksum is 0x%08x, but the computed checksum is 0x%08x",
+                            expected, found);
         };
     }
 }

@@ -41,7 +41,7 @@ final class Compressor {
                 out.write(from, offset, length);
             }
         } catch (IOException e) {
-            throw new UncheckedIOException("compressing in memory cannot fail", e);
+            throw new UncheckedIOException("in-memory compression failed unexpectedly", e);
         }
     }
 

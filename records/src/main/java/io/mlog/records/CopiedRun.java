@@ -33,7 +33,8 @@ public record CopiedRun(int end, String problem) {
                 break;
             }
             if (!state.isWhole()) {
-                return new CopiedRun(at, "a batch for offset " + offset + ": " + state.describe());
+                return new CopiedRun(
+                        at, "the batch for offset " + offset + " is invalid: " + state.describe());
             }
             if (at == batches.position()) {
                 GapBatch.beginAt(batches, at, endOffset);
@@ -44,7 +45,7 @@ public record CopiedRun(int end, String problem) {
             if (base != offset || own < epoch || own > askedEpoch || lastDelta < 0) {
                 return new CopiedRun(
                         at,
-                        "a batch at offset %d with last offset delta %d of leader epoch %d, where offset %d of an epoch from %d to %d follows"
+                        "the batch has base offset %d, last offset delta %d and leader epoch %d; expected offset %d and a leader epoch from %d to %d"
                                 .formatted(base, lastDelta, own, offset, epoch, askedEpoch));
             }
             offset = base + lastDelta + 1;

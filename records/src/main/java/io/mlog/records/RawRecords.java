@@ -2,6 +2,7 @@ package io.mlog.records;
 
 import io.mlog.model.ErrorCode;
 import io.mlog.model.MlogException;
+import io.mlog.model.Plural;
 import java.nio.ByteBuffer;
 import java.util.function.Consumer;
 
@@ -56,7 +57,7 @@ public final class RawRecords implements AutoCloseable {
         if (!state.isWhole()) {
             throw new MlogException(
                     ErrorCode.CORRUPT_MESSAGE,
-                    "the record batch at byte " + at + " is not one: " + state.describe());
+                    "the record batch at byte " + at + " is invalid: " + state.describe());
         }
         return new RawRecords(buffer, at, RecordBytes.of(buffer, at, maxDecompressedBytes, room));
     }
@@ -75,7 +76,7 @@ public final class RawRecords implements AutoCloseable {
             }
             if (!hasNext()) {
                 if (count > 0 && !bytes.atEnd()) {
-                    throw new RecordFormatException("bytes follow it, and it should be the last");
+                    throw new RecordFormatException("unexpected bytes follow the last record");
                 }
                 return false;
             }
@@ -104,7 +105,7 @@ public final class RawRecords implements AutoCloseable {
         int delta = bytes.nextInt();
         if (delta <= offsetDelta || delta > lastOffsetDelta) {
             throw new RecordFormatException(
-                    "its offset delta is %d after %d, the last of the batch is %d"
+                    "its offset delta %d must be greater than the previous one (%d) and at most the batch's last offset delta (%d)"
                             .formatted(delta, offsetDelta, lastOffsetDelta));
         }
         offsetDelta = delta;
@@ -154,8 +155,8 @@ public final class RawRecords implements AutoCloseable {
             int length = bytes.nextInt();
             if (length > restBytes()) {
                 throw new RecordFormatException(
-                        "its %s has length %d where %d bytes are left"
-                                .formatted(field, length, restBytes()));
+                        "its %s has length %d, with only %s remaining"
+                                .formatted(field, length, Plural.of(restBytes(), "byte")));
             }
             bytes.pass(Math.max(0, length), pieces);
             return length >= 0;
@@ -186,7 +187,7 @@ public final class RawRecords implements AutoCloseable {
     int restBytes() {
         long rest = end - bytes.position();
         if (rest < 0) {
-            throw corrupt(new RecordFormatException("its fields go beyond its length"));
+            throw corrupt(new RecordFormatException("its fields exceed its length"));
         }
         return (int) rest;
     }
@@ -219,7 +220,7 @@ public final class RawRecords implements AutoCloseable {
     MlogException corrupt(RecordFormatException e) {
         return new MlogException(
                 ErrorCode.CORRUPT_MESSAGE,
-                "record %d of %d in the batch with base offset %d is not one: %s"
+                "record %d of %d in the batch with base offset %d is invalid: %s"
                         .formatted(index, count, baseOffset, e.getMessage()));
     }
 }

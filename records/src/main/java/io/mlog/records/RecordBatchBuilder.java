@@ -41,7 +41,7 @@ public final class RecordBatchBuilder {
     public RecordBatchBuilder(int initialBytes, int maxBytes) {
         if (initialBytes < BatchHeader.SIZE || maxBytes < initialBytes || maxBytes > 1 << 30) {
             throw new IllegalArgumentException(
-                    "no such sizes: initialBytes " + initialBytes + ", maxBytes " + maxBytes);
+                    "invalid sizes: initialBytes " + initialBytes + ", maxBytes " + maxBytes);
         }
         this.maxBytes = maxBytes;
         this.records = new GrowingBytes(initialBytes);
@@ -68,7 +68,7 @@ public final class RecordBatchBuilder {
     public void producer(long id, short epoch, int newBaseSequence) {
         if (id < 0 || epoch < 0 || newBaseSequence < 0) {
             throw new IllegalArgumentException(
-                    "no such producer: id "
+                    "invalid producer: id "
                             + id
                             + ", epoch "
                             + epoch
@@ -174,7 +174,7 @@ public final class RecordBatchBuilder {
      */
     public ByteBuffer build() {
         if (count == 0) {
-            throw new IllegalStateException("a batch without a record");
+            throw new IllegalStateException("a batch must contain at least one record");
         }
         GrowingBytes from = records;
         Codec used = Codec.NONE;

@@ -2,6 +2,7 @@ package io.mlog.records;
 
 import io.mlog.model.ErrorCode;
 import io.mlog.model.MlogException;
+import io.mlog.model.Plural;
 import java.io.IOException;
 import java.io.InputStream;
 import java.nio.ByteBuffer;
@@ -69,7 +70,7 @@ final class RecordBytes implements AutoCloseable {
 
     byte next() {
         if (atEnd()) {
-            throw new RecordFormatException("the bytes end inside it");
+            throw new RecordFormatException("it is truncated");
         }
         return window.get();
     }
@@ -80,7 +81,7 @@ final class RecordBytes implements AutoCloseable {
             left -= window.remaining();
             window.position(window.limit());
             if (!fill()) {
-                throw new RecordFormatException("the bytes end inside it");
+                throw new RecordFormatException("it is truncated");
             }
         }
         window.position(window.position() + left);
@@ -90,7 +91,7 @@ final class RecordBytes implements AutoCloseable {
     void pass(int count, Consumer<ByteBuffer> pieces) {
         for (int left = count; left > 0; ) {
             if (atEnd()) {
-                throw new RecordFormatException("the bytes end inside it");
+                throw new RecordFormatException("it is truncated");
             }
             int limit = window.limit();
             int piece = Math.min(left, window.remaining());
@@ -124,15 +125,15 @@ final class RecordBytes implements AutoCloseable {
         }
         if (more == null ? length > window.remaining() : atEnd()) {
             throw new RecordFormatException(
-                    "its length is %d where %d bytes are left"
-                            .formatted(length, window.remaining()));
+                    "its length is %d, with only %s remaining"
+                            .formatted(length, Plural.of(window.remaining(), "byte")));
         }
     }
 
     int nextInt() {
         long value = nextVarint();
         if (value != (int) value) {
-            throw new RecordFormatException("a varint of more than 32 bits");
+            throw new RecordFormatException("a varint exceeds 32 bits");
         }
         return (int) value;
     }
@@ -176,9 +177,9 @@ final class RecordBytes implements AutoCloseable {
     private MlogException tooLarge() {
         return new MlogException(
                 ErrorCode.MESSAGE_TOO_LARGE,
-                "the record batch decompresses to more than the "
+                "the decompressed record batch exceeds the limit of "
                         + maxBytes
-                        + " bytes that are read; read it with a client that decompresses itself");
+                        + " bytes; read it with a Kafka client, which decompresses batches itself");
     }
 
     /** Idempotent. */
@@ -191,7 +192,7 @@ final class RecordBytes implements AutoCloseable {
                 more.close();
             }
         } catch (IOException e) {
-            throw new IllegalStateException("closing a stream in memory cannot fail", e);
+            throw new IllegalStateException("closing an in-memory stream failed unexpectedly", e);
         }
     }
 }

@@ -1,6 +1,7 @@
 package io.mlog.records;
 
 import io.mlog.model.MlogException;
+import io.mlog.model.Plural;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
@@ -66,7 +67,8 @@ public final class RecordReader implements Iterator<LogRecord>, AutoCloseable {
     @Override
     public LogRecord next() {
         if (!hasNext()) {
-            throw new NoSuchElementException("all " + records.count() + " records have been read");
+            throw new NoSuchElementException(
+                    "no records remain; the batch has " + Plural.of(records.count(), "record"));
         }
         if (!peeked) {
             records.next();
@@ -117,7 +119,9 @@ public final class RecordReader implements Iterator<LogRecord>, AutoCloseable {
         List<RecordHeader> headers = headers(body);
         if (body.hasRemaining()) {
             throw new RecordFormatException(
-                    body.remaining() + " bytes follow its headers inside its length");
+                    "it has "
+                            + Plural.of(body.remaining(), "unexpected byte")
+                            + " after its headers");
         }
         return new LogRecord(records.offset(), records.timestampMs(), key, value, headers);
     }
@@ -133,9 +137,9 @@ public final class RecordReader implements Iterator<LogRecord>, AutoCloseable {
                             + field
                             + " has length "
                             + length
-                            + " where "
-                            + body.remaining()
-                            + " bytes are left");
+                            + ", with only "
+                            + Plural.of(body.remaining(), "byte")
+                            + " remaining");
         }
         ByteBuffer view = body.slice(body.position(), length);
         body.position(body.position() + length);
@@ -149,7 +153,10 @@ public final class RecordReader implements Iterator<LogRecord>, AutoCloseable {
         }
         if (headerCount < 0 || headerCount > body.remaining() / 2) {
             throw new RecordFormatException(
-                    "it says it has " + headerCount + " headers in " + body.remaining() + " bytes");
+                    "it declares "
+                            + Plural.of(headerCount, "header")
+                            + ", which cannot fit in "
+                            + Plural.of(body.remaining(), "byte"));
         }
         room.take((long) headerCount * HEADER_OVERHEAD_BYTES);
         List<RecordHeader> headers = new ArrayList<>(headerCount);

@@ -2,6 +2,7 @@ package io.mlog.records;
 
 import io.mlog.model.ErrorCode;
 import io.mlog.model.MlogException;
+import io.mlog.model.Plural;
 import io.mlog.records.BadRecords.BadRecord;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
@@ -79,12 +80,12 @@ public final class RecordsCheck {
             }
             if (!bytes.atEnd()) {
                 i--;
-                throw new RecordFormatException("bytes follow it, and it should be the last");
+                throw new RecordFormatException("unexpected bytes follow the last record");
             }
         } catch (RecordFormatException e) {
             throw new MlogException(
                     ErrorCode.INVALID_RECORD,
-                    "record %d of %d in the batch is not one: %s"
+                    "record %d of %d in the batch is invalid: %s"
                             .formatted(i, records, e.getMessage()));
         } catch (MlogException e) {
             throw e.code() == ErrorCode.CORRUPT_MESSAGE
@@ -115,8 +116,8 @@ public final class RecordsCheck {
         }
         if (bytes.position() != end) {
             throw new RecordFormatException(
-                    "its length is %d, and its fields have %d bytes"
-                            .formatted(length, bytes.position() - end + length));
+                    "its length is %d, but its fields occupy %s"
+                            .formatted(length, Plural.of(bytes.position() - end + length, "byte")));
         }
         count++;
         if (length > maxRecordBytes) {
@@ -130,7 +131,7 @@ public final class RecordsCheck {
             refuse(
                     index,
                     ErrorCode.INVALID_RECORD,
-                    "it has no key, and the topic keeps the latest record of each key (cleanup.policy=compact)");
+                    "it has no key, which a compacted topic requires (cleanup.policy=compact)");
         }
         timestamp(index, baseMs, delta);
     }
@@ -139,8 +140,8 @@ public final class RecordsCheck {
         long length = bytes.nextVarint();
         if (length > end - bytes.position()) {
             throw new RecordFormatException(
-                    "its %s has length %d where %d bytes are left"
-                            .formatted(field, length, end - bytes.position()));
+                    "its %s has length %d, with only %s remaining"
+                            .formatted(field, length, Plural.of(end - bytes.position(), "byte")));
         }
         if (length > 0) {
             bytes.skip((int) length);
@@ -185,7 +186,7 @@ public final class RecordsCheck {
         }
         BadRecord first = bad.getFirst();
         String message =
-                "%d of %d records may not be written, so none is; record %d: %s"
+                "the batch is rejected because of invalid records (%d of %d); record %d: %s"
                         .formatted(badCount, count, first.index(), first.reason());
         return Optional.of(new BadRecords(code, message, bad));
     }

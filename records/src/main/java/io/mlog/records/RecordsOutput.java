@@ -73,7 +73,7 @@ final class RecordsOutput implements AutoCloseable {
             compressor.write(plain.array(), BatchHeader.SIZE, plain.size() - BatchHeader.SIZE);
             plain.size(BatchHeader.SIZE);
         } catch (IOException e) {
-            throw new UncheckedIOException("compressing in memory cannot fail", e);
+            throw new UncheckedIOException("in-memory compression failed unexpectedly", e);
         }
     }
 
@@ -106,7 +106,7 @@ final class RecordsOutput implements AutoCloseable {
             try {
                 open.close();
             } catch (IOException e) {
-                throw new UncheckedIOException("compressing in memory cannot fail", e);
+                throw new UncheckedIOException("in-memory compression failed unexpectedly", e);
             }
         }
     }

@@ -91,7 +91,7 @@ public final class RewrittenBatch {
 
     private ByteBuffer build(Codec codec, long baseTimestamp, int horizon) {
         if (kept == 0) {
-            throw new IllegalStateException("a batch without a record");
+            throw new IllegalStateException("a batch must contain at least one record");
         }
         long shift = BatchHeader.baseTimestamp(original, at) - baseTimestamp;
         long largest = Long.MIN_VALUE;

@@ -45,7 +45,7 @@ public interface Room {
     static MlogException tooLarge(long neededBytes, long limitBytes) {
         return new MlogException(
                 ErrorCode.MESSAGE_TOO_LARGE,
-                "this needs %d bytes of memory at once, and the limit of this process is %d: raise its MLOG_HEAP, or use a Kafka client, which encodes and decompresses records itself"
+                "the operation needs %d bytes of memory, and the limit of this process is %d: raise its MLOG_HEAP, or use a Kafka client, which encodes and decompresses records itself"
                         .formatted(neededBytes, limitBytes));
     }
 }

@@ -2,6 +2,7 @@ package io.mlog.records;
 
 import io.mlog.model.ErrorCode;
 import io.mlog.model.MlogException;
+import io.mlog.model.Plural;
 import java.io.IOException;
 import java.io.InputStream;
 import java.nio.ByteBuffer;
@@ -98,12 +99,17 @@ final class SnappyBlocks extends InputStream {
             rest.position(rest.position() + HEADER_BYTES);
         }
         if (rest.remaining() < Integer.BYTES) {
-            throw new IOException("snappy framing ends after " + rest.position() + " bytes");
+            throw new IOException(
+                    "the snappy framing is truncated after " + Plural.of(rest.position(), "byte"));
         }
         int size = rest.getInt();
         if (size <= 0 || size > rest.remaining()) {
             throw new IOException(
-                    "a snappy block of " + size + " bytes where " + rest.remaining() + " are left");
+                    "a snappy block has length "
+                            + size
+                            + ", with only "
+                            + Plural.of(rest.remaining(), "byte")
+                            + " remaining");
         }
         return size;
     }
@@ -119,12 +125,15 @@ final class SnappyBlocks extends InputStream {
                             + size
                             + " bytes would decompress to "
                             + (length & 0xFFFF_FFFFL)
-                            + ", more than the "
-                            + maxBytes
-                            + " that are read");
+                            + " bytes, more than the limit of "
+                            + maxBytes);
         }
         if (length > (long) size * MOST_GROWTH) {
-            throw new IOException("a snappy block of " + size + " bytes cannot hold " + length);
+            throw new IOException(
+                    "a snappy block of "
+                            + Plural.of(size, "byte")
+                            + " cannot decompress to "
+                            + Plural.of(length, "byte"));
         }
         close();
         room.take(length);

@@ -44,7 +44,7 @@ final class Varint {
     static int readInt(ByteBuffer from) {
         long zigzag = readUnsigned(from, MOST_INT_BYTES);
         if (zigzag >>> 32 != 0) {
-            throw new RecordFormatException("a varint of more than 32 bits");
+            throw new RecordFormatException("a varint exceeds 32 bits");
         }
         int bits = (int) zigzag;
         return (bits >>> 1) ^ -(bits & 1);
@@ -60,7 +60,7 @@ final class Varint {
         long bits = 0;
         for (int i = 0; i < mostBytes; i++) {
             if (!from.hasRemaining()) {
-                throw new RecordFormatException("the bytes end inside a varint");
+                throw new RecordFormatException("a varint is truncated");
             }
             byte next = from.get();
             bits |= (next & 0x7FL) << (7 * i);
@@ -68,6 +68,6 @@ final class Varint {
                 return bits;
             }
         }
-        throw new RecordFormatException("a varint of more than " + mostBytes + " bytes");
+        throw new RecordFormatException("a varint is longer than " + mostBytes + " bytes");
     }
 }

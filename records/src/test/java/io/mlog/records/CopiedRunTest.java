@@ -65,7 +65,7 @@ class CopiedRunTest {
         CopiedRun run = check(batches -> batches.limit(size() - 1));
 
         assertThat(run.end()).isZero();
-        assertThat(run.problem()).contains("offset 10", "cut short");
+        assertThat(run.problem()).contains("offset 10", "truncated");
     }
 
     @Test

@@ -70,7 +70,7 @@ class RecordReaderTest {
         byte[] lessThanBound = HexFormat.of().parseHex("feffffff07"); // length 2^30 - 1
         ByteBuffer lesser = Batches.raw(Codec.SNAPPY, 1, Snappy.compress(lessThanBound));
         try (RecordReader reader = RecordReader.open(lesser, 0, Integer.MAX_VALUE)) {
-            refused(reader::next, ErrorCode.CORRUPT_MESSAGE, "0 bytes are left");
+            refused(reader::next, ErrorCode.CORRUPT_MESSAGE, "only 0 bytes remaining");
         }
     }
 
@@ -216,6 +216,6 @@ class RecordReaderTest {
         refused(
                 () -> Batches.read(Batches.raw(Codec.SNAPPY, 1, claims)),
                 ErrorCode.CORRUPT_MESSAGE,
-                "4 bytes cannot hold 65536");
+                "4 bytes cannot decompress to 65536");
     }
 }

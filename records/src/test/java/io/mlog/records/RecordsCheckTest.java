@@ -80,7 +80,7 @@ class RecordsCheckTest {
             ByteBuffer batch = keyed(codec, "a", "b", "c", "d", "e");
             batch.putInt(23, said - 1).putInt(57, said);
             refused(Batches.resealed(batch), ErrorCode.INVALID_RECORD)
-                    .hasMessageContaining("of " + said + " in the batch is not one");
+                    .hasMessageContaining("of " + said + " in the batch is invalid");
         }
     }
 

@@ -97,7 +97,7 @@ public final class Checkpoints {
                     CheckedFile.read(store, file, FileKind.RECOVERY_POINTS));
         } catch (NoSuchFileException | DamagedFileException | IllegalArgumentException e) {
             LOGGER.error(
-                    "the recovery points are lost, all logs are scanned as a whole: {}",
+                    "cannot read the recovery points, so every log is scanned in full: {}",
                     e.getMessage());
             pointsLost = true;
             return Map.of();
@@ -120,7 +120,7 @@ public final class Checkpoints {
         } catch (NoSuchFileException e) {
             return Map.of();
         } catch (DamagedFileException | IllegalArgumentException e) {
-            LOGGER.error("the high watermarks are not used: {}", e.getMessage());
+            LOGGER.error("ignoring the high watermark checkpoint: {}", e.getMessage());
             return Map.of();
         }
     }
@@ -134,7 +134,7 @@ public final class Checkpoints {
         } catch (NoSuchFileException e) {
             return Map.of();
         } catch (DamagedFileException | IllegalArgumentException e) {
-            LOGGER.error("the cleaner's offsets are not used: {}", e.getMessage());
+            LOGGER.error("ignoring the cleaner offset checkpoint: {}", e.getMessage());
             return Map.of();
         }
     }
@@ -246,7 +246,7 @@ public final class Checkpoints {
         try {
             writeRecoveryPoints();
         } catch (IOException e) {
-            LOGGER.warn("the recovery points are not saved yet: {}", e.getMessage());
+            LOGGER.warn("cannot save the recovery points yet: {}", e.getMessage());
         }
     }
 

@@ -1,5 +1,6 @@
 package io.mlog.storage;
 
+import io.mlog.model.Plural;
 import io.mlog.storage.compaction.CleanerOffset;
 import java.nio.ByteBuffer;
 import java.util.LinkedHashMap;
@@ -43,13 +44,15 @@ public final class CleanerOffsetsFile {
         for (int i = 0; i < count; i++) {
             PartitionName name = PartitionName.take(body);
             if (body.remaining() < VALUE_BYTES) {
-                throw new IllegalArgumentException("entry " + i + " of " + count + " is cut");
+                throw new IllegalArgumentException("entry " + i + " of " + count + " is truncated");
             }
             all.put(name, new CleanerOffset(body.getLong(), body.getLong()));
         }
         if (count < 0 || body.hasRemaining()) {
             throw new IllegalArgumentException(
-                    count + " entries leave " + body.remaining() + " bytes");
+                    Plural.of(body.remaining(), "unexpected byte")
+                            + " after "
+                            + Plural.of(count, "entry", "entries"));
         }
         return all;
     }

@@ -126,7 +126,7 @@ public final class DataDirectory implements AutoCloseable {
                             + root
                             + " is in use by another broker ("
                             + e.getMessage()
-                            + "): stop that one or name another directory",
+                            + "): stop that broker or choose another --data-dir",
                     e);
         } catch (IOException e) {
             throw new IOException(
@@ -134,7 +134,7 @@ public final class DataDirectory implements AutoCloseable {
                             + root
                             + " cannot be written ("
                             + e.getMessage()
-                            + "): see to its disk and permissions, or name another directory",
+                            + "): check its disk and permissions, or choose another --data-dir",
                     e);
         }
         try {
@@ -195,7 +195,7 @@ public final class DataDirectory implements AutoCloseable {
                             + nodeId
                             + "' of cluster "
                             + clusterId
-                            + ": name the right directory or the right node");
+                            + ": correct --data-dir or --node-id");
         }
         return own;
     }
@@ -414,7 +414,7 @@ public final class DataDirectory implements AutoCloseable {
     public void askDisk() throws IOException {
         store.syncDirectory(root);
         if (!store.isWritable(root)) {
-            throw new IOException(root + " may not be changed any more");
+            throw new IOException(root + " can no longer be modified");
         }
     }
 
@@ -444,7 +444,7 @@ public final class DataDirectory implements AutoCloseable {
             try {
                 log.closeCleanly();
             } catch (MlogException e) {
-                LOGGER.error("the stop is not clean: {}", e.reason());
+                LOGGER.error("the shutdown is not clean: {}", e.reason());
                 clean = false;
             }
         }

@@ -84,8 +84,7 @@ public final class DirectoryMetadata {
             if (!isRestored(String.valueOf(e.getMessage()), lost)) {
                 throw new IOException(
                         e.getMessage()
-                                + ": restore the file from a copy; `mlog dump` of the files in raft"
-                                + " shows the ids that were in it",
+                                + ": restore the file from a backup; `mlog dump` of the files in the raft directory shows the ids that it contained",
                         e);
             }
         }
@@ -95,7 +94,7 @@ public final class DirectoryMetadata {
         Path copy = root.resolve(IDENTITY_COPY);
         try {
             ByteBuffer body = CheckedFile.read(store, copy, FileKind.IDENTITY);
-            LOGGER.warn("{}; made anew from {}", finding, copy);
+            LOGGER.warn("{}; rebuilt from {}", finding, copy);
             CheckedFile.replace(store, root.resolve(IDENTITY), FileKind.IDENTITY, body);
             return true;
         } catch (NoSuchFileException | DamagedFileException noCopy) {
@@ -103,7 +102,7 @@ public final class DirectoryMetadata {
             if (known.isPresent()) {
                 DirectoryIdentity was = known.get();
                 LOGGER.warn(
-                        "{}; made anew from the metadata: node {} of cluster {}",
+                        "{}; rebuilt from the metadata: node {} of cluster {}",
                         finding,
                         was.nodeId(),
                         was.clusterId());
@@ -127,7 +126,7 @@ public final class DirectoryMetadata {
         try {
             readLong(file, FileKind.BOOT_EPOCH);
         } catch (DamagedFileException e) {
-            LOGGER.warn("{}; made anew", e.getMessage());
+            LOGGER.warn("{}; rebuilding the file", e.getMessage());
             Long ended = endedLife();
             if (ended == null) {
                 store.delete(file);
@@ -154,10 +153,9 @@ public final class DirectoryMetadata {
                 throw new IOException(
                         "data directory "
                                 + root
-                                + " holds partitions but no file "
+                                + " contains partitions, but the file "
                                 + IDENTITY
-                                + ": it is no whole data directory of mlog; restore the file or"
-                                + " name another directory",
+                                + " is missing: restore the file or choose another --data-dir",
                         e);
             }
         }
@@ -194,13 +192,13 @@ public final class DirectoryMetadata {
                                 + root
                                 + " has format "
                                 + format
-                                + ", this mlog knows "
+                                + ", but this version of mlog supports format "
                                 + FORMAT
                                 + ": use the version of mlog that wrote it");
             }
             return new Identity(take(body), take(body), take(body));
         } catch (BufferUnderflowException e) {
-            throw CheckedFile.damaged(file, 16, "three names", "the end");
+            throw CheckedFile.damaged(file, 16, "three names", "the end of the file");
         }
     }
 
@@ -223,7 +221,7 @@ public final class DirectoryMetadata {
         try {
             clean = readLong(file, FileKind.STOP_MARKER) != null;
         } catch (DamagedFileException e) {
-            LOGGER.warn("the last stop does not count as clean: {}", e.getMessage());
+            LOGGER.warn("treating the last shutdown as unclean: {}", e.getMessage());
             clean = false;
         }
         store.delete(file);
@@ -256,7 +254,7 @@ public final class DirectoryMetadata {
     private static void put(ByteBuffer target, String text) {
         byte[] bytes = text.getBytes(StandardCharsets.UTF_8);
         if (bytes.length > Short.MAX_VALUE) {
-            throw new IllegalArgumentException("a name of " + bytes.length + " bytes");
+            throw new IllegalArgumentException("a name of " + bytes.length + " bytes is too long");
         }
         target.putShort((short) bytes.length).put(bytes);
     }

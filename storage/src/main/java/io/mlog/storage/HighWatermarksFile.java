@@ -1,5 +1,6 @@
 package io.mlog.storage;
 
+import io.mlog.model.Plural;
 import java.nio.ByteBuffer;
 import java.util.LinkedHashMap;
 import java.util.Map;
@@ -39,13 +40,15 @@ public final class HighWatermarksFile {
         for (int i = 0; i < count; i++) {
             PartitionName name = PartitionName.take(body);
             if (body.remaining() < Long.BYTES) {
-                throw new IllegalArgumentException("entry " + i + " of " + count + " is cut");
+                throw new IllegalArgumentException("entry " + i + " of " + count + " is truncated");
             }
             highWatermarks.put(name, body.getLong());
         }
         if (count < 0 || body.hasRemaining()) {
             throw new IllegalArgumentException(
-                    count + " entries leave " + body.remaining() + " bytes");
+                    Plural.of(body.remaining(), "unexpected byte")
+                            + " after "
+                            + Plural.of(count, "entry", "entries"));
         }
         return highWatermarks;
     }

@@ -97,7 +97,7 @@ final class LogOpener {
             return true;
         } catch (IOException e) {
             LOGGER.warn(
-                    "something did not reach the disk; the files say whose it was: {}",
+                    "syncing the file system failed; syncing each file to find the affected partitions: {}",
                     e.toString());
             return false;
         }
@@ -124,7 +124,7 @@ final class LogOpener {
         FoundPartition partition = found.wanted.partition();
         if (!partition.isInPlace()) {
             throw new IOException(
-                    "it holds partition %s: stop the broker and give the directory that name"
+                    "it contains partition %s: stop the broker and rename the directory to match"
                             .formatted(partition.topicPartition()));
         }
         PartitionName name = new PartitionName(partition.topicPartition(), partition.topicId());

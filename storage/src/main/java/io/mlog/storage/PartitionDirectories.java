@@ -116,7 +116,7 @@ public final class PartitionDirectories {
                 PartitionName name = readName(store, path.resolve(METADATA), path);
                 sound.put(path, new FoundPartition(name.topicPartition(), name.topicId(), path));
             } catch (IOException e) {
-                LOGGER.trace("{} needs a closer look: {}", path, e.toString());
+                LOGGER.trace("{} needs a full check: {}", path, e.toString());
             }
         }
         return sound;
@@ -145,7 +145,7 @@ public final class PartitionDirectories {
             return true;
         }
         LOGGER.warn(
-                "{} holds a copy of partition {}, which is in {}: it is left alone",
+                "ignoring {}: it is a duplicate of partition {}, which is stored in {}",
                 found.directory(),
                 found.topicPartition(),
                 own);
@@ -163,7 +163,9 @@ public final class PartitionDirectories {
         } catch (DamagedFileException e) {
             Optional<PartitionName> name = restore(directory, topicIds, String.valueOf(e.damage()));
             if (name.isEmpty()) {
-                LOGGER.warn("{}; removed, since no checkpoint has the topic's id", e.damage());
+                LOGGER.warn(
+                        "{}; deleting the file, because no checkpoint has the topic id needed to rebuild it",
+                        e.damage());
                 store.delete(file);
             }
             return name;
@@ -188,9 +190,9 @@ public final class PartitionDirectories {
         PartitionName name = new PartitionName(partition, id);
         try {
             writeName(directory, name);
-            LOGGER.warn("{}; written anew, the checkpoints have topic id {}", finding, id);
+            LOGGER.warn("{}; rebuilt with topic id {} from the checkpoints", finding, id);
         } catch (IOException e) {
-            LOGGER.warn("{}; it is not written anew: {}", finding, FileFailure.reason(e));
+            LOGGER.warn("{}; the file cannot be rebuilt: {}", finding, FileFailure.reason(e));
         }
         return Optional.of(name);
     }
@@ -224,7 +226,10 @@ public final class PartitionDirectories {
         PartitionName name = readName(store, file);
         if (!directory.endsWith(name.topicPartition().toString())) {
             throw CheckedFile.damaged(
-                    file, 16, "the partition of its directory", name.topicPartition());
+                    file,
+                    16,
+                    "the partition that matches the directory name",
+                    name.topicPartition());
         }
         return name;
     }
@@ -234,7 +239,7 @@ public final class PartitionDirectories {
         try {
             return PartitionName.take(body);
         } catch (IllegalArgumentException e) {
-            throw CheckedFile.damaged(file, 16, "a partition's name", e);
+            throw CheckedFile.damaged(file, 16, "a partition name", e);
         }
     }
 
@@ -243,7 +248,7 @@ public final class PartitionDirectories {
         Path directory = root.resolve(partition.toString());
         if (isPartition(directory)) {
             throw new IOException(
-                    directory + " exists already: it must be opened or set aside, not created");
+                    directory + " already exists: it must be opened or moved aside, not created");
         }
         return directory;
     }

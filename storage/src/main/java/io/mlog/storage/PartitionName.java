@@ -1,5 +1,6 @@
 package io.mlog.storage;
 
+import io.mlog.model.Plural;
 import io.mlog.model.TopicId;
 import io.mlog.model.TopicPartition;
 import java.nio.ByteBuffer;
@@ -37,14 +38,18 @@ public record PartitionName(TopicPartition topicPartition, TopicId topicId) {
     public static PartitionName take(ByteBuffer source) {
         if (source.remaining() < FIXED_BYTES) {
             throw new IllegalArgumentException(
-                    "a partition's name needs 22 bytes, there are " + source.remaining());
+                    "a partition name needs 22 bytes, found " + source.remaining());
         }
         TopicId id = new TopicId(source.getLong(), source.getLong());
         int partition = source.getInt();
         int length = source.getShort();
         if (length < 1 || length > source.remaining()) {
             throw new IllegalArgumentException(
-                    "a topic name of " + length + " bytes in " + source.remaining());
+                    "the topic name has length "
+                            + length
+                            + ", with only "
+                            + Plural.of(source.remaining(), "byte")
+                            + " remaining");
         }
         byte[] topic = new byte[length];
         source.get(topic);

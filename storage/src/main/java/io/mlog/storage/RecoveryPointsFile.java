@@ -1,5 +1,6 @@
 package io.mlog.storage;
 
+import io.mlog.model.Plural;
 import io.mlog.storage.recovery.LogPosition;
 import io.mlog.storage.recovery.RecoveryPoint;
 import java.nio.ByteBuffer;
@@ -49,14 +50,16 @@ public final class RecoveryPointsFile {
         for (int i = 0; i < count; i++) {
             PartitionName name = PartitionName.take(body);
             if (body.remaining() < POINT_BYTES) {
-                throw new IllegalArgumentException("entry " + i + " of " + count + " is cut");
+                throw new IllegalArgumentException("entry " + i + " of " + count + " is truncated");
             }
             LogPosition durable = new LogPosition(body.getLong(), body.getInt(), body.getLong());
             points.put(name, new RecoveryPoint(name.topicId(), durable, body.getLong()));
         }
         if (count < 0 || body.hasRemaining()) {
             throw new IllegalArgumentException(
-                    count + " entries leave " + body.remaining() + " bytes");
+                    Plural.of(body.remaining(), "unexpected byte")
+                            + " after "
+                            + Plural.of(count, "entry", "entries"));
         }
         return points;
     }

@@ -145,7 +145,7 @@ class DamagedMarksTest {
         store.delete(ROOT.resolve("identity"));
         store.delete(ROOT.resolve("identity.copy"));
         assertThatThrownBy(() -> openAt(3))
-                .hasMessageContaining("holds partitions but no file identity");
+                .hasMessageContaining("contains partitions, but the file identity is missing");
         try (DataDirectory directory =
                 DataDirectory.open(
                         store,

@@ -51,7 +51,7 @@ class DataDirectoryTest {
             assertThatThrownBy(() -> openAt(2))
                     .isInstanceOf(IOException.class)
                     .hasMessageContaining("/srv/mlog is in use by another broker")
-                    .hasMessageContaining("stop that one or name another directory");
+                    .hasMessageContaining("stop that broker or choose another --data-dir");
             create(first, "orders", 1).flush();
         }
         openAt(3).close();
@@ -65,7 +65,7 @@ class DataDirectoryTest {
         assertThatThrownBy(() -> openAt(2))
                 .isInstanceOf(IOException.class)
                 .hasMessageContaining("/srv/mlog cannot be written (the disk is gone")
-                .hasMessageContaining("see to its disk and permissions")
+                .hasMessageContaining("check its disk and permissions")
                 .hasMessageNotContaining("in use");
     }
 
@@ -140,7 +140,7 @@ class DataDirectoryTest {
 
         assertThatThrownBy(() -> openAt(2))
                 .isInstanceOf(IOException.class)
-                .hasMessageContaining("has format 7, this mlog knows 1");
+                .hasMessageContaining("has format 7, but this version of mlog supports format 1");
         assertThat(store.lock(ROOT.resolve(".lock"))).isNotNull();
     }
 
@@ -153,7 +153,7 @@ class DataDirectoryTest {
         store.delete(ROOT.resolve("identity.copy"));
 
         assertThatThrownBy(() -> openAt(2))
-                .hasMessageContaining("holds partitions but no file identity");
+                .hasMessageContaining("contains partitions, but the file identity is missing");
     }
 
     @Test

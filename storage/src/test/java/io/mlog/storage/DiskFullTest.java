@@ -162,7 +162,7 @@ class DiskFullTest {
                     .isInstanceOfSatisfying(
                             MlogException.class,
                             e -> assertThat(e.code()).isEqualTo(ErrorCode.STORAGE_ERROR));
-            assertThat(disk.log.offlineReason().orElseThrow()).contains("failed write");
+            assertThat(disk.log.offlineReason().orElseThrow()).contains("a write failed");
             disk.faults().failWrites(path -> false, 0);
             disk.crash(Crash.PROCESS);
             assertThat(disk.readAll()).isEqualTo(Disk.expected(0, 2));

@@ -112,8 +112,8 @@ class OddDirectoriesTest {
                             failed ->
                                     assertThat(failed.reason())
                                             .contains("/srv/mlog/bills-0")
-                                            .contains("it holds partition orders-0")
-                                            .contains("give the directory that name"));
+                                            .contains("it contains partition orders-0")
+                                            .contains("rename the directory to match"));
             assertThat(opened.getLast()).isInstanceOf(OpenedLog.Ready.class);
         }
     }

@@ -105,7 +105,7 @@ public final class GossipMembership implements Membership {
     static String reason(Throwable failure) {
         for (Throwable cause = failure; cause != null; cause = cause.getCause()) {
             if (cause instanceof UnknownHostException) {
-                return "this machine cannot resolve its own name (%s): add that name to /etc/hosts"
+                return "this machine cannot resolve its own host name (%s): add that name to /etc/hosts"
                         .formatted(cause.getMessage());
             }
         }
@@ -158,7 +158,7 @@ public final class GossipMembership implements Membership {
     public synchronized void updateClusterId(String clusterId) {
         if (!self.clusterId().isEmpty() && !self.clusterId().equals(clusterId)) {
             throw new IllegalStateException(
-                    "node %s is of cluster %s and cannot become one of %s"
+                    "node %s belongs to cluster %s and cannot join cluster %s"
                             .formatted(self.nodeId(), self.clusterId(), clusterId));
         }
         describe(self.withClusterId(clusterId));

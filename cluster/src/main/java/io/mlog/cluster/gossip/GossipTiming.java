@@ -28,7 +28,7 @@ public record GossipTiming(
                 || syncIntervalMs < 1
                 || tagsTimeoutMs < 1) {
             throw new IllegalArgumentException(
-                    "every time is 1 ms or more, and a ping of %d ms must be answered before the next one %d ms later"
+                    "all gossip intervals must be at least 1 ms, and the ping timeout of %d ms must be shorter than the ping interval of %d ms"
                             .formatted(pingTimeoutMs, pingIntervalMs));
         }
     }

@@ -227,14 +227,14 @@ final class JoinTask implements AutoCloseable {
         if (schedule.isPeer(address) && schedule.failures(address) >= FAILURES_BEFORE_A_LINE) {
             complaints.warn(
                     address.toString(),
-                    "no answer from peer %s: %s; trying again".formatted(address, words(cause)));
+                    "no response from peer %s: %s; retrying".formatted(address, words(cause)));
         }
     }
 
     private void complainOfSilence(HostPort address) {
         complaints.warn(
                 address.toString(),
-                "peer %s takes our gossip and no answer arrives: can it reach us at %s (--advertise-addr)? Trying again"
+                "peer %s accepts gossip from this node, but no response arrives: check that the peer can reach %s (--advertise-addr); retrying"
                         .formatted(address, self.get().gossipAddress()));
     }
 
@@ -271,8 +271,8 @@ final class JoinTask implements AutoCloseable {
     private static String words(Throwable cause) {
         String message = cause.getMessage();
         return switch (cause) {
-            case UnknownHostException unknown -> "the host is not known";
-            case EOFException end -> "it closed the connection";
+            case UnknownHostException unknown -> "unknown host";
+            case EOFException end -> "the peer closed the connection";
             case IOException failed when message != null -> message;
             default -> cause.toString();
         };

@@ -80,7 +80,7 @@ final class MemberRegistry implements AutoCloseable {
                 tell(table.present(member).stream().toList());
             } catch (IOException e) {
                 LOG.warn(
-                        "gossip of {} at {} is ignored: {}",
+                        "ignoring gossip from {} at {}: {}",
                         boot.id(),
                         boot.address(),
                         e.getMessage());
@@ -116,7 +116,7 @@ final class MemberRegistry implements AutoCloseable {
         owner.shutdownNow();
         try {
             if (!owner.awaitTermination(END_MS, TimeUnit.MILLISECONDS)) {
-                LOG.warn("a listener of gossip has not returned within {} ms", END_MS);
+                LOG.warn("a gossip listener did not return within {} ms", END_MS);
             }
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
@@ -134,7 +134,7 @@ final class MemberRegistry implements AutoCloseable {
                 .filter(rival -> !before.rivals().contains(rival))
                 .forEach(rival ->
                         LOG.warn(
-                                "another process at {} has the node id {} too, on data directory {}",
+                                "another process at {} also uses node id {}, with data directory id {}",
                                 rival.gossipAddress(),
                                 rival.nodeId(),
                                 rival.directoryId()));
@@ -142,7 +142,7 @@ final class MemberRegistry implements AutoCloseable {
             try {
                 listener.accept(event);
             } catch (RuntimeException e) {
-                LOG.error("a listener of gossip failed at {}", event, e);
+                LOG.error("a gossip listener failed on event {}", event, e);
             }
         }
     }

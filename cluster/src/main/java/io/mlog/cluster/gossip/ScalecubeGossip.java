@@ -69,7 +69,7 @@ final class ScalecubeGossip {
     CompletableFuture<Void> describe(byte[] tags) {
         CompletableFuture<Void> spread = cluster.updateMetadata(tags).toFuture();
         spread.exceptionally(e -> {
-            LOG.debug("tags were not spread", e);
+            LOG.debug("gossip tags could not be sent", e);
             return null;
         });
         return spread;
@@ -118,7 +118,7 @@ final class ScalecubeGossip {
     private static final class Tags implements MetadataCodec {
         @Override
         public Object deserialize(ByteBuffer buffer) {
-            throw new IllegalStateException("tags are read by us");
+            throw new IllegalStateException("the gossip library must not decode tags");
         }
 
         @Override
@@ -131,12 +131,12 @@ final class ScalecubeGossip {
     private static final class NoCodec implements MessageCodec {
         @Override
         public Message deserialize(InputStream in) {
-            throw new IllegalStateException("messages are read by our transport");
+            throw new IllegalStateException("the gossip library must not decode messages");
         }
 
         @Override
         public void serialize(Message message, OutputStream out) {
-            throw new IllegalStateException("messages are written by our transport");
+            throw new IllegalStateException("the gossip library must not encode messages");
         }
     }
 }

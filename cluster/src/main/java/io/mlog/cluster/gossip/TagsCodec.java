@@ -3,6 +3,7 @@ package io.mlog.cluster.gossip;
 import io.mlog.cluster.gossip.wire.BootIdentity;
 import io.mlog.core.membership.Member;
 import io.mlog.model.HostPort;
+import io.mlog.model.Plural;
 import java.io.ByteArrayInputStream;
 import java.io.ByteArrayOutputStream;
 import java.io.DataInputStream;
@@ -59,7 +60,7 @@ final class TagsCodec {
         try {
             int version = in.readUnsignedByte();
             if (version != VERSION) {
-                throw new IOException("tags of version " + version);
+                throw new IOException("unsupported gossip tag version " + version);
             }
             member =
                     new Member(
@@ -73,11 +74,12 @@ final class TagsCodec {
                             readText(in),
                             readText(in));
         } catch (IllegalArgumentException e) {
-            throw new IOException("tags that are no member's", e);
+            throw new IOException("the gossip tags do not describe a valid member", e);
         }
         if (!member.id().equals(boot.id()) || !member.gossipAddress().equals(boot.address())) {
             throw new IOException(
-                    "tags of %s at %s".formatted(member.id(), member.gossipAddress()));
+                    "the gossip tags belong to another member, %s at %s"
+                            .formatted(member.id(), member.gossipAddress()));
         }
         return member;
     }
@@ -94,7 +96,9 @@ final class TagsCodec {
     private static void writeText(DataOutputStream out, String text) throws IOException {
         if (!TEXT.matcher(text).matches()) {
             throw new IllegalArgumentException(
-                    "'" + text + "' cannot be told by gossip: up to 255 visible characters can");
+                    "'"
+                            + text
+                            + "' cannot be sent by gossip: the limit is 255 printable characters");
         }
         out.writeUTF(text);
     }
@@ -102,7 +106,10 @@ final class TagsCodec {
     private static String readText(DataInputStream in) throws IOException {
         String text = in.readUTF();
         if (!TEXT.matcher(text).matches()) {
-            throw new IOException("a text of " + text.length() + " characters, or invisible ones");
+            throw new IOException(
+                    "a string of "
+                            + Plural.of(text.length(), "character")
+                            + " is too long or has unprintable characters");
         }
         return text;
     }

@@ -55,7 +55,8 @@ public final class AesGcmSealing implements FrameCipher {
         try {
             return new AesGcmSealing(KDF.getInstance("HKDF-SHA256").deriveKey("AES", derivation));
         } catch (GeneralSecurityException e) {
-            throw new IllegalStateException("this Java has no AES-GCM or no HKDF", e);
+            throw new IllegalStateException(
+                    "this Java runtime does not support AES-GCM or HKDF", e);
         }
     }
 
@@ -65,7 +66,7 @@ public final class AesGcmSealing implements FrameCipher {
             cipher.init(Cipher.ENCRYPT_MODE, key, nextNonce());
             return cipher.doFinal(message);
         } catch (GeneralSecurityException e) {
-            throw new IllegalStateException("a message could not be sealed", e);
+            throw new IllegalStateException("a message could not be encrypted", e);
         }
     }
 

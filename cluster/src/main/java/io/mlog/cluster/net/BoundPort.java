@@ -41,7 +41,7 @@ public final class BoundPort implements AutoCloseable {
             host = InetAddress.getByName(wanted.host());
         } catch (IOException e) {
             throw new IOException(
-                    "%s %s: the host is not known; give a name or address of this machine"
+                    "%s %s: unknown host; use a host name or address of this machine"
                             .formatted(flag, wanted),
                     e);
         }
@@ -54,10 +54,9 @@ public final class BoundPort implements AutoCloseable {
             socket.close();
             throw new IOException(
                     e instanceof BindException && isBusy(e)
-                            ? "%s %s: the port is in use; stop what uses it or choose another, such as make run ARGS='%s %s:PORT'"
+                            ? "%s %s: the port is in use; stop the process that uses it, or choose another port with %s %s:PORT"
                                     .formatted(flag, wanted, flag, wanted.host())
-                            : "%s %s cannot be listened on: %s"
-                                    .formatted(flag, wanted, e.getMessage()),
+                            : "cannot listen on %s %s: %s".formatted(flag, wanted, e.getMessage()),
                     e);
         }
     }

@@ -27,7 +27,7 @@ public final class ClusterKey {
     public static ClusterKey of(String text) {
         if (!FORM.matcher(text).matches()) {
             throw new IllegalArgumentException(
-                    "a cluster key has 22 to 256 visible characters and no comma");
+                    "a cluster key must have 22 to 256 printable characters and no comma");
         }
         return new ClusterKey(text.getBytes(StandardCharsets.US_ASCII));
     }

@@ -1,5 +1,6 @@
 package io.mlog.cluster.net;
 
+import io.mlog.model.Plural;
 import java.util.HashMap;
 import java.util.Map;
 import java.util.concurrent.TimeUnit;
@@ -53,7 +54,8 @@ public final class RateLimitedLog {
         bySubject.put(key, new Window(now));
         return window == null || window.suppressed == 0
                 ? line
-                : "%s (and %d more since it was last said)".formatted(line, window.suppressed);
+                : "%s (%s suppressed)"
+                        .formatted(line, Plural.of(window.suppressed, "similar message"));
     }
 
     private static final class Window {

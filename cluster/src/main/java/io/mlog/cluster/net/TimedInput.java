@@ -11,7 +11,7 @@ import java.util.concurrent.TimeUnit;
  * Used only by the reading thread.
  */
 public final class TimedInput extends InputStream {
-    private static final String TOO_LATE = "it said nothing in time";
+    private static final String TOO_LATE = "the peer sent no data before the timeout";
 
     private final Socket socket;
     private final InputStream in;

@@ -64,9 +64,10 @@ final class AdmissionQueue {
             try {
                 check(next);
             } catch (RuntimeException bug) {
-                LOG.error("a metadata change could not be checked", bug);
+                LOG.error("a metadata change could not be validated", bug);
                 next.proposal.refused(
-                        ErrorCode.UNKNOWN_SERVER_ERROR, "the change could not be checked: " + bug);
+                        ErrorCode.UNKNOWN_SERVER_ERROR,
+                        "the change could not be validated: " + bug);
             }
         }
     }

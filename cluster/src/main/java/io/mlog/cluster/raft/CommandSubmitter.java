@@ -81,7 +81,7 @@ final class CommandSubmitter {
             count.decrementAndGet();
             submission.fail(
                     ErrorCode.NOT_READY,
-                    "%d changes of metadata wait already, which is the most; try again"
+                    "too many metadata changes are pending (the limit is %d); try again"
                             .formatted(most));
             return submission;
         }
@@ -110,7 +110,7 @@ final class CommandSubmitter {
                 return true;
             }
             // Too late to be told that it was lost.
-            submission.untaken(callId, "its leader was replaced");
+            submission.untaken(callId, "the controller changed");
         }
         byCall.remove(callId);
         return false;

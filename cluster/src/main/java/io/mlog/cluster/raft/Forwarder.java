@@ -145,7 +145,7 @@ final class Forwarder {
             leaders.forget(leader);
             giveBack(batch, "%s cannot be reached: %s".formatted(leader.peer(), e.getMessage()));
         } catch (IOException e) {
-            LOG.debug("commands handed to {} were not answered", leader.peer(), e);
+            LOG.debug("no response to the commands forwarded to {}", leader.peer(), e);
             // A node that is not a member yet learns of another leader only by asking again.
             leaders.forget(leader);
             sendAgain(batch, forwarded);
@@ -166,7 +166,7 @@ final class Forwarder {
                 }
                 return;
             } catch (IOException e) {
-                LOG.debug("commands sent again to {} were not answered", leader.peer(), e);
+                LOG.debug("no response to the commands resent to {}", leader.peer(), e);
             } catch (InterruptedException e) {
                 Thread.currentThread().interrupt();
                 return;
@@ -192,17 +192,20 @@ final class Forwarder {
             case QuorumReply.Leads leads -> {
                 leaders.forget(leader);
                 leaders.learn(leads);
-                giveBack(batch, leader.peer() + " does not lead the metadata");
+                giveBack(batch, leader.peer() + " is not the controller");
             }
             case QuorumReply.TryLater(String reason) -> giveBack(batch, reason);
             case QuorumReply.Outcomes others ->
                     LOG.warn(
-                            "{} answered {} commands with {} outcomes",
+                            "the response from {} has the wrong number of results: expected {}, found {}",
                             leader.peer(),
                             batch.size(),
                             others.outcomes().size());
             case QuorumReply.Committed _, QuorumReply.Known _ ->
-                    LOG.warn("{} answered commands with {}", leader.peer(), reply);
+                    LOG.warn(
+                            "unexpected response from {} to forwarded commands: {}",
+                            leader.peer(),
+                            reply);
         }
     }
 
@@ -238,7 +241,7 @@ final class Forwarder {
         try {
             result = ResultCodec.decode(bytes);
         } catch (MetadataFormatException e) {
-            LOG.warn("{} told a result that cannot be read: {}", leader.peer(), e.getMessage());
+            LOG.warn("{} returned an unreadable result: {}", leader.peer(), e.getMessage());
             return;
         }
         CompletableFuture<Long> reached = applied.reached(index);

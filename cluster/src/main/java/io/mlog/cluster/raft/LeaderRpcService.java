@@ -54,7 +54,7 @@ final class LeaderRpcService implements LeaderService {
             return leaders.tell();
         }
         if (!info.isLeaderReady()) {
-            return new QuorumReply.TryLater(server.id() + " has just become leader");
+            return new QuorumReply.TryLater(server.id() + " has only just become the controller");
         }
         ClientId client = ClientId.valueOf(commands.client());
         List<Proposal> proposed = new ArrayList<>(commands.commands().size());
@@ -90,7 +90,8 @@ final class LeaderRpcService implements LeaderService {
         } catch (ExecutionException e) {
             return leaders.tell();
         } catch (TimeoutException e) {
-            return new QuorumReply.TryLater("no majority confirmed that " + server.id() + " leads");
+            return new QuorumReply.TryLater(
+                    "no majority confirmed that " + server.id() + " is the controller");
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
             return new QuorumReply.TryLater(server.id() + " is stopping");
@@ -121,7 +122,7 @@ final class LeaderRpcService implements LeaderService {
             if (outcome instanceof CommandOutcome.Applied(long index, var result)) {
                 bytes += result.size();
                 if (bytes > MOST_RESULT_BYTES) {
-                    outcome = new CommandOutcome.Unknown("the results are too large to tell");
+                    outcome = new CommandOutcome.Unknown("the results are too large to return");
                 }
             }
             outcomes.add(outcome);
@@ -137,7 +138,7 @@ final class LeaderRpcService implements LeaderService {
             return new CommandOutcome.Unknown("not committed in time");
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
-            return new CommandOutcome.Unknown("the leader is stopping");
+            return new CommandOutcome.Unknown("the controller is stopping");
         }
     }
 

@@ -71,7 +71,7 @@ final class LeaderWatch {
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
         } catch (IOException | RuntimeException e) {
-            LOG.debug("standing for election in place of {} failed", leader, e);
+            LOG.debug("starting an election to replace {} failed", leader, e);
         } finally {
             watching.set(false);
         }
@@ -94,7 +94,7 @@ final class LeaderWatch {
         long term = server.info().getCurrentTerm();
         long ahead = voters.subList(0, place).stream().filter(peer -> !lines.refuses(peer)).count();
         if (isQuietFor(ahead * STAGGER_MS, leader, term)) {
-            LOG.info("the metadata leader {} is gone, standing for election", leader);
+            LOG.info("controller {} is offline; starting an election", leader);
             stand(leader, term);
         }
     }

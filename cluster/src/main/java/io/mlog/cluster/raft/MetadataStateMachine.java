@@ -157,7 +157,7 @@ final class MetadataStateMachine extends BaseStateMachine {
             throws IOException {
         if (transaction.getStateMachineContext() instanceof Proposal proposal
                 && !proposal.append(events.term())) {
-            throw new StateMachineException("the leadership has changed meanwhile", false);
+            throw new StateMachineException("the controller has changed", false);
         }
         return transaction;
     }

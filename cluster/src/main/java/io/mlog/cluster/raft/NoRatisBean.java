@@ -32,7 +32,7 @@ final class NoRatisBean {
             registered.setAccessible(true);
             registered.set(bean.get(division), name);
         } catch (ReflectiveOperationException e) {
-            throw new IllegalStateException("this is not the Ratis that mlog was built for", e);
+            throw new IllegalStateException("incompatible version of Apache Ratis", e);
         }
     }
 }

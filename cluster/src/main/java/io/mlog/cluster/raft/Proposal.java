@@ -36,7 +36,8 @@ final class Proposal {
     static Proposal cameBefore() {
         Proposal again = new Proposal(0);
         again.settled.complete(
-                new Settled.Otherwise(new CommandOutcome.Unknown("the command came before")));
+                new Settled.Otherwise(
+                        new CommandOutcome.Unknown("the command was already received")));
         return again;
     }
 

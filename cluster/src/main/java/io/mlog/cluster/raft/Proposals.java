@@ -105,7 +105,7 @@ final class Proposals {
     }
 
     private String tooMany() {
-        return "%d changes of metadata wait already, which is the most; try again".formatted(most);
+        return "too many metadata changes are pending (the limit is %d); try again".formatted(most);
     }
 
     private void handOver(ClientInvocationId id, ByteString command, Proposal proposal) {
@@ -128,9 +128,9 @@ final class Proposals {
         }
         NotLeaderException elsewhere = reply == null ? null : reply.getNotLeaderException();
         if (elsewhere != null) {
-            proposal.failed("this node does not lead the metadata");
+            proposal.failed("this broker is not the controller");
         } else if (reply != null && reply.getLeaderNotReadyException() != null) {
-            proposal.failed("this node has just become leader of the metadata");
+            proposal.failed("this broker has only just become the controller");
         } else {
             notTaken(proposal, reply == null ? failure : reply.getException());
         }
@@ -139,11 +139,11 @@ final class Proposals {
     private void notTaken(Proposal proposal, @Nullable Throwable cause) {
         Throwable failure = logFailure;
         if (failure == null) {
-            proposal.failed("the metadata log did not take the change: " + RatisErrors.root(cause));
+            proposal.failed("the metadata log rejected the change: " + RatisErrors.root(cause));
         } else if (proposal.isAppended()) {
             proposal.refused(
                     ErrorCode.REQUEST_TIMED_OUT,
-                    "the change may still happen later, but now " + RatisErrors.sentence(failure));
+                    "the change may still be applied later, but " + RatisErrors.sentence(failure));
         } else {
             proposal.refused(RatisErrors.code(failure), RatisErrors.sentence(failure));
         }

@@ -24,7 +24,7 @@ final class QuorumCheck {
         private static final long serialVersionUID = 1L;
 
         NotLeadingException() {
-            super("this node does not lead the metadata", null, false, false);
+            super("this broker is not the controller", null, false, false);
         }
     }
 

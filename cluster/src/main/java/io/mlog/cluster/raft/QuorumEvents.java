@@ -111,7 +111,7 @@ final class QuorumEvents {
         try {
             thread.execute(task);
         } catch (RejectedExecutionException e) {
-            LOG.debug("not told any more, since the log is closed");
+            LOG.debug("event dropped because the metadata log is closed");
         }
     }
 }

@@ -34,8 +34,8 @@ final class RatisErrors {
                 .formatted(
                         root(cause),
                         isDiskFull(cause)
-                                ? "free some space; changes of metadata resume by themselves"
-                                : "check the disk and restart this node");
+                                ? "free disk space; metadata changes resume automatically"
+                                : "check the disk and restart this broker");
     }
 
     static ErrorCode code(Throwable cause) {

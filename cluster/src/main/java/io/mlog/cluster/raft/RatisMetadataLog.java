@@ -199,12 +199,14 @@ public final class RatisMetadataLog implements ReopeningMetadataLog.MetadataLogI
         if (bytes.size() > RatisProperties.MAX_COMMAND_BYTES) {
             submission.fail(
                     ErrorCode.INVALID_REQUEST,
-                    "the change takes %d bytes of metadata, at most %d fit; make it in smaller steps"
+                    "the metadata change is %d bytes, and the limit is %d; split it into smaller requests"
                             .formatted(bytes.size(), RatisProperties.MAX_COMMAND_BYTES));
         } else if (closing.get() || removed.isDone()) {
             submission.fail(
                     ErrorCode.NOT_READY,
-                    removed.isDone() ? "this node was removed" : "this node is stopping");
+                    removed.isDone()
+                            ? "this broker was removed from the cluster"
+                            : "this broker is stopping");
         } else if (failure.isPresent()) {
             submission.fail(RatisErrors.code(failure.get()), RatisErrors.sentence(failure.get()));
         } else if (!submission.isDone()) {
@@ -289,7 +291,8 @@ public final class RatisMetadataLog implements ReopeningMetadataLog.MetadataLogI
         }
         handOver();
         closeAll();
-        commands.failAll(ErrorCode.NOT_READY, "this node stopped; the change may still happen");
+        commands.failAll(
+                ErrorCode.NOT_READY, "this broker stopped; the change may still be applied");
     }
 
     private void startServer() throws IOException {
@@ -320,7 +323,10 @@ public final class RatisMetadataLog implements ReopeningMetadataLog.MetadataLogI
         try {
             quorum.transferLeadership(successor.get()).get(HAND_OVER_MS, TimeUnit.MILLISECONDS);
         } catch (ExecutionException | TimeoutException e) {
-            LOG.info("the leadership was not handed over to {}: {}", successor.get(), e.toString());
+            LOG.info(
+                    "the controller role was not transferred to {}: {}",
+                    successor.get(),
+                    e.toString());
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
         }
@@ -334,7 +340,7 @@ public final class RatisMetadataLog implements ReopeningMetadataLog.MetadataLogI
         commands.close();
         barriers.close();
         lines.close();
-        proposals.close("this node is stopping");
+        proposals.close("this broker is stopping");
         events.close();
         try {
             port.close();
@@ -473,14 +479,14 @@ public final class RatisMetadataLog implements ReopeningMetadataLog.MetadataLogI
         @Override
         public void broken(Throwable cause) {
             commands.failAll(
-                    ErrorCode.UNKNOWN_SERVER_ERROR, "the metadata of this node has failed");
+                    ErrorCode.UNKNOWN_SERVER_ERROR, "the metadata log of this broker has failed");
             tellFatal(cause);
         }
 
         @Override
         public void removed() {
             removed.complete(null);
-            commands.failAll(ErrorCode.NOT_READY, "this node was removed from the cluster");
+            commands.failAll(ErrorCode.NOT_READY, "this broker was removed from the cluster");
             events.removed();
         }
 
@@ -501,7 +507,7 @@ public final class RatisMetadataLog implements ReopeningMetadataLog.MetadataLogI
             if (!closing.get()) {
                 tellFatal(
                         new IllegalStateException(
-                                "the metadata log in %s was closed, though nobody asked for it"
+                                "the metadata log in %s was closed unexpectedly"
                                         .formatted(settings.directory())));
             }
         }

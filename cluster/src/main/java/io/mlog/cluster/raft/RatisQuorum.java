@@ -97,8 +97,7 @@ final class RatisQuorum {
             return CompletableFuture.failedFuture(refusal.get());
         }
         if (!changing.compareAndSet(false, true)) {
-            return CompletableFuture.failedFuture(
-                    refuse("another change of the quorum is under way"));
+            return CompletableFuture.failedFuture(refuse("another quorum change is in progress"));
         }
         return send(arguments(change))
                 .orTimeout(CHANGE_MS, TimeUnit.MILLISECONDS)
@@ -113,7 +112,7 @@ final class RatisQuorum {
             return CompletableFuture.failedFuture(notLeading());
         }
         if (present.member(to).filter(QuorumMember::voter).isEmpty()) {
-            return CompletableFuture.failedFuture(refuse(to + " is no voter"));
+            return CompletableFuture.failedFuture(refuse(to + " is not a voter"));
         }
         try {
             return server.transferLeadership(RaftIds.of(to), TRANSFER_MS)
@@ -160,7 +159,7 @@ final class RatisQuorum {
             return Optional.of(notLeading());
         }
         if (!actual.hasMembersOf(present)) {
-            return Optional.of(refuse("the members of the quorum have changed meanwhile"));
+            return Optional.of(refuse("the quorum members have changed in the meantime"));
         }
         return change.misfit(actual).map(RatisQuorum::refuse);
     }
@@ -245,19 +244,18 @@ final class RatisQuorum {
         if (cause instanceof ReconfigurationTimeoutException) {
             return new MlogException(
                     ErrorCode.REQUEST_TIMED_OUT,
-                    "the peer to be added does not answer or does not catch up");
+                    "the peer to be added is not responding or not catching up");
         }
         if (cause instanceof NotLeaderException || cause instanceof TimeoutException) {
             return new MlogException(
                     ErrorCode.REQUEST_TIMED_OUT,
-                    "the leadership was lost or no majority agreed in time; the change may still happen");
+                    "the controller changed or no majority agreed in time; the change may still be applied");
         }
-        return new MlogException(
-                ErrorCode.REQUEST_TIMED_OUT, "the quorum was not changed as asked: " + why);
+        return new MlogException(ErrorCode.REQUEST_TIMED_OUT, "the quorum change failed: " + why);
     }
 
     private static MlogException notLeading() {
-        return new MlogException(ErrorCode.NOT_CONTROLLER, "this node does not lead the metadata");
+        return new MlogException(ErrorCode.NOT_CONTROLLER, "this broker is not the controller");
     }
 
     private static MlogException refuse(String why) {

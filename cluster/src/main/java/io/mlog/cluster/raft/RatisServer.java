@@ -99,8 +99,7 @@ final class RatisServer {
         try {
             if (!closer.join(Duration.ofMillis(MOST_CLOSE_MS))) {
                 LOG.warn(
-                        "the metadata log in {} was not closed within {} ms; what it acknowledged"
-                                + " is on disk",
+                        "the metadata log in {} was not closed within {} ms; all acknowledged changes are on disk",
                         settings.directory(),
                         MOST_CLOSE_MS);
                 closer.interrupt();

@@ -60,8 +60,8 @@ final class ReadBarriers {
                         new MlogException(
                                 ErrorCode.NOT_READY,
                                 closed
-                                        ? "this node is stopping"
-                                        : "%d callers wait already for this node to catch up"
+                                        ? "this broker is stopping"
+                                        : "too many requests are waiting for this broker to catch up with the metadata (the limit is %d)"
                                                 .formatted(most)));
             }
             waiting++;
@@ -173,12 +173,11 @@ final class ReadBarriers {
                         code,
                         switch (code) {
                             case NOT_CONTROLLER ->
-                                    "no leader of the metadata was found within %d ms"
-                                            .formatted(timeoutMs);
+                                    "no controller was found within %d ms".formatted(timeoutMs);
                             case REQUEST_TIMED_OUT ->
-                                    "this node did not catch up with the metadata within %d ms"
+                                    "this broker did not catch up with the metadata within %d ms"
                                             .formatted(timeoutMs);
-                            default -> "this node is stopping";
+                            default -> "this broker is stopping";
                         }));
     }
 }

@@ -256,7 +256,7 @@ public final class ReopeningMetadataLog implements MetadataLog, MetadataQuorum {
             } catch (IOException e) {
                 if (System.nanoTime() - saidNanos >= SAY_EVERY_NANOS) {
                     saidNanos = System.nanoTime();
-                    LOG.error("there is space again, and yet {}", e.getMessage(), e);
+                    LOG.error("disk space is available again, but {}", e.getMessage(), e);
                 }
             }
         }
@@ -290,7 +290,7 @@ public final class ReopeningMetadataLog implements MetadataLog, MetadataQuorum {
             next.close();
             return;
         }
-        LOG.info("there is space again: the metadata log goes on");
+        LOG.info("disk space is available again: the metadata log has resumed");
         listeners.forEach(listener -> listener.listenTo(next));
         watch(next);
     }

@@ -45,7 +45,7 @@ final class Replacement {
     private MlogException replacedBy(PeerId known) {
         return new MlogException(
                 ErrorCode.INVALID_REQUEST,
-                "%s is an old copy: it belongs to %s, and cluster %s knows that node as %s; start it with its present --data-dir, or with an empty one to come back as one that lost its disk"
+                "%s is an outdated copy: it belongs to %s, but cluster %s knows that node as %s; start the broker with its current --data-dir, or with an empty one to rejoin as after a disk replacement"
                         .formatted(
                                 settings.directory(),
                                 settings.self(),

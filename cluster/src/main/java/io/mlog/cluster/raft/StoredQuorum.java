@@ -37,7 +37,7 @@ record StoredQuorum(List<PeerId> voters, boolean founds) {
             case FOUND -> {
                 if (Files.exists(mark)) {
                     throw new IOException(
-                            "%s belongs to a node that was to join cluster %s and has not yet been added: start it with the address of a node of that cluster, or remove its data directory"
+                            "%s belongs to a node that started to join cluster %s and has not been added yet: start it with --peer set to a node of that cluster, or remove its data directory"
                                     .formatted(settings.directory(), settings.clusterId()));
                 }
                 yield new StoredQuorum(List.of(), true);
@@ -59,7 +59,7 @@ record StoredQuorum(List<PeerId> voters, boolean founds) {
     private static void begin(Path mark, RaftSettings settings) throws IOException {
         if (Files.exists(settings.groupDirectory())) {
             throw new IOException(
-                    "%s belongs to a node that began to found cluster %s: it cannot join one; remove its data directory"
+                    "%s belongs to a node that started to bootstrap cluster %s and cannot join a cluster; remove its data directory"
                             .formatted(settings.directory(), settings.clusterId()));
         }
         Files.createFile(mark);
@@ -74,7 +74,7 @@ record StoredQuorum(List<PeerId> voters, boolean founds) {
                 .map(StoredVoters::voters)
                 .orElseThrow(() ->
                         new IOException(
-                                "%s names no peers of this build: the directory was written by another"
+                                "%s lists peers in an unknown format: the directory was written by another version of mlog"
                                         .formatted(file)));
     }
 }

@@ -34,7 +34,7 @@ final class Submission {
     private State state = State.UNTAKEN;
     private long callId;
     private long term;
-    private String reason = "no leader of the metadata is known";
+    private String reason = "no controller is known";
 
     Submission(ByteString command, int timeoutMs) {
         this.command = command;
@@ -99,7 +99,7 @@ final class Submission {
             return OptionalLong.empty();
         }
         state = State.UNTAKEN;
-        reason = "the leader of the metadata was lost";
+        reason = "the controller was lost";
         return OptionalLong.of(callId);
     }
 
@@ -134,12 +134,11 @@ final class Submission {
         if (untaken) {
             fail(
                     ErrorCode.NOT_CONTROLLER,
-                    "no leader of the metadata took the change within %d ms: %s"
-                            .formatted(timeoutMs, why));
+                    "no controller accepted the change within %d ms: %s".formatted(timeoutMs, why));
         } else {
             fail(
                     ErrorCode.REQUEST_TIMED_OUT,
-                    "the change of metadata was not confirmed within %d ms; it may still happen"
+                    "the metadata change was not confirmed within %d ms; it may still be applied"
                             .formatted(timeoutMs));
         }
     }

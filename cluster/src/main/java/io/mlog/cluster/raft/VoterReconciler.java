@@ -130,7 +130,7 @@ public final class VoterReconciler implements AutoCloseable {
             return true;
         } catch (ExecutionException | TimeoutException e) {
             Throwable cause = e.getCause() == null ? e : e.getCause();
-            LOG.warn("metadata quorum: {} was not possible: {}", step, cause.getMessage());
+            LOG.warn("metadata quorum: {} failed: {}", step, cause.getMessage());
             leaveAlone(step);
             return false;
         }

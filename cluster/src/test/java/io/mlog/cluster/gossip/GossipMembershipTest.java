@@ -155,7 +155,7 @@ class GossipMembershipTest {
             third.awaitMembers(first, second);
             assertThatThrownBy(() -> second.membership.updateClusterId("D"))
                     .isInstanceOf(IllegalStateException.class)
-                    .hasMessage("node node-2 is of cluster C and cannot become one of D");
+                    .hasMessage("node node-2 belongs to cluster C and cannot join cluster D");
         }
     }
 
@@ -308,7 +308,7 @@ class GossipMembershipTest {
                                 new UnknownHostException("log1: Name or service not known")));
 
         assertThat(GossipMembership.reason(failure))
-                .contains("its own name (log1: Name", "/etc/hosts");
+                .contains("its own host name (log1: Name", "/etc/hosts");
         assertThat(GossipMembership.reason(new IllegalStateException("else"))).contains("else");
     }
 }

@@ -44,15 +44,15 @@ class GossipRefusalTest {
                     "both say so",
                     () ->
                             log.has(
-                                            "refused gossip from 127.0.0.1:",
-                                            "it does not decrypt with our --cluster-key")
+                                            "rejected gossip from 127.0.0.1:",
+                                            "cannot be decrypted with this node's --cluster-key")
                                     && log.has(
-                                            first.address() + " refuses our gossip",
-                                            "it was started with another --cluster-key"));
+                                            first.address() + " rejects gossip from this node",
+                                            "the peer was started with a different --cluster-key"));
             assertThat(wrong.membership.joined()).isNotDone();
             assertThat(wrong.membership.members()).containsExactly(wrong.self());
             assertThat(first.membership.members()).containsExactly(first.self(), second.self());
-            assertThat(log.has("no answer", first.address().toString())).isFalse();
+            assertThat(log.has("no response", first.address().toString())).isFalse();
         }
     }
 
@@ -78,7 +78,7 @@ class GossipRefusalTest {
         try (Logged log = new Logged();
                 Gossiper node = Gossiper.of("node-1").keys(KEY).sealingOptional().start();
                 Gossiper _ = Gossiper.of("node-2").cluster("D").peers(node).start()) {
-            Gossiper.eventually("the rejection", () -> log.has("(D, ours is C)"));
+            Gossiper.eventually("the rejection", () -> log.has("(D, but this node belongs to C)"));
             assertThat(node.membership.otherCluster()).isEmpty();
 
             try (Gossiper holder =
@@ -100,9 +100,9 @@ class GossipRefusalTest {
                     "it is named",
                     () ->
                             log.has(
-                                    "no answer from peer " + mute.address(),
-                                    "it said nothing in time",
-                                    "trying again"));
+                                    "no response from peer " + mute.address(),
+                                    "sent no data before the timeout",
+                                    "retrying"));
             assertThat(joiner.membership.joined()).isNotDone();
         }
     }
@@ -121,7 +121,7 @@ class GossipRefusalTest {
                     () ->
                             log.has(
                                     "peer " + first.address(),
-                                    "can it reach us at 127.0.0.1:1 (--advertise-addr)?"));
+                                    "check that the peer can reach 127.0.0.1:1 (--advertise-addr)"));
             assertThat(first.membership.members()).containsExactly(first.self());
             assertThat(unreachable.membership.joined()).isNotDone();
         }

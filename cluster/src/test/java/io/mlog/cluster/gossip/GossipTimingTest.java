@@ -28,7 +28,8 @@ class GossipTimingTest {
     @Test
     void pingThatMayTakeLongerThanTheNextIsRefused() {
         assertThatThrownBy(() -> new GossipTiming(200, 200, 3, 100, 5_000, 1_000))
-                .hasMessageContaining("a ping of 200 ms must be answered before the next one 200");
+                .hasMessageContaining(
+                        "ping timeout of 200 ms must be shorter than the ping interval of 200");
         assertThatThrownBy(() -> new GossipTiming(350, 200, 0, 100, 5_000, 1_000))
                 .isInstanceOf(IllegalArgumentException.class);
     }

@@ -48,7 +48,8 @@ class TagsCodecTest {
         assertThatThrownBy(() ->
                         TagsCodec.decode(
                                 new BootIdentity("node-2", 1, MEMBER.gossipAddress()), tags))
-                .hasMessage("tags of node-1#1800000000000 at node1:9092");
+                .hasMessage(
+                        "the gossip tags belong to another member, node-1#1800000000000 at node1:9092");
         assertThatThrownBy(() ->
                         TagsCodec.decode(
                                 BootIdentity.parse(MEMBER.id(), MEMBER.rpcAddress()), tags))
@@ -75,13 +76,14 @@ class TagsCodecTest {
         }
         byte[] version = tags.clone();
         version[0] = 2;
-        assertThatThrownBy(() -> TagsCodec.decode(BOOT, version)).hasMessage("tags of version 2");
+        assertThatThrownBy(() -> TagsCodec.decode(BOOT, version))
+                .hasMessage("unsupported gossip tag version 2");
     }
 
     @Test
     void textThatWouldBreakALogLineIsNotTold() {
         assertThatThrownBy(() -> TagsCodec.encode(MEMBER.withState("serving\nFATAL")))
                 .isInstanceOf(IllegalArgumentException.class)
-                .hasMessageContaining("visible characters");
+                .hasMessageContaining("printable characters");
     }
 }

@@ -20,7 +20,7 @@ class RateLimitedLogTest {
 
         now.addAndGet(TimeUnit.MINUTES.toNanos(1));
         assertThat(complaints.admit("a", "again"))
-                .isEqualTo("again (and 2 more since it was last said)");
+                .isEqualTo("again (2 similar messages suppressed)");
         now.addAndGet(TimeUnit.MINUTES.toNanos(1));
         assertThat(complaints.admit("a", "again")).isEqualTo("again");
     }

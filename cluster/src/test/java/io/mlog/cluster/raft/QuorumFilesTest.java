@@ -125,7 +125,7 @@ class QuorumFilesTest {
         Files.write(CheckedCopy.pathOf(vote), new byte[] {1});
         assertThatThrownBy(() -> new QuorumFiles(current).repair(OTHER))
                 .isInstanceOf(DamagedMetadataException.class)
-                .hasMessageContaining(vote + " is damaged or gone")
+                .hasMessageContaining(vote + " is corrupt or missing")
                 .hasMessageContaining("write the lines 'term=N' and 'votedFor=nobody'");
         assertThat(vote).hasBinaryContent(new byte[] {1});
     }

@@ -255,7 +255,7 @@ class QuorumTest {
             Files.write(vote, new byte[] {1});
             Files.write(vote.resolveSibling("raft-meta.copy"), new byte[] {1});
             assertThatThrownBy(() -> cluster.restart(node))
-                    .hasMessageContaining(vote + " is damaged or gone");
+                    .hasMessageContaining(vote + " is corrupt or missing");
 
             long term = cluster.leader().log().quorumLeadership().term();
             Files.writeString(vote, "term=" + term + "\nvotedFor=nobody\n");
@@ -284,7 +284,7 @@ class QuorumTest {
             }
             Files.write(log.resolve("log_inprogress_0"), new byte[100]);
             assertThatThrownBy(() -> cluster.restart(damaged.name))
-                    .hasMessageContaining("is damaged")
+                    .hasMessageContaining("is corrupt")
                     .hasMessageContaining("copy its directory " + log.resolveSibling("sm"));
 
             cluster.stop(copied.name);

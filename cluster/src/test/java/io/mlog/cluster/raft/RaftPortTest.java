@@ -44,7 +44,8 @@ class RaftPortTest {
             byte[] reply = socket.getInputStream().readNBytes(5);
             assertThat(reply[4]).as("failed").isEqualTo((byte) 1);
             byte[] sentence = socket.getInputStream().readNBytes(reply[3] - 1);
-            assertThat(new String(sentence, StandardCharsets.UTF_8)).contains("no call 99");
+            assertThat(new String(sentence, StandardCharsets.UTF_8))
+                    .contains("unknown call type 99");
         }
     }
 

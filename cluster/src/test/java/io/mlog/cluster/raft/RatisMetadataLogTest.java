@@ -324,7 +324,7 @@ class RatisMetadataLogTest {
 
         assertThatThrownBy(() -> Node.start(Node.settings(directory)))
                 .isInstanceOf(IOException.class)
-                .hasMessageContaining(snapshot + " is damaged")
+                .hasMessageContaining(snapshot + " is corrupt")
                 .hasMessageContaining("copy its directory " + snapshot.getParent());
     }
 

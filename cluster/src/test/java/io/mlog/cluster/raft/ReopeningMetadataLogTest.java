@@ -101,7 +101,7 @@ class ReopeningMetadataLogTest {
         MlogException refusal = refusalOf(log.submit(new AllocateProducerIds(1)));
         assertThat(refusal.code()).isEqualTo(ErrorCode.DISK_FULL);
         assertThat(refusal.reason())
-                .contains("No space left on device", "free some space", "by themselves");
+                .contains("No space left on device", "free disk space", "resume automatically");
         assertThat(refusalOf(log.barrier()).code()).isEqualTo(ErrorCode.DISK_FULL);
         assertThat(refusalOf(log.transferLeadership(OTHER)).code()).isEqualTo(ErrorCode.DISK_FULL);
         assertThat(log.image().nextProducerId()).isEqualTo(5);
@@ -152,7 +152,7 @@ class ReopeningMetadataLogTest {
         awaitEndOfResuming(instances.getFirst());
         MlogException refusal = refusalOf(log.submit(new AllocateProducerIds(1)));
         assertThat(refusal.code()).isEqualTo(ErrorCode.STORAGE_ERROR);
-        assertThat(refusal.reason()).contains("Input/output error", "restart this node");
+        assertThat(refusal.reason()).contains("Input/output error", "restart this broker");
         assertThat(instances).hasSize(1);
     }
 

@@ -41,8 +41,12 @@ class SealedRaftTest {
             Cluster.eventually(
                     "both are named",
                     () ->
-                            log.has("refused Raft from 127.0.0.1:", "it is in clear")
-                                    && log.has("refused Raft from 127.0.0.1:", "does not decrypt"));
+                            log.has(
+                                            "rejected a Raft connection from 127.0.0.1:",
+                                            "the peer sent plaintext")
+                                    && log.has(
+                                            "rejected a Raft connection from 127.0.0.1:",
+                                            "cannot be decrypted"));
         }
     }
 

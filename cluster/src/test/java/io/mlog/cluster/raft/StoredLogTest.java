@@ -160,7 +160,7 @@ class StoredLogTest {
                             .isGreaterThanOrEqualTo(end - 1);
                 } catch (DamagedMetadataException e) {
                     refused++;
-                    assertThat(e).hasMessageContaining(file + " is damaged");
+                    assertThat(e).hasMessageContaining(file + " is corrupt");
                     assertThat(files()).isEqualTo(damaged);
                 }
                 restore(good);
@@ -211,9 +211,9 @@ class StoredLogTest {
         Files.delete(logs().getFirst().path());
 
         assertThatThrownBy(() -> StoredLog.repair(current))
-                .hasMessageContaining(current + " lacks the log's entries 0 to ")
+                .hasMessageContaining(current + " is missing log entries 0 to ")
                 .hasMessageContaining("nothing was changed")
-                .hasMessageContaining("stop another node of the cluster in good order");
+                .hasMessageContaining("shut down another broker of the cluster cleanly");
     }
 
     /** Ratis cuts a closed file before it gives it the name of its new end. */

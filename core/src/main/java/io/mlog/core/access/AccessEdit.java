@@ -32,7 +32,7 @@ public sealed interface AccessEdit {
                     || user.chars().anyMatch(Character::isISOControl)) {
                 throw new MlogException(
                         ErrorCode.UNACCEPTABLE_CREDENTIAL,
-                        "a user's name has 1 to %d characters and no control character"
+                        "a user name must have 1 to %d characters and no control characters"
                                 .formatted(NAME_LENGTH));
             }
             if (Principals.isReserved(user)) {
@@ -59,7 +59,7 @@ public sealed interface AccessEdit {
                     .anyMatch(name -> name.isEmpty() || name.length() > NAME_LENGTH)) {
                 throw new MlogException(
                         ErrorCode.INVALID_REQUEST,
-                        "the names in a quota have 1 to %d characters".formatted(NAME_LENGTH));
+                        "the names in a quota must have 1 to %d characters".formatted(NAME_LENGTH));
             }
         }
     }

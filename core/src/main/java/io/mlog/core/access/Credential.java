@@ -70,7 +70,7 @@ public final class Credential {
         if (value < least || value > most) {
             throw new MlogException(
                     ErrorCode.UNACCEPTABLE_CREDENTIAL,
-                    "the credential has %d %s, %d to %d are allowed"
+                    "the credential has %d %s; the allowed range is %d to %d"
                             .formatted(value, what, least, most));
         }
     }

@@ -16,7 +16,7 @@ public record WatchTimes(long sessionMs, long probeGapMs, long retryMs, long ele
     public WatchTimes {
         if (sessionMs < 1 || probeGapMs < 1 || retryMs < 1 || electionWaitMs < 0) {
             throw new IllegalArgumentException(
-                    "session %d ms, probe gap %d ms and retry %d ms must be 1 ms or more, and the election wait of %d ms 0 or more"
+                    "session %d ms, probe interval %d ms and retry interval %d ms must be at least 1 ms, and election wait %d ms must not be negative"
                             .formatted(sessionMs, probeGapMs, retryMs, electionWaitMs));
         }
     }

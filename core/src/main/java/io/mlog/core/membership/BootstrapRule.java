@@ -1,6 +1,7 @@
 package io.mlog.core.membership;
 
 import io.mlog.model.HostPort;
+import io.mlog.model.Plural;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.List;
@@ -103,8 +104,11 @@ public final class BootstrapRule {
         nodes.put(self.nodeId(), self);
         if (nodes.size() != expected) {
             return new Step.Reject(
-                    "bootstrap-expect is %d, but this node and its peers are %d nodes (%s), and none has a cluster: name exactly the expected nodes in peer"
-                            .formatted(expected, nodes.size(), String.join(", ", nodes.keySet())));
+                    "bootstrap-expect is %d, but this node and its peers are %s (%s), and none belongs to a cluster: list exactly the expected nodes in the peer setting"
+                            .formatted(
+                                    expected,
+                                    Plural.of(nodes.size(), "node"),
+                                    String.join(", ", nodes.keySet())));
         }
         String state =
                 CONFIRMED
@@ -118,7 +122,7 @@ public final class BootstrapRule {
         if (!unconfirmed.isEmpty()) {
             return new Step.Wait(
                     state,
-                    "waiting for %s to confirm the nodes %s; each needs bootstrap-expect=%d and the same nodes in peer"
+                    "waiting for %s to confirm the nodes %s; each needs bootstrap-expect=%d and the same nodes in the peer setting"
                             .formatted(String.join(", ", unconfirmed), nodes.keySet(), expected));
         }
         return nodes.firstKey().equals(self.nodeId())

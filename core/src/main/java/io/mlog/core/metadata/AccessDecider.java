@@ -19,7 +19,7 @@ final class AccessDecider {
         if (command.onlyWithoutUsers() && !image.access().users().isEmpty()) {
             return Decision.accept(List.of());
         }
-        within("changes at once", command.edits().size(), MetadataLimits.CHANGES_AT_ONCE);
+        within("changes in one request", command.edits().size(), MetadataLimits.CHANGES_AT_ONCE);
         AccessImage after = image.access().with(command.edits());
         within("users", after.users().size(), MetadataLimits.USERS);
         within("ACLs", after.acls().size(), MetadataLimits.ACLS);
@@ -31,7 +31,8 @@ final class AccessDecider {
         if (count > most) {
             throw new MlogException(
                     ErrorCode.POLICY_VIOLATION,
-                    "that would be %d %s, and %d are allowed".formatted(count, what, most));
+                    "the request would result in %d %s; the limit is %d"
+                            .formatted(count, what, most));
         }
     }
 }

@@ -5,6 +5,7 @@ import io.mlog.core.metadata.image.MetadataImage;
 import io.mlog.core.metadata.image.MetadataLimits;
 import io.mlog.model.ErrorCode;
 import io.mlog.model.MlogException;
+import io.mlog.model.Plural;
 import java.util.HashSet;
 import java.util.List;
 
@@ -18,13 +19,13 @@ final class Assignments {
         if (assignments.size() != partitions) {
             throw new MlogException(
                     ErrorCode.INVALID_REPLICA_ASSIGNMENT,
-                    "%d partitions were asked for and %d assigned"
-                            .formatted(partitions, assignments.size()));
+                    "the request is for %s, but the assignment has %d"
+                            .formatted(Plural.of(partitions, "partition"), assignments.size()));
         }
         if (replicas < 1 || replicas > MetadataLimits.REPLICAS_OF_PARTITION) {
             throw new MlogException(
                     ErrorCode.INVALID_REPLICATION_FACTOR,
-                    "a partition has 1 to %d replicas, %d were assigned"
+                    "a partition must have 1 to %d replicas, but the assignment has %d"
                             .formatted(MetadataLimits.REPLICAS_OF_PARTITION, replicas));
         }
         for (List<Integer> brokers : assignments) {
@@ -36,14 +37,14 @@ final class Assignments {
         if (brokers.size() != replicas) {
             throw new MlogException(
                     ErrorCode.INVALID_REPLICA_ASSIGNMENT,
-                    "the assignment %s has %d brokers, every partition of the topic has %d"
-                            .formatted(brokers, brokers.size(), replicas));
+                    "the assignment %s has %s, but the topic's replication factor is %d"
+                            .formatted(brokers, Plural.of(brokers.size(), "broker"), replicas));
         }
         checkNames(image, brokers);
         if (brokers.stream().noneMatch(id -> active(image, id))) {
             throw new MlogException(
                     ErrorCode.INVALID_REPLICA_ASSIGNMENT,
-                    "no broker of the assignment %s is alive".formatted(brokers));
+                    "no broker in the assignment %s is online".formatted(brokers));
         }
     }
 
@@ -54,7 +55,7 @@ final class Assignments {
         if (brokers.size() > MetadataLimits.REPLICAS_OF_PARTITION) {
             throw new MlogException(
                     ErrorCode.INVALID_REPLICATION_FACTOR,
-                    "a partition has 1 to %d replicas, %d were assigned"
+                    "a partition must have 1 to %d replicas, but the assignment has %d"
                             .formatted(MetadataLimits.REPLICAS_OF_PARTITION, brokers.size()));
         }
         checkNames(image, brokers);
@@ -64,13 +65,13 @@ final class Assignments {
         if (new HashSet<>(brokers).size() != brokers.size()) {
             throw new MlogException(
                     ErrorCode.INVALID_REPLICA_ASSIGNMENT,
-                    "the assignment %s names a broker twice".formatted(brokers));
+                    "the assignment %s contains a broker twice".formatted(brokers));
         }
         for (int id : brokers) {
             if (!image.brokers().containsKey(id)) {
                 throw new MlogException(
                         ErrorCode.INVALID_REPLICA_ASSIGNMENT,
-                        "the assignment %s names broker %d; there are %s"
+                        "the assignment %s contains unknown broker %d; the registered brokers are %s"
                                 .formatted(
                                         brokers,
                                         id,

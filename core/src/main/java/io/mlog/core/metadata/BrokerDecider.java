@@ -15,6 +15,7 @@ import io.mlog.core.metadata.image.PartitionImage;
 import io.mlog.core.metadata.image.TopicImage;
 import io.mlog.model.ErrorCode;
 import io.mlog.model.MlogException;
+import io.mlog.model.Plural;
 import io.mlog.model.TopicPartition;
 import java.util.ArrayList;
 import java.util.List;
@@ -33,7 +34,7 @@ final class BrokerDecider {
         if (!image.clusterId().isEmpty()) {
             throw new MlogException(
                     ErrorCode.INVALID_REQUEST,
-                    "this is already cluster %s, it cannot become %s"
+                    "the cluster already has id %s and cannot be bootstrapped as %s"
                             .formatted(image.clusterId(), command.clusterId()));
         }
         return Decision.accept(List.of(new ClusterCreated(command.clusterId(), command.level())));
@@ -62,7 +63,7 @@ final class BrokerDecider {
         if (!broker.fenced()) {
             throw new MlogException(
                     ErrorCode.INVALID_REQUEST,
-                    "broker %d (%s) is alive in boot %d: only a fenced one can be forgotten"
+                    "broker %d (%s) is online with boot epoch %d: only a fenced broker can be unregistered"
                             .formatted(broker.id(), broker.nodeId(), broker.bootEpoch()));
         }
         List<TopicPartition> held = new ArrayList<>();
@@ -76,8 +77,12 @@ final class BrokerDecider {
         if (!held.isEmpty()) {
             throw new MlogException(
                     ErrorCode.INVALID_REQUEST,
-                    "broker %d (%s) holds replicas of %d partitions, %s the first: move them to other brokers"
-                            .formatted(broker.id(), broker.nodeId(), held.size(), held.getFirst()));
+                    "broker %d (%s) still has replicas of %s, including %s: reassign them to other brokers"
+                            .formatted(
+                                    broker.id(),
+                                    broker.nodeId(),
+                                    Plural.of(held.size(), "partition"),
+                                    held.getFirst()));
         }
         return Decision.accept(List.of(new BrokerUnregistered(broker.id())));
     }
@@ -86,8 +91,7 @@ final class BrokerDecider {
         if (command.bootEpoch() <= earlier.bootEpoch()) {
             throw new MlogException(
                     ErrorCode.INVALID_REQUEST,
-                    ("node %s came with boot epoch %d but is registered with %d: an older process"
-                                    + " of it may not come back")
+                    ("node %s has boot epoch %d but is registered with %d: an older incarnation of a broker cannot register again")
                             .formatted(command.nodeId(), command.bootEpoch(), earlier.bootEpoch()));
         }
     }
@@ -129,7 +133,7 @@ final class BrokerDecider {
         if (name.isEmpty() || name.length() > MetadataLimits.NAME_LENGTH) {
             throw new MlogException(
                     ErrorCode.INVALID_REQUEST,
-                    "the %s has %d characters, 1 to %d are allowed"
+                    "the %s has %d characters; it must have 1 to %d"
                             .formatted(what, name.length(), MetadataLimits.NAME_LENGTH));
         }
     }

@@ -101,7 +101,7 @@ public final class BrokerRemovalPlan {
         if (alone) {
             throw new MlogException(
                     ErrorCode.INVALID_REQUEST,
-                    "no other broker is in service: node %s is all that is left of the cluster"
+                    "node %s cannot be decommissioned: no other broker is online"
                             .formatted(broker.nodeId()));
         }
     }
@@ -112,7 +112,7 @@ public final class BrokerRemovalPlan {
                 if (!partition.hasLeader() && partition.isr().equals(List.of(broker.id()))) {
                     throw new MlogException(
                             ErrorCode.ELIGIBLE_LEADERS_NOT_AVAILABLE,
-                            "the only in-sync copy of %s is on node %s, which does not serve it: start that node, or give the copy up by an unclean election"
+                            "the only in-sync replica of %s is on node %s and is offline: start that node, or run an unclean leader election, which may lose records"
                                     .formatted(
                                             new TopicPartition(topic.name(), partition.partition()),
                                             broker.nodeId()));
@@ -128,7 +128,7 @@ public final class BrokerRemovalPlan {
         } catch (MlogException refusal) {
             throw new MlogException(
                     refusal.code(),
-                    "%s: add a node, lower the topic's replicas first, or allow fewer replicas"
+                    "%s: add a broker, lower the topic's replication factor first, or use --fewer-replicas"
                             .formatted(refusal.reason()));
         }
     }

@@ -42,7 +42,7 @@ final class CommandDispatcher {
                     case MetadataCommand.Retired c ->
                             throw new MlogException(
                                     ErrorCode.UNSUPPORTED_VERSION,
-                                    "metadata command number %d is of an earlier build: start the same build on every node"
+                                    "metadata command number %d comes from an older version of mlog: run the same version on every broker"
                                             .formatted(c.number()));
                 });
     }

@@ -109,13 +109,13 @@ final class ElectionDecider {
         if (partition.leader() == preferred) {
             throw new MlogException(
                     ErrorCode.ELECTION_NOT_NEEDED,
-                    "%s is led by its first replica, broker %d, already"
+                    "%s is already led by its preferred leader, broker %d"
                             .formatted(draft.name(), preferred));
         }
         if (!due) {
             throw new MlogException(
                     ErrorCode.PREFERRED_LEADER_NOT_AVAILABLE,
-                    "the first replica of %s, broker %d, is %s; in sync are %s"
+                    "the preferred leader of %s, broker %d, is %s; the ISR is %s"
                             .formatted(
                                     draft.name(),
                                     preferred,
@@ -131,7 +131,8 @@ final class ElectionDecider {
         if (draft.before().hasLeader()) {
             throw new MlogException(
                     ErrorCode.ELECTION_NOT_NEEDED,
-                    "%s is led by broker %d".formatted(draft.name(), draft.before().leader()));
+                    "%s is already led by broker %d"
+                            .formatted(draft.name(), draft.before().leader()));
         }
     }
 
@@ -140,7 +141,7 @@ final class ElectionDecider {
         if (!due) {
             throw new MlogException(
                     ErrorCode.ELIGIBLE_LEADERS_NOT_AVAILABLE,
-                    "none of the replicas %s of %s is alive with a copy that can be used"
+                    "none of the replicas %s of %s is online with a usable log"
                             .formatted(candidates, draft.name()));
         }
     }

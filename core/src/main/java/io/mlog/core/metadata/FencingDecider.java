@@ -46,7 +46,7 @@ final class FencingDecider {
         if (broker.shuttingDown()) {
             throw new MlogException(
                     ErrorCode.INVALID_REQUEST,
-                    "broker %d (%s) is shutting down in boot %d: only its next start may lead"
+                    "broker %d (%s) is shutting down (boot epoch %d) and cannot lead partitions until it restarts"
                             .formatted(broker.id(), broker.nodeId(), broker.bootEpoch()));
         }
         BrokerImage unfenced = broker.in(false, false);
@@ -138,7 +138,7 @@ final class FencingDecider {
         if (broker == null) {
             throw new MlogException(
                     ErrorCode.BROKER_ID_NOT_REGISTERED,
-                    "no broker has the id %d; there are %s"
+                    "broker %d does not exist; the registered brokers are %s"
                             .formatted(
                                     brokerId, image.brokers().keySet().stream().sorted().toList()));
         }

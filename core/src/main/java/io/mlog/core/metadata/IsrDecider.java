@@ -69,22 +69,24 @@ final class IsrDecider {
             boolean older = proposal.leaderEpoch() < now.leaderEpoch();
             throw new MlogException(
                     older ? ErrorCode.FENCED_LEADER_EPOCH : ErrorCode.UNKNOWN_LEADER_EPOCH,
-                    "the ISR of %s was to change in leader epoch %d; it is %d"
+                    "the ISR change for %s has leader epoch %d, but the current leader epoch is %d"
                             .formatted(draft.name(), proposal.leaderEpoch(), now.leaderEpoch()));
         }
         if (now.leader() != leaderId) {
             throw new MlogException(
                     ErrorCode.NOT_LEADER,
-                    "broker %d asked for another ISR of %s, whose leader is %s"
+                    "broker %d requested an ISR change for %s, %s"
                             .formatted(
                                     leaderId,
                                     draft.name(),
-                                    now.hasLeader() ? "broker " + now.leader() : "nobody"));
+                                    now.hasLeader()
+                                            ? "whose leader is broker " + now.leader()
+                                            : "which has no leader"));
         }
         if (proposal.partitionEpoch() != now.partitionEpoch()) {
             throw new MlogException(
                     ErrorCode.INVALID_UPDATE_VERSION,
-                    "the ISR of %s was to change from partition epoch %d; it is %d"
+                    "the ISR change for %s has partition epoch %d, but the current partition epoch is %d"
                             .formatted(
                                     draft.name(), proposal.partitionEpoch(), now.partitionEpoch()));
         }
@@ -96,7 +98,7 @@ final class IsrDecider {
         if ((!ids.contains(leaderId) && !resigns) || ids.size() != members.size()) {
             throw new MlogException(
                     ErrorCode.INVALID_REQUEST,
-                    "the ISR %s of %s must have its leader, broker %d, and nobody twice; a leader that gives up leaves it to others of the ISR"
+                    "the ISR %s of %s must contain its leader, broker %d, and no duplicates; a leader that resigns must propose only other ISR members"
                             .formatted(
                                     members.stream().map(IsrMember::brokerId).toList(),
                                     draft.name(),
@@ -117,7 +119,7 @@ final class IsrDecider {
         int id = member.brokerId();
         BrokerImage broker = image.brokers().get(id);
         if (broker == null || !partition.replicas().contains(id)) {
-            return "its replicas are " + partition.replicas();
+            return "the partition's replicas are " + partition.replicas();
         }
         if (broker.bootEpoch() != member.bootEpoch()) {
             return "it is registered with boot epoch %d, not with %d"

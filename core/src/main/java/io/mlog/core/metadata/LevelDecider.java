@@ -18,7 +18,7 @@ final class LevelDecider {
         if (image.clusterId().isEmpty()) {
             throw new MlogException(
                     ErrorCode.INVALID_REQUEST,
-                    "the metadata cannot get level %d: the cluster has not been founded"
+                    "the metadata version cannot be raised to %d: the cluster has not been bootstrapped"
                             .formatted(command.level()));
         }
         if (command.level() <= image.level()) {
@@ -30,7 +30,7 @@ final class LevelDecider {
                 .ifPresent(older -> {
                     throw new MlogException(
                             ErrorCode.UNSUPPORTED_VERSION,
-                            "broker %d (%s) runs %s, which does not know level %d of the metadata: start the newer build there, or take it out of the cluster"
+                            "broker %d (%s) runs %s, which does not support metadata version %d: upgrade or decommission that broker"
                                     .formatted(
                                             older.id(),
                                             older.nodeId(),
@@ -45,8 +45,8 @@ final class LevelDecider {
         if (image.level() < level) {
             throw new MlogException(
                     ErrorCode.UNSUPPORTED_VERSION,
-                    "the metadata is of level %d and this needs level %d: start the newer build on every node"
-                            .formatted(image.level(), level));
+                    "this operation needs metadata version %d, but the cluster is at metadata version %d: upgrade every broker"
+                            .formatted(level, image.level()));
         }
     }
 }

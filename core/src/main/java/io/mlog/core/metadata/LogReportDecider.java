@@ -32,7 +32,7 @@ final class LogReportDecider {
         if (broker.fenced()) {
             throw new MlogException(
                     ErrorCode.INVALID_REQUEST,
-                    "broker %d (%s) is fenced: its logs count once it is in service"
+                    "broker %d (%s) is fenced: its log reports are accepted only after it is unfenced"
                             .formatted(broker.id(), broker.nodeId()));
         }
         PartitionBatch.checkSize(command.reports().size());

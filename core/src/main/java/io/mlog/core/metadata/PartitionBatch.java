@@ -5,6 +5,7 @@ import io.mlog.core.metadata.image.PartitionImage;
 import io.mlog.core.metadata.image.TopicImage;
 import io.mlog.model.ErrorCode;
 import io.mlog.model.MlogException;
+import io.mlog.model.Plural;
 import io.mlog.model.TopicPartition;
 
 /** Checks shared by commands about several partitions. */
@@ -15,7 +16,7 @@ final class PartitionBatch {
         if (partitions < 1 || partitions > MetadataLimits.CHANGES_AT_ONCE) {
             throw new MlogException(
                     ErrorCode.INVALID_REQUEST,
-                    "1 to %d partitions can be changed at once, %d were asked for"
+                    "a request can change 1 to %d partitions, not %d"
                             .formatted(MetadataLimits.CHANGES_AT_ONCE, partitions));
         }
     }
@@ -25,8 +26,11 @@ final class PartitionBatch {
         if (index >= topic.partitions().size()) {
             throw new MlogException(
                     ErrorCode.UNKNOWN_TOPIC_OR_PARTITION,
-                    "topic '%s' has %d partitions, there is no partition %d"
-                            .formatted(topic.name(), topic.partitions().size(), index));
+                    "topic '%s' has %s; partition %d does not exist"
+                            .formatted(
+                                    topic.name(),
+                                    Plural.of(topic.partitions().size(), "partition"),
+                                    index));
         }
         return topic.partitions().get(index);
     }
@@ -34,6 +38,7 @@ final class PartitionBatch {
     static MlogException namedTwice(TopicImage topic, int index) {
         return new MlogException(
                 ErrorCode.INVALID_REQUEST,
-                "%s is named twice".formatted(new TopicPartition(topic.name(), index)));
+                "%s appears twice in the request"
+                        .formatted(new TopicPartition(topic.name(), index)));
     }
 }

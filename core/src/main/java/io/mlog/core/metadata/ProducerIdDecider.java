@@ -18,7 +18,7 @@ final class ProducerIdDecider {
         if (count < 1 || count > MetadataLimits.PRODUCER_IDS_AT_ONCE) {
             throw new MlogException(
                     ErrorCode.INVALID_REQUEST,
-                    "1 to %d producer ids can be reserved at once, %d were asked for"
+                    "a request can reserve 1 to %d producer ids, not %d"
                             .formatted(MetadataLimits.PRODUCER_IDS_AT_ONCE, count));
         }
         long first = image.nextProducerId();

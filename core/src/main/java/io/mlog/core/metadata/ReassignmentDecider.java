@@ -51,7 +51,7 @@ final class ReassignmentDecider {
         if (!draft.reassign(wanted)) {
             throw new MlogException(
                     ErrorCode.INVALID_REPLICA_ASSIGNMENT,
-                    "%s cannot go to %s: only %s are in sync"
+                    "%s cannot be reassigned to %s: the ISR is only %s"
                             .formatted(draft.name(), wanted, partition.isr()));
         }
         draft.completeReassignment();
@@ -64,7 +64,7 @@ final class ReassignmentDecider {
         if (least > replicas) {
             throw new MlogException(
                     ErrorCode.INVALID_REPLICATION_FACTOR,
-                    "min.insync.replicas of topic '%s' is %d: with %d replicas no acks=all record would ever be accepted"
+                    "min.insync.replicas of topic '%s' is %d: with replication factor %d, every write with acks=all would be rejected"
                             .formatted(topic.name(), least, replicas));
         }
     }
@@ -74,8 +74,8 @@ final class ReassignmentDecider {
         if (!partition.isReassigning()) {
             throw new MlogException(
                     ErrorCode.NO_REASSIGNMENT_IN_PROGRESS,
-                    "the replicas %s of %s are not on the move"
-                            .formatted(partition.replicas(), draft.name()));
+                    "%s has no reassignment in progress; its replicas are %s"
+                            .formatted(draft.name(), partition.replicas()));
         }
         return partition.replicas().stream()
                 .filter(broker -> !partition.addingReplicas().contains(broker))

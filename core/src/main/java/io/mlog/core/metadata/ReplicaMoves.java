@@ -7,6 +7,7 @@ import io.mlog.core.metadata.image.PartitionImage;
 import io.mlog.core.metadata.image.TopicImage;
 import io.mlog.model.ErrorCode;
 import io.mlog.model.MlogException;
+import io.mlog.model.Plural;
 import io.mlog.model.TopicPartition;
 import java.util.ArrayList;
 import java.util.Comparator;
@@ -47,14 +48,14 @@ public final class ReplicaMoves {
                 || count > MetadataLimits.REPLICAS_OF_PARTITION) {
             throw new MlogException(
                     ErrorCode.INVALID_REPLICATION_FACTOR,
-                    "%d replicas of topic '%s' were asked for; 1 to %d are possible with %d live brokers"
+                    "replication factor %d is invalid for topic '%s': it must be 1 to %d with %s online"
                             .formatted(
                                     count,
                                     topic.name(),
                                     Math.min(
                                             placement.liveBrokers(),
                                             MetadataLimits.REPLICAS_OF_PARTITION),
-                                    placement.liveBrokers()));
+                                    Plural.of(placement.liveBrokers(), "broker")));
         }
         return topic.partitions().stream()
                 .filter(partition -> partitions.contains(partition.partition()))
@@ -133,10 +134,10 @@ public final class ReplicaMoves {
         if (!fewerReplicas || target.size() == 1) {
             throw new MlogException(
                     ErrorCode.INVALID_REPLICATION_FACTOR,
-                    "%s has %d replicas, and no other live broker is left for the one on broker %d"
+                    "%s has %s, and no other online broker can take the replica on broker %d"
                             .formatted(
                                     new TopicPartition(topic.name(), partition.partition()),
-                                    target.size(),
+                                    Plural.of(target.size(), "replica"),
                                     broker));
         }
         return target.stream().filter(replica -> replica != broker).toList();

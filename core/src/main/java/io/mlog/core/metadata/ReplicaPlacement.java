@@ -8,6 +8,7 @@ import io.mlog.core.metadata.image.PartitionImage;
 import io.mlog.core.metadata.image.TopicImage;
 import io.mlog.model.ErrorCode;
 import io.mlog.model.MlogException;
+import io.mlog.model.Plural;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.HashMap;
@@ -74,13 +75,12 @@ final class ReplicaPlacement {
         if (replicas < 1 || replicas > mostReplicas()) {
             throw new MlogException(
                     ErrorCode.INVALID_REPLICATION_FACTOR,
-                    ("%d replicas of each partition were asked for; 1 to %d are possible with %d"
-                                    + " live brokers%s")
+                    "replication factor %d is invalid: it must be 1 to %d with %s online%s"
                             .formatted(
                                     replicas,
                                     mostReplicas(),
-                                    live.size(),
-                                    away.isEmpty() ? "" : " and " + away.size() + " away"));
+                                    Plural.of(live.size(), "broker"),
+                                    away.isEmpty() ? "" : " and " + away.size() + " offline"));
         }
         List<List<Integer>> placed = new ArrayList<>(partitions);
         for (int i = 0; i < partitions; i++) {

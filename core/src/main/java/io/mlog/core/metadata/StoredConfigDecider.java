@@ -33,12 +33,12 @@ final class StoredConfigDecider {
     }
 
     private static void apply(ConfigEdit edit, Map<String, String> configs) {
-        bounded("name of a config", edit.name(), MetadataLimits.NAME_LENGTH);
+        bounded("config name", edit.name(), MetadataLimits.NAME_LENGTH);
         switch (edit) {
             case ConfigEdit.Put(var name, var value) -> {
                 if (value.length() > MetadataLimits.CONFIG_VALUE_LENGTH) {
                     throw invalid(
-                            "the value of %s has %d characters, %d are allowed"
+                            "the value of %s has %d characters; the limit is %d"
                                     .formatted(
                                             name,
                                             value.length(),
@@ -62,12 +62,12 @@ final class StoredConfigDecider {
                         .map(ConfigOwner::broker)
                         .noneMatch(owner::equals)) {
                     throw invalid(
-                            "there is no broker '%s'; there are %s"
+                            "broker '%s' does not exist; the registered brokers are %s"
                                     .formatted(
                                             owner.name(), new TreeMap<>(image.brokers()).keySet()));
                 }
             }
-            case GROUP -> bounded("name of a group", owner.name(), MetadataLimits.NAME_LENGTH);
+            case GROUP -> bounded("group id", owner.name(), MetadataLimits.NAME_LENGTH);
         }
     }
 
@@ -75,7 +75,7 @@ final class StoredConfigDecider {
             MetadataImage image, ConfigOwner owner, Map<String, String> configs) {
         if (configs.size() > MetadataLimits.CONFIGS_OF_OWNER) {
             throw invalid(
-                    "'%s' would have %d configs, %d are allowed"
+                    "'%s' would have %d configs; the limit is %d"
                             .formatted(
                                     owner.name(), configs.size(), MetadataLimits.CONFIGS_OF_OWNER));
         }
@@ -83,7 +83,7 @@ final class StoredConfigDecider {
                 && !image.configs().containsKey(owner)
                 && image.configs().size() >= MetadataLimits.CONFIG_OWNERS) {
             throw invalid(
-                    "%d brokers and groups have configs of their own, and no more are allowed: delete those of groups that are gone"
+                    "%d brokers and groups have their own configs, which is the limit: delete the configs of groups that no longer exist"
                             .formatted(image.configs().size()));
         }
     }
@@ -91,7 +91,7 @@ final class StoredConfigDecider {
     private static void bounded(String what, String text, int most) {
         if (text.isEmpty() || text.length() > most) {
             throw invalid(
-                    "the %s has %d characters, 1 to %d are allowed"
+                    "the %s has %d characters; it must have 1 to %d"
                             .formatted(what, text.length(), most));
         }
     }

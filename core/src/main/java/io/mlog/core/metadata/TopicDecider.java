@@ -18,6 +18,7 @@ import io.mlog.core.metadata.image.TopicImage;
 import io.mlog.model.ErrorCode;
 import io.mlog.model.InternalTopics;
 import io.mlog.model.MlogException;
+import io.mlog.model.Plural;
 import io.mlog.model.TopicId;
 import io.mlog.model.TopicName;
 import java.util.ArrayList;
@@ -38,7 +39,8 @@ final class TopicDecider {
         TopicId id = command.topicId();
         if (id.equals(TopicId.ZERO) || image.topicNames().containsKey(id)) {
             throw new MlogException(
-                    ErrorCode.INVALID_REQUEST, "topic id %s is not free".formatted(id));
+                    ErrorCode.INVALID_REQUEST,
+                    "topic id %s is reserved or already in use".formatted(id));
         }
         List<List<Integer>> replicas = replicasOf(image, command);
         Map<String, String> configs =
@@ -89,7 +91,7 @@ final class TopicDecider {
                 && !command.expectedId().equals(topic.id())) {
             throw new MlogException(
                     ErrorCode.UNKNOWN_TOPIC_ID,
-                    "topic %s with id %s does not exist any more; the name belongs to %s"
+                    "topic %s with id %s no longer exists; the topic with that name now has id %s"
                             .formatted(command.name(), command.expectedId(), topic.id()));
         }
         return new Decision.Accepted(
@@ -103,8 +105,11 @@ final class TopicDecider {
         if (command.total() <= present) {
             throw new MlogException(
                     ErrorCode.INVALID_PARTITIONS,
-                    "topic %s has %d partitions; their number can only grow, %d was asked for"
-                            .formatted(topic.name(), present, command.total()));
+                    "topic %s has %s; the partition count can only be increased, but %d was requested"
+                            .formatted(
+                                    topic.name(),
+                                    Plural.of(present, "partition"),
+                                    command.total()));
         }
         int added = command.total() - present;
         checkPartitionCount(image, command.total(), added);
@@ -160,7 +165,7 @@ final class TopicDecider {
         if (ofTopic < 1 || ofTopic > MetadataLimits.PARTITIONS_OF_TOPIC) {
             throw new MlogException(
                     ErrorCode.INVALID_PARTITIONS,
-                    "a topic has 1 to %d partitions, %d were asked for"
+                    "a topic must have 1 to %d partitions, not %d"
                             .formatted(MetadataLimits.PARTITIONS_OF_TOPIC, ofTopic));
         }
         int present = 0;
@@ -170,8 +175,7 @@ final class TopicDecider {
         if (present + added > MetadataLimits.PARTITIONS) {
             throw new MlogException(
                     ErrorCode.POLICY_VIOLATION,
-                    ("the cluster has %d partitions and may have %d: %d more do not fit; delete"
-                                    + " topics first")
+                    ("the cluster has %d partitions and the limit is %d, so %d more cannot be added: delete topics first")
                             .formatted(present, MetadataLimits.PARTITIONS, added));
         }
     }
@@ -196,7 +200,10 @@ final class TopicDecider {
     private static void refuseExisting(TopicImage topic) {
         throw new MlogException(
                 ErrorCode.TOPIC_ALREADY_EXISTS,
-                "topic '%s' exists already, with %d partitions and id %s"
-                        .formatted(topic.name(), topic.partitions().size(), topic.id()));
+                "topic '%s' already exists, with %s and id %s"
+                        .formatted(
+                                topic.name(),
+                                Plural.of(topic.partitions().size(), "partition"),
+                                topic.id()));
     }
 }

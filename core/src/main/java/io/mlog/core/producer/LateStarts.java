@@ -44,7 +44,7 @@ public final class LateStarts {
         // The error after which every client repeats, knowing that nothing was written.
         return new SequenceOutcome.Refuse(
                 ErrorCode.NOT_ENOUGH_REPLICAS,
-                "producer %d is not known here and begins at sequence %d: send again, the oldest batch first"
+                "producer %d is unknown to this partition and starts at sequence %d: retry, starting with the oldest batch"
                         .formatted(producerId, sequence));
     }
 }

@@ -1,5 +1,6 @@
 package io.mlog.core.producer;
 
+import io.mlog.model.Plural;
 import java.nio.ByteBuffer;
 import java.util.zip.CRC32C;
 import org.jspecify.annotations.Nullable;
@@ -96,14 +97,15 @@ record ProducerSnapshot(ProducerTable producers, @Nullable UnstableOffsets unsta
         if (in.remaining() < HEADER_BYTES + CRC_BYTES
                 || (in.get(0) != PLAIN && in.get(0) != TRANSACTIONAL)) {
             throw new IllegalArgumentException(
-                    "not a producer snapshot of format 1 or 2: " + in.remaining() + " bytes");
+                    "not a producer snapshot of format 1 or 2: "
+                            + Plural.of(in.remaining(), "byte"));
         }
         int end = in.limit() - CRC_BYTES;
         int expected = in.getInt(end);
         int found = crc(in.duplicate().limit(end));
         if (expected != found) {
             throw new IllegalArgumentException(
-                    "checksum of the producer snapshot is %08x, its bytes give %08x"
+                    "the stored checksum of the producer snapshot is %08x, but the computed checksum is %08x"
                             .formatted(expected, found));
         }
         in.limit(end).position(1);
@@ -121,8 +123,11 @@ record ProducerSnapshot(ProducerTable producers, @Nullable UnstableOffsets unsta
         UnstableOffsets unstable = transactional ? unstable(in, producers) : null;
         if (producers.size() != count || in.hasRemaining()) {
             throw new IllegalArgumentException(
-                    "the producer snapshot says it has %d producers, has %d and %d bytes after them"
-                            .formatted(count, producers.size(), in.remaining()));
+                    "the producer snapshot declares %s, but contains %d and %s"
+                            .formatted(
+                                    Plural.of(count, "producer"),
+                                    producers.size(),
+                                    Plural.of(in.remaining(), "trailing byte")));
         }
         return new ProducerSnapshot(producers, unstable);
     }
@@ -149,7 +154,7 @@ record ProducerSnapshot(ProducerTable producers, @Nullable UnstableOffsets unsta
         int batches = in.get();
         if (batches < (transactional ? 0 : 1) || batches > ProducerEntry.REMEMBERED) {
             throw new IllegalArgumentException(
-                    "the producer snapshot has %d batches of producer %d"
+                    "the producer snapshot has an invalid batch count of %d for producer %d"
                             .formatted(batches, producerId));
         }
         needs(in, batches * BATCH_BYTES);
@@ -169,8 +174,10 @@ record ProducerSnapshot(ProducerTable producers, @Nullable UnstableOffsets unsta
     private static void needs(ByteBuffer in, int bytes) {
         if (in.remaining() < bytes) {
             throw new IllegalArgumentException(
-                    "the producer snapshot ends %d bytes too early at %d"
-                            .formatted(bytes - in.remaining(), in.limit()));
+                    "the producer snapshot is truncated at byte %d: %s missing"
+                            .formatted(
+                                    in.limit(),
+                                    Plural.of(bytes - in.remaining(), "byte is", "bytes are")));
         }
     }
 

@@ -121,8 +121,8 @@ public final class ProducerStates {
         return entry.longWritten(baseSequence, count)
                 ? new SequenceOutcome.Refuse(
                         ErrorCode.DUPLICATE_SEQUENCE_NUMBER,
-                        "producer %d wrote sequence %d long ago; its offset is not remembered"
-                                .formatted(producerId, baseSequence))
+                        "sequence %d of producer %d is a duplicate, and its offset is no longer known"
+                                .formatted(baseSequence, producerId))
                 : outOfOrder(producerId, epoch, baseSequence, entry.nextSequence());
     }
 
@@ -170,7 +170,7 @@ public final class ProducerStates {
                 ? SequenceOutcome.Accept.INSTANCE
                 : new SequenceOutcome.Refuse(
                         ErrorCode.TRANSACTION_COORDINATOR_FENCED,
-                        "the marker for producer %d has coordinator epoch %d, but %d has written already"
+                        "the marker for producer %d has coordinator epoch %d, but the current coordinator epoch is %d"
                                 .formatted(
                                         marker.producerId(),
                                         marker.coordinatorEpoch(),
@@ -180,7 +180,7 @@ public final class ProducerStates {
     private static SequenceOutcome fenced(long producerId, short epoch, ProducerEntry entry) {
         return new SequenceOutcome.Refuse(
                 ErrorCode.INVALID_PRODUCER_EPOCH,
-                "producer %d writes with epoch %d but epoch %d has written already: another instance of it is running%s"
+                "producer %d sent epoch %d, but its current epoch is %d: another instance of the producer is running%s"
                         .formatted(
                                 producerId,
                                 epoch,
@@ -194,7 +194,7 @@ public final class ProducerStates {
             long producerId, short epoch, int baseSequence, int expected) {
         return new SequenceOutcome.Refuse(
                 ErrorCode.OUT_OF_ORDER_SEQUENCE_NUMBER,
-                "producer %d sent sequence %d in epoch %d where %d comes next"
+                "producer %d sent sequence %d in epoch %d, but the expected sequence is %d"
                         .formatted(producerId, baseSequence, epoch, expected));
     }
 

@@ -1,5 +1,7 @@
 package io.mlog.core.replication;
 
+import io.mlog.model.Plural;
+
 /**
  * How far behind its leader a follower may be and still count as in sync.
  *
@@ -16,8 +18,8 @@ public record IsrLimits(long lagRecords, long lagTimeMs) {
     public IsrLimits {
         if (lagRecords < 0 || lagTimeMs < 1) {
             throw new IllegalArgumentException(
-                    "a follower cannot be allowed to lag by %d records and %d ms"
-                            .formatted(lagRecords, lagTimeMs));
+                    "invalid follower lag limits: %s and %d ms"
+                            .formatted(Plural.of(lagRecords, "record"), lagTimeMs));
         }
     }
 

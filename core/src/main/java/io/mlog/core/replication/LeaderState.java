@@ -53,7 +53,7 @@ public final class LeaderState {
             long nowMs) {
         if (view.leader() != self.brokerId()) {
             throw new IllegalStateException(
-                    "broker %d cannot lead: leader epoch %d is broker %d's"
+                    "broker %d cannot lead: the leader in epoch %d is broker %d"
                             .formatted(self.brokerId(), view.leaderEpoch(), view.leader()));
         }
         this.self = self;

@@ -43,7 +43,8 @@ public final class WaitingProduces<T> {
      */
     public void park(long endOffset, long deadlineMs, T request) {
         if (full()) {
-            throw new IllegalStateException(limit + " produce requests wait already");
+            throw new IllegalStateException(
+                    "the limit of " + limit + " waiting produce requests is reached");
         }
         Waiting<T> added = new Waiting<>(endOffset, deadlineMs, request);
         if (waiting.isEmpty() || waiting.getLast().endOffset <= endOffset) {

@@ -2,6 +2,7 @@ package io.mlog.core.transaction;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
+import io.mlog.model.Plural;
 import java.nio.ByteBuffer;
 import java.util.Map;
 import java.util.TreeMap;
@@ -70,7 +71,9 @@ final class RecordReader {
 
     void end() {
         if (bytes.hasRemaining()) {
-            throw bad(bytes.remaining() + " bytes follow the last field");
+            throw bad(
+                    "the last field is followed by "
+                            + Plural.of(bytes.remaining(), "unexpected byte"));
         }
     }
 
@@ -96,10 +99,10 @@ final class RecordReader {
         if (sizeBytes < 0 || sizeBytes > bytes.remaining()) {
             throw bad(
                     "a field needs "
-                            + sizeBytes
-                            + " bytes, and "
+                            + Plural.of(sizeBytes, "byte")
+                            + ", with only "
                             + bytes.remaining()
-                            + " are left");
+                            + " remaining");
         }
         return bytes;
     }

@@ -20,14 +20,16 @@ final class Refusals {
         return about(
                 asker.transactionalId(),
                 ErrorCode.INVALID_REQUEST,
-                "comes with " + name(asker) + "; give both, or -1 for both");
+                "was sent with "
+                        + name(asker)
+                        + "; set both the producer id and the epoch, or use -1 for both");
     }
 
     static Step timeout(String id, int timeoutMs, int maxTimeoutMs) {
         return about(
                 id,
                 ErrorCode.INVALID_TRANSACTION_TIMEOUT,
-                "asks for a time-out of "
+                "requests a timeout of "
                         + timeoutMs
                         + " ms; set transaction.timeout.ms between 1 and "
                         + maxTimeoutMs);
@@ -67,7 +69,7 @@ final class Refusals {
         return about(
                 id,
                 ErrorCode.CONCURRENT_TRANSACTIONS,
-                "waits for its last record or its markers to be written; try again");
+                "is still writing its previous state change or its transaction markers; try again");
     }
 
     /** For an asker whose producer id or epoch is not the present one. */
@@ -85,14 +87,16 @@ final class Refusals {
                 current.id(),
                 ErrorCode.PRODUCER_FENCED,
                 owner(current, asker)
-                        + ": a newer producer has taken it, or the transaction has timed out");
+                        + ": a newer producer has fenced this one, or the transaction has timed out");
     }
 
     static Step notAdded(Transaction current, TopicPartition partition) {
         return about(
                 current.id(),
                 ErrorCode.TRANSACTION_ABORTABLE,
-                "has no open transaction with " + partition + "; abort and begin again");
+                "has no open transaction that includes "
+                        + partition
+                        + "; abort the transaction and begin a new one");
     }
 
     static Step wrongState(Transaction current, String verb) {

@@ -199,6 +199,8 @@ public final class TransactionRecords {
 
     private static IllegalArgumentException unknown(String what) {
         return new IllegalArgumentException(
-                "a transaction record has " + what + ": it is damaged, or of a newer release");
+                "a transaction record has "
+                        + what
+                        + ": it is corrupt, or was written by a newer version of mlog");
     }
 }

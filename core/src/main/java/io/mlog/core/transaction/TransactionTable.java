@@ -79,7 +79,7 @@ final class TransactionTable {
 
     void propose(Step.Write write) {
         if (pending.putIfAbsent(write.id(), write) != null) {
-            throw new IllegalStateException("'" + write.id() + "' has a pending record already");
+            throw new IllegalStateException("'" + write.id() + "' already has a pending record");
         }
         count(write, 1);
     }

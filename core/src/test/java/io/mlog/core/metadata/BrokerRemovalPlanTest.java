@@ -77,7 +77,8 @@ class BrokerRemovalPlanTest {
 
         assertThatThrownBy(() -> next(cluster))
                 .hasMessageContaining("t-0 has 3 replicas")
-                .hasMessageContaining("add a node, lower the topic's replicas first, or allow");
+                .hasMessageContaining(
+                        "add a broker, lower the topic's replication factor first, or use --fewer-replicas");
         carryOut(cluster, BrokerRemovalPlan.next(cluster.image(), NODE, true));
         assertThat(cluster.shown("t", 0)).isEqualTo("2,3 isr 2,3 leader 2 epochs 1/1");
     }
@@ -88,7 +89,7 @@ class BrokerRemovalPlanTest {
         cluster.fence(1);
 
         assertThatThrownBy(() -> next(cluster))
-                .hasMessageContaining("the only in-sync copy of t-0 is on node node-1");
+                .hasMessageContaining("the only in-sync replica of t-0 is on node node-1");
     }
 
     @Test
@@ -96,8 +97,7 @@ class BrokerRemovalPlanTest {
         Commands cluster = Commands.clusterOf(2);
         cluster.fence(2);
 
-        assertThatThrownBy(() -> next(cluster))
-                .hasMessageContaining("no other broker is in service");
+        assertThatThrownBy(() -> next(cluster)).hasMessageContaining("no other broker is online");
     }
 
     @Test

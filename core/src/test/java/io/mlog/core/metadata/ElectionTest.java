@@ -124,19 +124,19 @@ class ElectionTest {
         return Stream.of(
                 row(
                         ErrorCode.ELECTION_NOT_NEEDED,
-                        "t-0 is led by its first replica, broker 1, already",
+                        "t-0 is already led by its preferred leader, broker 1",
                         Election.PREFERRED,
                         T0,
                         c -> {}),
                 row(
                         ErrorCode.PREFERRED_LEADER_NOT_AVAILABLE,
-                        "of t-0, broker 1, is fenced or shutting down; in sync are [2]",
+                        "of t-0, broker 1, is fenced or shutting down; the ISR is [2]",
                         Election.PREFERRED,
                         T0,
                         c -> c.fence(1)),
                 row(
                         ErrorCode.PREFERRED_LEADER_NOT_AVAILABLE,
-                        "of t-0, broker 1, is not in sync; in sync are [2]",
+                        "of t-0, broker 1, is not in sync; the ISR is [2]",
                         Election.PREFERRED,
                         T0,
                         c -> {
@@ -145,13 +145,13 @@ class ElectionTest {
                         }),
                 row(
                         ErrorCode.PREFERRED_LEADER_NOT_AVAILABLE,
-                        "of t-0, broker 1, is fenced or shutting down; in sync are [2]",
+                        "of t-0, broker 1, is fenced or shutting down; the ISR is [2]",
                         Election.PREFERRED,
                         T0,
                         c -> c.shutDown(1)),
                 row(
                         ErrorCode.PREFERRED_LEADER_NOT_AVAILABLE,
-                        "of t-0, broker 1, is fenced or shutting down; in sync are [1, 2]",
+                        "of t-0, broker 1, is fenced or shutting down; the ISR is [1, 2]",
                         Election.PREFERRED,
                         T0,
                         c -> {
@@ -162,13 +162,13 @@ class ElectionTest {
                         }),
                 row(
                         ErrorCode.ELECTION_NOT_NEEDED,
-                        "t-0 is led by broker 1",
+                        "t-0 is already led by broker 1",
                         Election.UNCLEAN,
                         T0,
                         c -> {}),
                 row(
                         ErrorCode.ELIGIBLE_LEADERS_NOT_AVAILABLE,
-                        "none of the replicas [1, 2] of t-0 is alive",
+                        "none of the replicas [1, 2] of t-0 is online",
                         Election.UNCLEAN,
                         T0,
                         c -> c.fence(1, 2)),
@@ -180,7 +180,7 @@ class ElectionTest {
                         c -> {}),
                 row(
                         ErrorCode.UNKNOWN_TOPIC_OR_PARTITION,
-                        "topic 't' has 1 partitions, there is no partition 1",
+                        "topic 't' has 1 partition; partition 1 does not exist",
                         Election.UNCLEAN,
                         new TopicPartition("t", 1),
                         c -> {}));
@@ -201,6 +201,6 @@ class ElectionTest {
         assertThat(cluster.results(new ElectLeaders(Election.UNCLEAN, List.of(T0, T0), 0)).get(1))
                 .isEqualTo(
                         new PartitionResult.Unchanged(
-                                ErrorCode.INVALID_REQUEST, "t-0 is named twice"));
+                                ErrorCode.INVALID_REQUEST, "t-0 appears twice"));
     }
 }

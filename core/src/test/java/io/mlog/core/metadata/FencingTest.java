@@ -326,13 +326,13 @@ class FencingTest {
                 .extracting(p -> p.replicas().getLast())
                 .containsExactlyInAnyOrder(1, 1, 1, 2, 2, 2);
         assertThat(cluster.refused(cluster.topic("most", 1, 5)).message())
-                .contains("5 replicas", "1 to 4 are possible with 2 live brokers and 2 away");
+                .contains("replication factor 5", "1 to 4 with 2 brokers online and 2 offline");
         assertThat(
                         cluster.refused(
                                         cluster.topic(
                                                 "gone", -1, -1, List.of(List.of(1, 2)), Map.of()))
                                 .message())
-                .contains("no broker of the assignment [1, 2] is alive");
+                .contains("no broker in the assignment [1, 2] is online");
     }
 
     @Test

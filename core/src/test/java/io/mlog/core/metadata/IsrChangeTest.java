@@ -97,23 +97,23 @@ class IsrChangeTest {
         return Stream.of(
                 row(
                         ErrorCode.FENCED_LEADER_EPOCH,
-                        "of t-0 was to change in leader epoch 0; it is 1",
+                        "for t-0 has leader epoch 0, but the current leader epoch is 1",
                         c -> wish(c, 1, 0, 2, 1, 3)),
                 row(
                         ErrorCode.UNKNOWN_LEADER_EPOCH,
-                        "was to change in leader epoch 2; it is 1",
+                        "has leader epoch 2, but the current leader epoch is 1",
                         c -> wish(c, 1, 2, 2, 1, 3)),
                 row(
                         ErrorCode.INVALID_UPDATE_VERSION,
-                        "of t-0 was to change from partition epoch 1; it is 2",
+                        "for t-0 has partition epoch 1, but the current partition epoch is 2",
                         c -> wish(c, 1, 1, 1, 1, 3)),
                 row(
                         ErrorCode.INVALID_UPDATE_VERSION,
-                        "was to change from partition epoch 3; it is 2",
+                        "has partition epoch 3, but the current partition epoch is 2",
                         c -> wish(c, 1, 1, 3, 1, 3)),
                 row(
                         ErrorCode.NOT_LEADER,
-                        "broker 3 asked for another ISR of t-0, whose leader is broker 1",
+                        "broker 3 requested an ISR change for t-0, whose leader is broker 1",
                         c -> wish(c, 3, 1, 2, 1, 3)),
                 row(
                         ErrorCode.NOT_LEADER,
@@ -125,23 +125,23 @@ class IsrChangeTest {
                         }),
                 row(
                         ErrorCode.INVALID_REQUEST,
-                        "the ISR [] of t-0 must have its leader, broker 1",
+                        "the ISR [] of t-0 must contain its leader, broker 1",
                         c -> wish(c, 1, 1, 2)),
                 row(
                         ErrorCode.INVALID_REQUEST,
-                        "the ISR [2, 4] of t-0 must have its leader, broker 1",
+                        "the ISR [2, 4] of t-0 must contain its leader, broker 1",
                         c -> wish(c, 1, 1, 2, 2, 4)),
                 row(
                         ErrorCode.INVALID_REQUEST,
-                        "the ISR [1, 3, 3] of t-0 must have its leader, broker 1, and nobody twice",
+                        "the ISR [1, 3, 3] of t-0 must contain its leader, broker 1, and no duplicates",
                         c -> wish(c, 1, 1, 2, 1, 3, 3)),
                 row(
                         ErrorCode.INELIGIBLE_REPLICA,
-                        "broker 4 cannot be in the ISR of t-0: its replicas are [2, 1, 3]",
+                        "broker 4 cannot be in the ISR of t-0: the partition's replicas are [2, 1, 3]",
                         c -> wish(c, 1, 1, 2, 1, 4)),
                 row(
                         ErrorCode.INELIGIBLE_REPLICA,
-                        "broker 9 cannot be in the ISR of t-0: its replicas are",
+                        "broker 9 cannot be in the ISR of t-0: the partition's replicas are",
                         c -> wish(c, 1, 1, 2, 1, 9)),
                 row(
                         ErrorCode.INELIGIBLE_REPLICA,
@@ -172,7 +172,7 @@ class IsrChangeTest {
                         c -> command(c, 1, new TopicIdPartition(new TopicId(5, 5), 0))),
                 row(
                         ErrorCode.UNKNOWN_TOPIC_OR_PARTITION,
-                        "topic 't' has 1 partitions, there is no partition 1",
+                        "topic 't' has 1 partition; partition 1 does not exist",
                         c -> command(c, 1, new TopicIdPartition(c.topic("t").id(), 1))));
     }
 
@@ -226,7 +226,7 @@ class IsrChangeTest {
         assertThat(results.get(2))
                 .isEqualTo(
                         new PartitionResult.Unchanged(
-                                ErrorCode.INVALID_REQUEST, "u-0 is named twice"));
+                                ErrorCode.INVALID_REQUEST, "u-0 appears twice"));
         assertThat(cluster.shown("u", 0)).isEqualTo("2,1 isr 2 leader 2 epochs 0/1 eligible 1");
         assertThat(cluster.shown("u", 1)).isEqualTo("1,2 isr 1,2 leader 1 epochs 0/0");
     }

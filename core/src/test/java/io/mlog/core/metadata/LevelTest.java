@@ -95,7 +95,10 @@ class LevelTest {
     void untilThenTheNewValuesOfAConfigAreRefused() {
         Commands cluster = Commands.clusterOf(1, 4).withTopic(1);
         assertThat(refusal(cluster, "compression.type", "lz4"))
-                .contains("compression.type can be set to 'lz4'", "level 5", "level 4");
+                .contains(
+                        "setting compression.type to 'lz4'",
+                        "needs metadata version 5",
+                        "is at metadata version 4");
         assertThat(refusal(cluster, "unclean.leader.election.enable", "TRUE")).contains("level 5");
         assertThat(refusal(cluster, "flush.ms", "5")).contains("level 5");
         assertThat(refusal(cluster, "vendor.x", "5")).contains("'vendor.x' is not a topic config");
@@ -114,7 +117,7 @@ class LevelTest {
                 .containsEntry("cleanup.policy", "")
                 .containsEntry("vendor.x", " As it is ")
                 .containsEntry("unclean.leader.election.enable", "true");
-        assertThat(refusal(cluster, "no name", "5")).contains("cannot be a topic config");
+        assertThat(refusal(cluster, "no name", "5")).contains("is not a valid topic config");
         assertThat(refusal(cluster, "vendor.y", "5".repeat(5000))).contains("5000 characters");
     }
 

@@ -191,23 +191,23 @@ class ReassignmentTest {
         return Stream.of(
                 refusal(
                         ErrorCode.INVALID_REPLICA_ASSIGNMENT,
-                        "the assignment [1, 2, 9] names broker 9; there are [1, 2, 3, 4, 5]",
+                        "the assignment [1, 2, 9] contains unknown broker 9; the registered brokers are [1, 2, 3, 4, 5]",
                         wish(1, 2, 9)),
                 refusal(
                         ErrorCode.INVALID_REPLICA_ASSIGNMENT,
-                        "the assignment [1, 1, 2] names a broker twice",
+                        "the assignment [1, 1, 2] contains a broker twice",
                         wish(1, 1, 2)),
                 refusal(
                         ErrorCode.INVALID_REPLICATION_FACTOR,
-                        "min.insync.replicas of topic 't' is 2: with 1 replicas",
+                        "min.insync.replicas of topic 't' is 2: with replication factor 1",
                         wish(1)),
                 refusal(
                         ErrorCode.INVALID_REPLICATION_FACTOR,
-                        "1 to 100 replicas, 101 were assigned",
+                        "1 to 100 replicas, but the assignment has 101",
                         new Reassignment(T0, IntStream.rangeClosed(1, 101).boxed().toList())),
                 refusal(
                         ErrorCode.NO_REASSIGNMENT_IN_PROGRESS,
-                        "the replicas [1, 2, 3] of t-0 are not on the move",
+                        "t-0 has no reassignment in progress; its replicas are [1, 2, 3]",
                         wish()),
                 refusal(
                         ErrorCode.UNKNOWN_TOPIC_OR_PARTITION,
@@ -215,16 +215,16 @@ class ReassignmentTest {
                         new Reassignment(new TopicPartition("nope", 0), List.of(1))),
                 refusal(
                         ErrorCode.UNKNOWN_TOPIC_OR_PARTITION,
-                        "there is no partition 1",
+                        "partition 1 does not exist",
                         new Reassignment(new TopicPartition("t", 1), List.of(1))),
                 Arguments.of(
                         ErrorCode.INVALID_REPLICA_ASSIGNMENT,
-                        "t-0 cannot go to [2, 1, 3]: only [4] are in sync",
+                        "t-0 cannot be reassigned to [2, 1, 3]: the ISR is only [4]",
                         (Consumer<Commands>) ReassignmentTest::leaveOnlyTheNewOneInSync,
                         wish()),
                 Arguments.of(
                         ErrorCode.INVALID_REPLICA_ASSIGNMENT,
-                        "t-0 cannot go to [1, 2, 5]: only [4] are in sync",
+                        "t-0 cannot be reassigned to [1, 2, 5]: the ISR is only [4]",
                         (Consumer<Commands>) ReassignmentTest::leaveOnlyTheNewOneInSync,
                         wish(1, 2, 5)));
     }
@@ -253,7 +253,7 @@ class ReassignmentTest {
         assertThat(results.get(1))
                 .isEqualTo(
                         new PartitionResult.Unchanged(
-                                ErrorCode.INVALID_REQUEST, "t-0 is named twice"));
+                                ErrorCode.INVALID_REQUEST, "t-0 appears twice"));
     }
 
     @Test
@@ -264,7 +264,7 @@ class ReassignmentTest {
                 .isEqualTo("1,4,2,3 isr 1,2,3 leader 1 epochs 0/1 +4 -2,3");
 
         assertThat(cluster.refused(minIsr(3)).message())
-                .contains("min.insync.replicas is 3 and the topic has 2 replicas");
+                .contains("min.insync.replicas is 3, but the topic's replication factor is 2");
         cluster.done(minIsr(2));
     }
 

@@ -80,7 +80,7 @@ class RefusalsTest {
                         new FenceBroker(2, 2)),
                 row(
                         ErrorCode.BROKER_ID_NOT_REGISTERED,
-                        "no broker has the id 3; there are [1, 2]",
+                        "broker 3 does not exist; the registered brokers are [1, 2]",
                         new FenceBroker(3, 1)),
                 row(
                         ErrorCode.STALE_BROKER_EPOCH,
@@ -98,7 +98,7 @@ class RefusalsTest {
                 row(ErrorCode.BROKER_ID_NOT_REGISTERED, "the id 9", new UnregisterBroker(9)),
                 row(
                         ErrorCode.INVALID_REQUEST,
-                        "broker 1 (node-1) is alive in boot 1: only a fenced one",
+                        "broker 1 (node-1) is online with boot epoch 1: only a fenced broker",
                         new UnregisterBroker(1)),
                 row(
                         ErrorCode.STALE_BROKER_EPOCH,
@@ -110,65 +110,65 @@ class RefusalsTest {
                         new ChangePartitions(9, 1, List.of())),
                 row(
                         ErrorCode.INVALID_REQUEST,
-                        "1 to 10000 partitions can be changed at once, 0 were asked for",
+                        "a request can change 1 to 10000 partitions, not 0",
                         new ChangePartitions(1, 1, List.of())),
                 row(
                         ErrorCode.INVALID_REQUEST,
-                        "0 were asked for",
+                        ", not 0",
                         new ElectLeaders(Election.PREFERRED, List.of(), 0)),
                 row(
                         ErrorCode.INVALID_REQUEST,
-                        "10001 were asked for",
+                        ", not 10001",
                         new ElectLeaders(Election.UNCLEAN, List.of(), 10_001)),
                 row(
                         ErrorCode.INVALID_REQUEST,
-                        "10001 were asked for",
+                        ", not 10001",
                         new ElectLeaders(
                                 Election.PREFERRED, Collections.nCopies(10_001, ORDERS_0), 1)),
-                row(
-                        ErrorCode.INVALID_REQUEST,
-                        "0 were asked for",
-                        new ReassignPartitions(List.of())),
+                row(ErrorCode.INVALID_REQUEST, ", not 0", new ReassignPartitions(List.of())),
                 row(ErrorCode.INVALID_REQUEST, "node id has 256", broker("x".repeat(256))),
                 row(ErrorCode.INVALID_REQUEST, "node id has 0", broker("")),
                 row(ErrorCode.INVALID_TOPIC, "'a/b'", topic("a/b", 1, 1)),
                 row(ErrorCode.TOPIC_ALREADY_EXISTS, "with 2 partitions", topic("orders", 1, 1)),
-                row(ErrorCode.INVALID_REQUEST, "is not free", topic(TAKEN)),
-                row(ErrorCode.INVALID_REQUEST, "is not free", topic(TopicId.ZERO)),
-                row(ErrorCode.INVALID_PARTITIONS, "0 were asked for", topic("t", 0, 1)),
+                row(ErrorCode.INVALID_REQUEST, "is reserved or already in use", topic(TAKEN)),
+                row(
+                        ErrorCode.INVALID_REQUEST,
+                        "is reserved or already in use",
+                        topic(TopicId.ZERO)),
+                row(ErrorCode.INVALID_PARTITIONS, ", not 0", topic("t", 0, 1)),
                 row(ErrorCode.INVALID_PARTITIONS, "10001 were", topic("t", 10_001, 1)),
                 row(
                         ErrorCode.INVALID_REPLICATION_FACTOR,
-                        "3 replicas of each partition were asked for; 1 to 2 are possible with 2",
+                        "replication factor 3 is invalid: it must be 1 to 2 with 2",
                         topic("t", 1, 3)),
                 row(ErrorCode.INVALID_REPLICATION_FACTOR, "0 replicas", topic("t", 1, 0)),
                 row(
                         ErrorCode.INVALID_REPLICA_ASSIGNMENT,
-                        "2 partitions were asked for and 1 assigned",
+                        "for 2 partitions, but the assignment has 1",
                         assigned(2, -1, List.of(List.of(1)))),
                 row(
                         ErrorCode.INVALID_REPLICA_ASSIGNMENT,
-                        "[1] has 1 brokers, every partition of the topic has 2",
+                        "[1] has 1 broker, but the topic's replication factor is 2",
                         assigned(-1, -1, List.of(List.of(2, 1), List.of(1)))),
                 row(
                         ErrorCode.INVALID_REPLICA_ASSIGNMENT,
-                        "[1, 1] names a broker twice",
+                        "[1, 1] contains a broker twice",
                         assigned(-1, -1, List.of(List.of(1, 1)))),
                 row(
                         ErrorCode.INVALID_REPLICA_ASSIGNMENT,
-                        "names broker 8; there are [1, 2]",
+                        "contains unknown broker 8; the registered brokers are [1, 2]",
                         assigned(-1, -1, List.of(List.of(1, 8)))),
                 row(
                         ErrorCode.INVALID_REPLICATION_FACTOR,
-                        "0 were assigned",
+                        "the assignment has 0",
                         assigned(-1, -1, List.of(List.of()))),
                 row(
                         ErrorCode.INVALID_CONFIG,
-                        "'retention !' with a value of 1 characters cannot be a topic config",
+                        "'retention !' with a value of 1 character is not a valid topic config",
                         configured(Map.of("retention !", "1"))),
                 row(
                         ErrorCode.INVALID_CONFIG,
-                        "min.insync.replicas is 2 and the topic has 1 replicas",
+                        "min.insync.replicas is 2, but the topic's replication factor is 1",
                         configured(Map.of("min.insync.replicas", "2"))),
                 row(
                         ErrorCode.UNKNOWN_TOPIC_OR_PARTITION,
@@ -177,7 +177,7 @@ class RefusalsTest {
                 row(ErrorCode.UNKNOWN_TOPIC_ID, FREE.toString(), new DeleteTopic("orders", FREE)),
                 row(
                         ErrorCode.INVALID_PARTITIONS,
-                        "has 2 partitions; their number can only grow, 2 was asked for",
+                        "has 2 partitions; the partition count can only be increased, but 2 was requested",
                         new CreatePartitions("orders", 2, List.of())),
                 row(
                         ErrorCode.INVALID_PARTITIONS,
@@ -189,11 +189,11 @@ class RefusalsTest {
                         new CreatePartitions("nope", 2, List.of())),
                 row(
                         ErrorCode.INVALID_REPLICA_ASSIGNMENT,
-                        "1 partitions were asked for and 2 assigned",
+                        "for 1 partition, but the assignment has 2",
                         new CreatePartitions("orders", 3, List.of(List.of(1, 2), List.of(1, 2)))),
                 row(
                         ErrorCode.INVALID_CONFIG,
-                        "segment.bytes is '12', allowed is 1024 to",
+                        "'12' for segment.bytes; allowed values: 1024 to",
                         edit(new ConfigEdit.Put("segment.bytes", "12"))),
                 row(
                         ErrorCode.INVALID_CONFIG,
@@ -213,11 +213,11 @@ class RefusalsTest {
                         edit(new ConfigEdit.Append("flush", "os"))),
                 row(
                         ErrorCode.INVALID_CONFIG,
-                        "compression.type is 'brotli', allowed is producer, uncompressed,",
+                        "'brotli' for compression.type; allowed values: producer, uncompressed,",
                         edit(new ConfigEdit.Put("compression.type", "brotli"))),
                 row(
                         ErrorCode.INVALID_CONFIG,
-                        "is 'yes', allowed is true or false",
+                        "'yes' for unclean.leader.election.enable; allowed values: true or false",
                         edit(new ConfigEdit.Put("unclean.leader.election.enable", "yes"))),
                 row(
                         ErrorCode.INVALID_CONFIG,
@@ -229,13 +229,13 @@ class RefusalsTest {
                         edit(new ConfigEdit.Put("flush", "o".repeat(4097)))),
                 row(
                         ErrorCode.INVALID_CONFIG,
-                        "min.insync.replicas is 3 and the topic has 2",
+                        "min.insync.replicas is 3, but the topic's replication factor is 2",
                         new ReplaceTopicConfigs("orders", Map.of("min.insync.replicas", "3"))),
                 row(
                         ErrorCode.UNKNOWN_TOPIC_OR_PARTITION,
                         "'nope'",
                         new ReplaceTopicConfigs("nope", Map.of())),
-                row(ErrorCode.INVALID_REQUEST, "0 were asked for", new AllocateProducerIds(0)),
+                row(ErrorCode.INVALID_REQUEST, ", not 0", new AllocateProducerIds(0)),
                 row(ErrorCode.INVALID_REQUEST, "1 to 1000000", new AllocateProducerIds(1_000_001)));
     }
 
@@ -248,7 +248,8 @@ class RefusalsTest {
         Refused refused = cluster.refused(new UnregisterBroker(2));
 
         assertThat(refused.message())
-                .contains("broker 2 (node-2) holds replicas of 2 partitions, orders-0 the first");
+                .contains(
+                        "broker 2 (node-2) still has replicas of 2 partitions, including orders-0");
         assertThat(refused.code()).isEqualTo(ErrorCode.INVALID_REQUEST);
     }
 
@@ -260,7 +261,7 @@ class RefusalsTest {
 
         Refused refused = cluster.refused(new UnfenceBroker(2, 1, List.of()));
 
-        assertThat(refused.message()).contains("broker 2 (node-2) is shutting down in boot 1");
+        assertThat(refused.message()).contains("broker 2 (node-2) is shutting down (boot epoch 1)");
         assertThat(refused.code()).isEqualTo(ErrorCode.INVALID_REQUEST);
     }
 

@@ -69,8 +69,7 @@ class ReplicaMovesTest {
                         refusal -> {
                             assertThat(refusal.code())
                                     .isEqualTo(ErrorCode.INVALID_REPLICATION_FACTOR);
-                            assertThat(refusal.reason())
-                                    .contains("1 to 2 are possible with 2 live brokers");
+                            assertThat(refusal.reason()).contains("1 to 2 with 2 brokers online");
                         });
     }
 

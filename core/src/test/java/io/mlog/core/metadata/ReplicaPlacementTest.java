@@ -82,7 +82,7 @@ class ReplicaPlacementTest {
         cluster.fence(2);
 
         assertThat(cluster.refused(cluster.topic("t", 1, 1)).message())
-                .contains("1 to 0 are possible with 0 live brokers and 2 away");
+                .contains("1 to 0 with 0 brokers online and 2 offline");
     }
 
     @Test
@@ -95,7 +95,7 @@ class ReplicaPlacementTest {
         cluster.fence(2);
 
         assertThat(cluster.refused(cluster.topic("t", 1, 3)).message())
-                .endsWith("1 to 2 are possible with 2 live brokers");
+                .endsWith("1 to 2 with 2 brokers online");
         cluster.done(cluster.topic("t", 1, -1));
         assertThat(cluster.topic("t").replicationFactor()).isEqualTo(2);
     }

@@ -77,7 +77,7 @@ class ResultCodecTest {
     void aKindOrCodeOfANewerBuildIsNamed() {
         assertThatThrownBy(() -> ResultCodec.decode(ByteBuffer.wrap(new byte[] {9})))
                 .isInstanceOf(MetadataFormatException.class)
-                .hasMessageContaining("a kind of 9");
+                .hasMessageContaining("an unknown result type 9");
         byte[] newer =
                 ByteBuffer.allocate(10)
                         .put((byte) 2)

@@ -79,7 +79,10 @@ class TopicConfigsTest {
         assertThat(settings.compaction()).isEqualTo(new TopicSettings.Compaction(0.1, 5, 6, 7));
         for (String ratio : List.of("1.1", "-0.1", "NaN", "half")) {
             assertThatThrownBy(() -> TopicConfigs.check(Map.of("min.cleanable.dirty.ratio", ratio)))
-                    .hasMessageContaining("is '" + ratio + "', allowed is 0 to 1");
+                    .hasMessageContaining(
+                            "'"
+                                    + ratio
+                                    + "' for min.cleanable.dirty.ratio; allowed values: 0 to 1");
         }
         assertThatThrownBy(() ->
                         TopicConfigDecider.checked(

@@ -48,7 +48,7 @@ final class TransactionRecordsTest {
     @Test
     void aRecordOfAnotherLengthIsRefused() {
         for (int length = 0; length < value.limit(); length++) {
-            assertRefused(value.slice(0, length), "are left");
+            assertRefused(value.slice(0, length), "remaining");
         }
         assertRefused(ByteBuffer.allocate(value.limit() + 2).put(value).clear(), "2 bytes follow");
         assertThatIllegalArgumentException()

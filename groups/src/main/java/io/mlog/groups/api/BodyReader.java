@@ -1,5 +1,6 @@
 package io.mlog.groups.api;
 
+import io.mlog.model.Plural;
 import java.nio.ByteBuffer;
 import java.util.List;
 import org.apache.kafka.common.protocol.ByteBufferAccessor;
@@ -51,10 +52,11 @@ final class BodyReader extends ByteBufferAccessor {
     private void count(int more) {
         if (more > maxElements - elements) {
             throw new IllegalArgumentException(
-                    more
-                            + " elements behind "
+                    "the request has "
+                            + Plural.of(more, "more element")
+                            + " after "
                             + elements
-                            + " others, a request of this kind may have "
+                            + "; the limit for this request type is "
                             + maxElements);
         }
         elements += more;

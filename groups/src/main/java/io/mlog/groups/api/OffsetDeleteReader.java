@@ -32,7 +32,7 @@ final class OffsetDeleteReader {
     private static String string(Readable body) {
         short length = body.readShort();
         if (length < 0) {
-            throw new IllegalArgumentException("a string of length " + length);
+            throw new IllegalArgumentException("invalid string length " + length);
         }
         return body.readString(length);
     }
@@ -40,7 +40,7 @@ final class OffsetDeleteReader {
     private static int arrayLength(Readable body) {
         int length = body.readInt();
         if (length < 0 || length > body.remaining()) {
-            throw new IllegalArgumentException("an array of " + length + " elements");
+            throw new IllegalArgumentException("invalid array length " + length);
         }
         return length;
     }

@@ -3,6 +3,7 @@ package io.mlog.groups.api;
 import io.mlog.groups.api.HashedByIdentity.DeletedGroup;
 import io.mlog.model.ErrorCode;
 import io.mlog.model.MlogException;
+import io.mlog.model.Plural;
 import io.mlog.services.GroupApi;
 import io.mlog.services.GroupCaller;
 import io.mlog.services.GroupRequest;
@@ -62,15 +63,15 @@ public record ParsedRequest(AbstractRequest message, short version, GroupCaller 
                             + request.version()
                             + " of API "
                             + request.apiKey()
-                            + " is not answered");
+                            + " is not supported");
         }
         int sizeBytes = request.body().remaining();
         if (sizeBytes > MAX_BODY_BYTES) {
             throw new MlogException(
                     ErrorCode.INVALID_REQUEST,
-                    "a request of "
+                    "the group request has "
                             + sizeBytes
-                            + " bytes about groups, it may have "
+                            + " bytes; the limit is "
                             + MAX_BODY_BYTES);
         }
         try {
@@ -79,9 +80,9 @@ public record ParsedRequest(AbstractRequest message, short version, GroupCaller 
         } catch (RuntimeException e) {
             throw new MlogException(
                     ErrorCode.INVALID_REQUEST,
-                    "a malformed request of "
-                            + sizeBytes
-                            + " bytes, API "
+                    "malformed request of "
+                            + Plural.of(sizeBytes, "byte")
+                            + ", API "
                             + request.apiKey()
                             + " version "
                             + request.version()

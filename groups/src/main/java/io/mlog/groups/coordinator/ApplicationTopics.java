@@ -118,7 +118,7 @@ final class ApplicationTopics {
             attempt.failedAtMs = nowMs.getAsLong();
         }
         if (news) { // it is tried again every few seconds
-            LOG.warn("a Kafka Streams application waits for its topic {}: {}", topic, why);
+            LOG.warn("a Kafka Streams application is waiting for its topic {}: {}", topic, why);
         }
     }
 

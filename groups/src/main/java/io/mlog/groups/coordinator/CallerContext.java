@@ -76,7 +76,7 @@ record CallerContext(GroupCaller caller, int requestType, int requestVersion)
         try {
             return InetAddress.getByAddress(host, new byte[4]);
         } catch (UnknownHostException e) {
-            throw new IllegalStateException("4 bytes are an address", e);
+            throw new IllegalStateException("a 4-byte address was rejected", e);
         }
     }
 

@@ -93,7 +93,8 @@ final class GroupAnswers {
                     deletions.groups(delete.data().groupsNames(), caller);
             case OffsetDeleteRequest delete -> deletions.offsets(delete.data(), caller, topics);
             default ->
-                    throw new IllegalStateException(request.message().apiKey() + " has no answer");
+                    throw new IllegalStateException(
+                            request.message().apiKey() + " has no response type");
         };
     }
 

@@ -5,6 +5,7 @@ import io.mlog.groups.embed.RecordObserver;
 import io.mlog.groups.journal.Generation;
 import io.mlog.groups.journal.GroupJournal;
 import io.mlog.groups.journal.Member;
+import io.mlog.model.Plural;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Set;
@@ -270,7 +271,7 @@ final class JournalRecorder implements RecordObserver {
                         consumerSessionTimeoutMs,
                         value.rebalanceTimeoutMs());
         journal.member(
-                at.groupId(), atMs, member, "joined, a thread of process " + value.processId());
+                at.groupId(), atMs, member, "joined as a thread of process " + value.processId());
     }
 
     private static String subscription(ConsumerGroupMemberMetadataValue member) {
@@ -283,8 +284,7 @@ final class JournalRecorder implements RecordObserver {
                 ? String.join(", ", topics)
                 : String.join(", ", topics.subList(0, TOPICS_NAMED))
                         + " and "
-                        + (topics.size() - TOPICS_NAMED)
-                        + " more topics";
+                        + Plural.of(topics.size() - TOPICS_NAMED, "more topic");
     }
 
     private static String text(@Nullable String value) {

@@ -199,7 +199,7 @@ final class JournaledRequests {
 
     private static String described(CallerContext caller) {
         return caller.isOurselves()
-                ? "a request of mlog's own protocol"
+                ? "an mlog client"
                 : "client " + caller.clientId() + " at " + caller.caller().host();
     }
 

@@ -99,12 +99,12 @@ final class JsonCommits {
                                         throw Refusals.of(
                                                 Errors.forCode(partition.errorCode()),
                                                 commit.group(),
-                                                "commit of "
+                                                "commit of offset "
                                                         + commit.offsets().get(refused)
                                                         + " for "
                                                         + refused
                                                         + (member.equals(NO_MEMBER)
-                                                                ? " by no member"
+                                                                ? " by a non-member"
                                                                 : " by member "
                                                                         + member.memberId()
                                                                         + " in epoch "

@@ -68,7 +68,7 @@ final class JsonDescriptions {
                                 "this broker is still loading its consumer groups: try again");
                     }
                     if (error != Errors.NONE) {
-                        throw Refusals.of(error, "", "the list");
+                        throw Refusals.of(error, "", "the list request");
                     }
                     return answer.groups().stream()
                             .map(group ->

@@ -44,23 +44,26 @@ final class Refusals {
                 switch (error) {
                     case NOT_COORDINATOR -> "another broker coordinates group '" + group + "'";
                     case COORDINATOR_LOAD_IN_PROGRESS ->
-                            "the coordinator of group '" + group + "' is reading its records";
+                            "the coordinator of group '" + group + "' is still loading; try again";
                     case COORDINATOR_NOT_AVAILABLE ->
-                            "the coordinator of group '" + group + "' cannot write at present";
-                    case GROUP_ID_NOT_FOUND -> "there is no group '" + group + "'";
-                    case NON_EMPTY_GROUP -> "group '" + group + "' has members";
+                            "the coordinator of group '" + group + "' is not available; try again";
+                    case GROUP_ID_NOT_FOUND -> "group '" + group + "' does not exist";
+                    case NON_EMPTY_GROUP ->
+                            "group '" + group + "' has active members; stop its consumers first";
                     case UNKNOWN_MEMBER_ID -> "group '" + group + "' has no such member: " + what;
                     case ILLEGAL_GENERATION ->
-                            "the generation of group '" + group + "' is another: " + what;
-                    case FENCED_MEMBER_EPOCH, STALE_MEMBER_EPOCH ->
-                            "the member of group '" + group + "' is in another epoch: " + what;
-                    case REBALANCE_IN_PROGRESS ->
-                            "group '" + group + "' is being rebalanced: " + what;
-                    default ->
-                            what
-                                    + " of group '"
+                            "the generation is not the current generation of group '"
                                     + group
                                     + "': "
+                                    + what;
+                    case FENCED_MEMBER_EPOCH, STALE_MEMBER_EPOCH ->
+                            "the member epoch is not current in group '" + group + "': " + what;
+                    case REBALANCE_IN_PROGRESS -> "group '" + group + "' is rebalancing: " + what;
+                    default ->
+                            what
+                                    + " for group '"
+                                    + group
+                                    + "' failed: "
                                     + (why == null ? error.message() : why);
                 };
         return new MlogException(code(error), sentence);

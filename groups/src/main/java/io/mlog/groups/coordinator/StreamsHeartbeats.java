@@ -92,7 +92,7 @@ final class StreamsHeartbeats {
     }
 
     private static void check(String topic) {
-        InternalTopics.refuse(topic, "no application reads or writes it");
+        InternalTopics.refuse(topic, "a Kafka Streams application cannot read or write it");
         TopicName.check(topic);
     }
 
@@ -101,7 +101,7 @@ final class StreamsHeartbeats {
         if (configs > MAX_CONFIGS) {
             throw new MlogException(
                     ErrorCode.INVALID_CONFIG,
-                    "topic '%s' has %d configs, it may have %d"
+                    "topic '%s' has %d configs; the limit is %d"
                             .formatted(topic.name(), configs, MAX_CONFIGS));
         }
     }

@@ -171,6 +171,6 @@ final class TransactionalOffsets {
                     case TRANSACTION_COORDINATOR_FENCED -> ErrorCode.TRANSACTION_COORDINATOR_FENCED;
                     default -> ErrorCode.NOT_LEADER;
                 };
-        return new MlogException(code, "the group coordinator answers " + error);
+        return new MlogException(code, "the group coordinator returned " + error);
     }
 }

@@ -73,7 +73,7 @@ public final class CallerAuthorizer implements Authorizer {
 
     private static UnsupportedOperationException keepsNone() {
         return new UnsupportedOperationException(
-                "ACLs are in the metadata, not with the coordinator");
+                "ACLs are managed in the cluster metadata, not by the group coordinator");
     }
 
     @Override

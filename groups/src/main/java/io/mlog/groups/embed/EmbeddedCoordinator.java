@@ -116,7 +116,7 @@ public final class EmbeddedCoordinator implements AutoCloseable {
             configs.updateGroupConfig(group, properties);
         } catch (KafkaException | IllegalArgumentException refused) {
             LOG.error(
-                    "the stored configs {} of group '{}' have no effect here: {}",
+                    "ignoring the stored configs {} of group '{}' on this broker: {}",
                     set,
                     group,
                     refused.getMessage());
@@ -139,7 +139,11 @@ public final class EmbeddedCoordinator implements AutoCloseable {
         }
         if (!feed.fed()) {
             throw new IllegalStateException(
-                    "leader of " + OffsetsTopic.NAME + "-" + partition + " without any metadata");
+                    "this broker leads "
+                            + OffsetsTopic.NAME
+                            + "-"
+                            + partition
+                            + " but has no metadata");
         }
         Integer before = leading.put(partition, leaderEpoch);
         if (before != null) {

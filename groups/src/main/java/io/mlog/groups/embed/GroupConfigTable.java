@@ -42,7 +42,7 @@ public final class GroupConfigTable {
                 false,
                 type(key.type),
                 (name.startsWith("share.") || name.startsWith("errors.")
-                                ? "Has no effect: there are no share groups. "
+                                ? "Has no effect: share groups are not supported. "
                                 : "")
                         + key.documentation,
                 own == null
@@ -78,8 +78,7 @@ public final class GroupConfigTable {
             GroupConfig.validate(set, limits, CoordinatorSettings.share());
         } catch (KafkaException refused) {
             throw new MlogException(
-                    ErrorCode.INVALID_CONFIG,
-                    "these configs of a group are refused: " + refused.getMessage());
+                    ErrorCode.INVALID_CONFIG, "invalid group config: " + refused.getMessage());
         }
     }
 }

@@ -135,7 +135,7 @@ final class LogLoader implements CoordinatorLoader<CoordinatorRecord> {
             }
             if (log.leaderEpoch() != tenure.epoch()) {
                 throw KafkaErrors.notLeader(
-                        "leadership of " + partition + " ended while it was loaded");
+                        "this broker lost the leadership of " + partition + " while loading it");
             }
             LoadSummary summary =
                     new LoadSummary(

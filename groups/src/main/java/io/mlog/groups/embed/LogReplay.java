@@ -3,6 +3,7 @@ package io.mlog.groups.embed;
 import io.mlog.groups.CoordinatorLog;
 import io.mlog.groups.embed.LoadEpochs.Tenure;
 import io.mlog.groups.memory.PartitionLedger;
+import io.mlog.model.Plural;
 import java.nio.ByteBuffer;
 import java.util.HashMap;
 import java.util.Map;
@@ -156,11 +157,11 @@ final class LogReplay {
         }
         if (position == from) {
             throw new IllegalStateException(
-                    "no batch at or behind offset "
+                    "no batch at or after offset "
                             + from
                             + " in "
-                            + read.limit()
-                            + " bytes of "
+                            + Plural.of(read.limit(), "byte")
+                            + " of "
                             + partition);
         }
         return position;
@@ -199,8 +200,7 @@ final class LogReplay {
             decoded = serde.deserialize(record.key(), record.value());
         } catch (UnknownRecordTypeException e) {
             LOG.warn(
-                    "{} has a record of the unknown type {} at offset {}: a newer version's, it is"
-                            + " left out",
+                    "{} has a record of unknown type {} at offset {}, written by a newer version of mlog; skipping it",
                     partition,
                     e.unknownType(),
                     record.offset());

@@ -158,7 +158,7 @@ final class LogWriter implements PartitionWriter {
     private Tenure tenure(TopicPartition partition) {
         Tenure tenure = tenures.present(partition.partition());
         if (tenure == null) {
-            throw KafkaErrors.notLeader("this broker does not lead " + partition + " any more");
+            throw KafkaErrors.notLeader("this broker no longer leads " + partition);
         }
         return tenure;
     }
@@ -188,6 +188,6 @@ final class LogWriter implements PartitionWriter {
     @Override
     public CompletableFuture<Void> deleteRecords(TopicPartition partition, long beforeOffset) {
         return CompletableFuture.failedFuture(
-                new UnsupportedVersionException("share groups are not offered"));
+                new UnsupportedVersionException("share groups are not supported"));
     }
 }

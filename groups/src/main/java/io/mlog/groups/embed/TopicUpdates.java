@@ -74,7 +74,10 @@ final class TopicUpdates {
             coordinator.accept(topics);
         } catch (RuntimeException e) {
             if (!closed) { // otherwise the coordinator has ended and refuses everything
-                LOG.error("the topics of version {} were not taken in", topics.version(), e);
+                LOG.error(
+                        "the group coordinator could not apply topic update {}",
+                        topics.version(),
+                        e);
             }
         }
     }

@@ -1,5 +1,6 @@
 package io.mlog.groups.journal;
 
+import io.mlog.model.Plural;
 import io.mlog.services.GroupEvent;
 import io.mlog.services.GroupEvent.Kind;
 import java.util.ArrayDeque;
@@ -105,14 +106,10 @@ final class GroupHistory {
         return "generation "
                 + generation.number()
                 + ": "
-                + counted(generation.members().size())
+                + Plural.of(generation.members().size(), "member")
                 + ", assigned by "
                 + generation.leader()
                 + (generation.protocol().isEmpty() ? "" : " (" + generation.protocol() + ")");
-    }
-
-    private static String counted(int members) {
-        return members == 1 ? "1 member" : members + " members";
     }
 
     /** A KIP-848 group has a new epoch. */
@@ -139,10 +136,10 @@ final class GroupHistory {
         add(
                 atMs,
                 Kind.REBALANCED,
-                "assignment of epoch "
+                "new assignment in epoch "
                         + assignmentEpoch
                         + " for "
-                        + counted(members.size())
+                        + Plural.of(members.size(), "member")
                         + takeCause());
     }
 
@@ -245,7 +242,7 @@ final class GroupHistory {
         if (reason != null) {
             left(atMs, who, reason);
         } else if (loading) {
-            add(atMs, Kind.LEFT, who + " left or was removed; another broker knew which");
+            add(atMs, Kind.LEFT, who + " left or was removed under a previous coordinator");
         } else if (atMs - gone.lastSeenMs >= gone.member.sessionTimeoutMs()) {
             because(
                     atMs,
@@ -269,10 +266,7 @@ final class GroupHistory {
 
     private void left(long atMs, String who, String reason) {
         if (reason.contains(POLL_TIMEOUT)) {
-            because(
-                    atMs,
-                    Kind.EXPIRED,
-                    who + " was not polled by its application in time: " + reason);
+            because(atMs, Kind.EXPIRED, who + " exceeded max.poll.interval.ms: " + reason);
         } else {
             because(atMs, Kind.LEFT, who + " left" + (reason.isEmpty() ? "" : ": " + reason));
         }
@@ -291,7 +285,7 @@ final class GroupHistory {
     /** A member asks to join (again) with a reason, which begins a rebalance. */
     synchronized void joins(String who, String reason) {
         if (cause == null) {
-            cause = shortened(who + " asked to join: " + reason);
+            cause = shortened(who + " requested to join: " + reason);
         }
     }
 
@@ -321,7 +315,7 @@ final class GroupHistory {
         if (!what.equals(lacking)) {
             lacking = what;
             if (!what.isEmpty()) {
-                add(atMs, Kind.NOT_READY, "the application cannot work: " + what);
+                add(atMs, Kind.NOT_READY, "the application is not ready: " + what);
             }
         }
     }

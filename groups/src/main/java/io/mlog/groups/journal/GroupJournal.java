@@ -81,7 +81,7 @@ public final class GroupJournal {
         partitions[partition].loading = false;
         long atMs = nowMs.getAsLong();
         String what =
-                "this broker coordinates the group from now on: it leads "
+                "this broker became the group's coordinator: it leads "
                         + name(partition)
                         + " in epoch "
                         + leaderEpoch;
@@ -92,7 +92,9 @@ public final class GroupJournal {
     public void givenUp(int partition) {
         partitions[partition].offsets.clear();
         long atMs = nowMs.getAsLong();
-        String what = "this broker coordinates the group no more: it lost " + name(partition);
+        String what =
+                "this broker is no longer the group's coordinator: it lost the leadership of "
+                        + name(partition);
         ofPartition(partition, history -> history.givenUp(atMs, what));
     }
 

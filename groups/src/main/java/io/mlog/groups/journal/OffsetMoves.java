@@ -18,7 +18,7 @@ final class OffsetMoves {
 
     void deleted(String topic, int partition, long from) {
         deleted = true;
-        add(topic + "-" + partition + ", which was " + from);
+        add(topic + "-" + partition + " (was " + from + ")");
     }
 
     private void add(String move) {

@@ -189,9 +189,7 @@ public final class GroupMemory {
         slots[partition].replace(ledger);
         if (ledger.totalBytes() > ledger.limitBytes()) {
             LOG.warn(
-                    "the {} groups of {}-{} need {} bytes of memory, and the limit is {} bytes. New"
-                            + " groups are rejected, and {} groups stay on disk until a client uses"
-                            + " them: {} on every broker",
+                    "the groups ({}) of {}-{} need {} bytes of memory, and the limit is {} bytes. New groups are rejected, and some groups ({}) stay on disk until a client uses them: {} on every broker",
                     ledger.groups(),
                     OffsetsTopic.NAME,
                     partition,

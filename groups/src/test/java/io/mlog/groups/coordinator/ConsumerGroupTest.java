@@ -198,7 +198,7 @@ final class ConsumerGroupTest {
                         MlogException.class,
                         e -> assertThat(e.code()).isEqualTo(ErrorCode.STALE_MEMBER_EPOCH))
                 .hasMessage(
-                        "the member of group 'own' is in another epoch: commit of 5 for orders-3"
+                        "the member epoch is not current in group 'own': commit of offset 5 for orders-3"
                                 + " by member me in epoch "
                                 + (joined.memberEpoch() - 1));
 
@@ -225,7 +225,7 @@ final class ConsumerGroupTest {
                 .isInstanceOfSatisfying(
                         MlogException.class,
                         e -> assertThat(e.code()).isEqualTo(ErrorCode.GROUP_ID_NOT_FOUND))
-                .hasMessage("there is no group 'own'");
+                .hasMessage("group 'own' does not exist");
     }
 
     @Test
@@ -237,7 +237,8 @@ final class ConsumerGroupTest {
                 .isInstanceOfSatisfying(
                         MlogException.class,
                         e -> assertThat(e.code()).isEqualTo(ErrorCode.INVALID_REQUEST))
-                .hasMessageStartingWith("heartbeat of member me in epoch 0 of group 'own': ")
+                .hasMessageStartingWith(
+                        "heartbeat of member me in epoch 0 for group 'own' failed: ")
                 .hasMessageContaining("SubscribedTopicNames");
     }
 

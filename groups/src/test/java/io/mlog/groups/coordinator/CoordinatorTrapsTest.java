@@ -61,7 +61,7 @@ final class CoordinatorTrapsTest {
         try (GroupsBroker early = new GroupsBroker(new MemoryLogs(), GroupsConfig.DEFAULTS)) {
             assertThatThrownBy(() -> early.groups.becomeLeader(3, 1))
                     .isInstanceOf(IllegalStateException.class)
-                    .hasMessage("leader of __consumer_offsets-3 without any metadata");
+                    .hasMessage("this broker leads __consumer_offsets-3 but has no metadata");
         }
     }
 

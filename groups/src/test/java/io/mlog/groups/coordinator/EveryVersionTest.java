@@ -131,7 +131,7 @@ final class EveryVersionTest {
                 new GroupRequest((short) 8, (short) 1, ByteBuffer.allocate(0), GroupsBroker.CALLER);
         assertThatThrownBy(() -> NoGroups.handle(old))
                 .isInstanceOf(MlogException.class)
-                .hasMessage("version 1 of API 8 is not answered");
+                .hasMessage("version 1 of API 8 is not supported");
     }
 
     private static List<Errors> errors(ApiMessage answer) {

@@ -49,7 +49,7 @@ final class HostileRequestTest {
         for (int protocol = 0; protocol <= 100; protocol++) {
             request.protocols().add(new JoinGroupRequestProtocol().setName("p" + protocol));
         }
-        refused(ApiKeys.JOIN_GROUP, 9, request, "a request of this kind may have 100");
+        refused(ApiKeys.JOIN_GROUP, 9, request, "the limit for this request type is 100");
     }
 
     @Test
@@ -60,7 +60,7 @@ final class HostileRequestTest {
                 ApiKeys.DESCRIBE_GROUPS,
                 6,
                 new DescribeGroupsRequestData().setGroups(groups),
-                "104858 elements behind 0 others, a request of this kind may have 104857");
+                "104858 more elements after 0; the limit for this request type is 104857");
     }
 
     @Test

@@ -96,7 +96,7 @@ final class JournalContentsTest {
                 .contains(
                         "EXPIRED: "
                                 + of(member)
-                                + " was not polled by its application in time: consumer poll"
+                                + " exceeded max.poll.interval.ms: consumer poll"
                                 + " timeout has expired.");
     }
 
@@ -137,7 +137,7 @@ final class JournalContentsTest {
                                 + " 480",
                         "OFFSETS_RESET: offsets set by client app at 10.0.0.7: orders-0 from 480 to"
                                 + " 900")
-                .endsWith("DELETED: the group was deleted by a request of mlog's own protocol");
+                .endsWith("DELETED: the group was deleted by an mlog client");
     }
 
     @Test
@@ -145,7 +145,7 @@ final class JournalContentsTest {
         ClassicMember member = new ClassicMember(broker, "shop").alone();
         broker.resign(2);
         assertThat(told("shop").getLast())
-                .startsWith("MOVED: this broker coordinates the group no");
+                .startsWith("MOVED: this broker is no longer the group's coordinator");
         try (GroupsBroker next = new GroupsBroker(broker.logs, GroupsConfig.DEFAULTS)) {
             next.topic("orders", 4);
             next.lead(2);

@@ -69,7 +69,8 @@ final class OffsetsTest {
                 .isInstanceOfSatisfying(
                         MlogException.class,
                         e -> assertThat(e.code()).isEqualTo(ErrorCode.UNKNOWN_TOPIC_OR_PARTITION))
-                .hasMessageContaining("commit of 1 for orders-4 by no member of group 'g'");
+                .hasMessageContaining(
+                        "commit of offset 1 for orders-4 by a non-member for group 'g'");
     }
 
     @ParameterizedTest

@@ -149,7 +149,7 @@ final class StreamsGroupTest {
                 .singleElement()
                 .extracting(GroupEvent::what)
                 .asString()
-                .startsWith("the application cannot work: Internal topics are missing: ")
+                .startsWith("the application is not ready: Internal topics are missing: ")
                 .contains("there is 1 broker");
     }
 
@@ -230,7 +230,7 @@ final class StreamsGroupTest {
         StreamsGroupHeartbeatResponseData answer = member.heartbeat(topology);
         assertThat(Errors.forCode(answer.errorCode())).isEqualTo(Errors.STREAMS_INVALID_TOPOLOGY);
         assertThat(answer.errorMessage())
-                .isEqualTo("topic 'app-count-changelog' has 65 configs, it may have 64");
+                .isEqualTo("topic 'app-count-changelog' has 65 configs; the limit is 64");
     }
 
     @Test
@@ -312,11 +312,11 @@ final class StreamsGroupTest {
         assertThat(broker.groups.journal("app"))
                 .extracting(event -> event.kind() + ": " + event.what())
                 .contains(
-                        "JOINED: member a (client app at 10.0.0.7) joined, a thread of process"
+                        "JOINED: member a (client app at 10.0.0.7) joined as a thread of process"
                                 + " process-a",
                         "LEFT: member a (client app at 10.0.0.7) left")
-                .anyMatch(event -> event.startsWith("REBALANCED: assignment of epoch "))
+                .anyMatch(event -> event.startsWith("REBALANCED: new assignment in epoch "))
                 .noneMatch(event -> event.startsWith("NOT_READY"))
-                .endsWith("DELETED: the group was deleted by a request of mlog's own protocol");
+                .endsWith("DELETED: the group was deleted by an mlog client");
     }
 }

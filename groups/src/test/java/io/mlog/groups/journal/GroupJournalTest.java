@@ -46,7 +46,7 @@ final class GroupJournalTest {
                         "REBALANCED 2: generation 2: 2 members, assigned by a (range); because"
                                 + " member b (client app at 10.0.0.7) joined",
                         "REBALANCED 3: generation 3: 2 members, assigned by a (range); because"
-                                + " member b (client app at 10.0.0.7) asked to join: metadata has"
+                                + " member b (client app at 10.0.0.7) requested to join: metadata has"
                                 + " changed");
     }
 
@@ -98,8 +98,8 @@ final class GroupJournalTest {
         journal.leaveAnswered("g", "a", "", true);
         assertThat(told().getLast())
                 .isEqualTo(
-                        "EXPIRED 1: member a (client app at 10.0.0.7) was not polled by its"
-                                + " application in time: consumer poll timeout has expired.");
+                        "EXPIRED 1: member a (client app at 10.0.0.7) exceeded"
+                                + " max.poll.interval.ms: consumer poll timeout has expired.");
     }
 
     @Test
@@ -155,9 +155,9 @@ final class GroupJournalTest {
         journal.batchEnds("g", nowMs);
         assertThat(told())
                 .containsExactly(
-                        "OFFSETS_RESET -1: offsets deleted: orders-0, which was 9; orders-1, which"
-                                + " was 9; orders-2, which was 9; orders-3, which was 9; orders-4,"
-                                + " which was 9 and 15 more");
+                        "OFFSETS_RESET -1: offsets deleted: orders-0 (was 9); orders-1 (was 9);"
+                                + " orders-2 (was 9); orders-3 (was 9); orders-4"
+                                + " (was 9) and 15 more");
     }
 
     @Test
@@ -203,11 +203,11 @@ final class GroupJournalTest {
         assertThat(told()).startsWith(before.toArray(String[]::new));
         assertThat(told().subList(before.size(), told().size()))
                 .containsExactly(
-                        "LEFT 2: member a (client app at 10.0.0.7) left or was removed; another"
-                                + " broker knew which",
+                        "LEFT 2: member a (client app at 10.0.0.7) left or was removed under a"
+                                + " previous coordinator",
                         "JOINED 2: member b (client app at 10.0.0.7) joined",
                         "REBALANCED 2: generation 2: 1 member, assigned by b (range)",
-                        "MOVED 2: this broker coordinates the group from now on: it leads"
+                        "MOVED 2: this broker became the group's coordinator: it leads"
                                 + " __consumer_offsets-"
                                 + partition
                                 + " in epoch 7");

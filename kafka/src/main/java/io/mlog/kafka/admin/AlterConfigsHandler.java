@@ -97,7 +97,7 @@ public final class AlterConfigsHandler implements ApiHandler<AlterConfigsRequest
             if (config.value() == null) {
                 throw new MlogException(
                         ErrorCode.INVALID_REQUEST,
-                        "'" + config.name() + "' has no value; leave it out for the default");
+                        "'" + config.name() + "' has no value; omit it to use the default");
             }
             configs.put(config.name(), config.value());
         }

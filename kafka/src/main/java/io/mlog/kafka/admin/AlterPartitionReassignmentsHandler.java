@@ -11,6 +11,7 @@ import io.mlog.kafka.api.Refusal;
 import io.mlog.kafka.api.ServiceFutures;
 import io.mlog.model.ErrorCode;
 import io.mlog.model.Operation;
+import io.mlog.model.Plural;
 import io.mlog.model.TopicPartition;
 import io.mlog.services.PlacementService;
 import io.mlog.services.TopicService;
@@ -148,7 +149,7 @@ public final class AlterPartitionReassignmentsHandler
                 return Optional.of(
                         new Refusal(
                                 ErrorCode.UNKNOWN_TOPIC_OR_PARTITION,
-                                "there is no partition " + partition.partitionIndex()));
+                                "partition " + partition.partitionIndex() + " does not exist"));
             }
             if (partition.replicas() == null) {
                 return Optional.empty();
@@ -157,7 +158,7 @@ public final class AlterPartitionReassignmentsHandler
                 return Optional.of(
                         new Refusal(
                                 ErrorCode.INVALID_REPLICA_ASSIGNMENT,
-                                "a partition has at least one replica"));
+                                "a partition must have at least one replica"));
             }
             return otherCount
                     ? Optional.empty()
@@ -167,9 +168,12 @@ public final class AlterPartitionReassignmentsHandler
                             .map(factor ->
                                     new Refusal(
                                             ErrorCode.INVALID_REPLICATION_FACTOR,
-                                            "%d replicas were named; the partition has %d, and the request does not allow to change that"
+                                            "the assignment has %s, but the replication factor is %d and the request does not allow changing it"
                                                     .formatted(
-                                                            partition.replicas().size(), factor)));
+                                                            Plural.of(
+                                                                    partition.replicas().size(),
+                                                                    "replica"),
+                                                            factor)));
         }
 
         AlterPartitionReassignmentsResponseData filled(List<PartitionResult> results) {

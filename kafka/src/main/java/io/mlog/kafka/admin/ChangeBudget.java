@@ -3,6 +3,7 @@ package io.mlog.kafka.admin;
 import io.mlog.kafka.api.KafkaLimits;
 import io.mlog.model.ErrorCode;
 import io.mlog.model.MlogException;
+import io.mlog.model.Plural;
 
 /** Counts the changes that one request asks for against the limit. One thread, one request. */
 final class ChangeBudget {
@@ -18,7 +19,9 @@ final class ChangeBudget {
         if (taken == max) {
             throw new MlogException(
                     ErrorCode.POLICY_VIOLATION,
-                    "one request may change " + max + " topics; send the rest in another request");
+                    "a request can change at most "
+                            + Plural.of(max, "topic")
+                            + "; send the rest in another request");
         }
         taken++;
     }

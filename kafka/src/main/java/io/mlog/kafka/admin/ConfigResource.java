@@ -27,7 +27,7 @@ public record ConfigResource(byte type, String name) {
             default ->
                     throw new MlogException(
                             ErrorCode.INVALID_REQUEST,
-                            "resource type %d ('%s') has no configuration here; topics (2), brokers (4) and groups (32) have"
+                            "resource type %d ('%s') is not supported; only topics (2), brokers (4) and groups (32) have configs"
                                     .formatted(type, name));
         };
     }

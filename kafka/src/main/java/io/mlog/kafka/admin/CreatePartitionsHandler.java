@@ -78,9 +78,9 @@ public final class CreatePartitionsHandler implements ApiHandler<CreatePartition
         if (assigned.isEmpty()) {
             throw new MlogException(
                     ErrorCode.INVALID_REPLICA_ASSIGNMENT,
-                    "the assignment of new partitions of '"
+                    "the assignment for the new partitions of '"
                             + topic.name()
-                            + "' is empty; leave it out to let the cluster choose");
+                            + "' is empty; omit it to let the cluster assign the replicas");
         }
         return topics.createPartitions(
                 topic.name(),

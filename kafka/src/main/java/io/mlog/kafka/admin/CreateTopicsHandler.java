@@ -108,8 +108,7 @@ public final class CreateTopicsHandler implements ApiHandler<CreateTopicsRequest
         if (topic.partitions() != -1 || topic.replicationFactor() != -1) {
             throw new MlogException(
                     ErrorCode.INVALID_REQUEST,
-                    "with replicas assigned by hand, partitions and replication factor must be -1,"
-                            + " they are "
+                    "with a manual replica assignment, the partition count and replication factor must be -1, but they are "
                             + topic.partitions()
                             + " and "
                             + topic.replicationFactor());
@@ -143,7 +142,7 @@ public final class CreateTopicsHandler implements ApiHandler<CreateTopicsRequest
             if (config.value() == null) {
                 throw new MlogException(
                         ErrorCode.INVALID_CONFIG,
-                        "'" + config.name() + "' has no value; leave it out for the default");
+                        "'" + config.name() + "' has no value; omit it to use the default");
             }
             configs.put(config.name(), config.value());
         }

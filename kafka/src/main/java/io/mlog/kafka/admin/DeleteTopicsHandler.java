@@ -124,7 +124,7 @@ public final class DeleteTopicsHandler implements ApiHandler<DeleteTopicsRequest
             if (both) {
                 throw new MlogException(
                         ErrorCode.INVALID_REQUEST,
-                        "give topic '" + name + "' or its id " + id + ", not both");
+                        "specify topic '" + name + "' or its id " + id + ", not both");
             }
             if (name == null) {
                 throw new MlogException(ErrorCode.UNKNOWN_TOPIC_ID, "no topic has the id " + id);

@@ -79,9 +79,9 @@ public final class DescribeProducersHandler implements ApiHandler<DescribeProduc
                 throw new MlogException(
                         ErrorCode.POLICY_VIOLATION,
                         name
-                                + " would make the answer longer than "
+                                + " would make the response exceed "
                                 + MAX_PRODUCERS
-                                + " producers; ask for fewer partitions at once");
+                                + " producers; request fewer partitions at a time");
             }
             return entry.setActiveProducers(states(producers));
         } catch (MlogException refusal) {

@@ -84,7 +84,7 @@ public final class ElectLeadersHandler implements ApiHandler<ElectLeadersRequest
                             result,
                             new Refusal(
                                     ErrorCode.UNKNOWN_TOPIC_OR_PARTITION,
-                                    "there is no partition " + index));
+                                    "partition " + index + " does not exist"));
                 } else {
                     wanted.add(new TopicPartition(topic.topic(), index));
                     waiting.add(result);

@@ -35,7 +35,7 @@ record ElectLeadersRequest(Election election, @Nullable List<NamedPartitions> to
         return switch (number) {
             case PREFERRED -> Election.PREFERRED;
             case UNCLEAN -> Election.UNCLEAN;
-            default -> throw new IllegalArgumentException("there is no election type " + number);
+            default -> throw new IllegalArgumentException("unknown election type " + number);
         };
     }
 }

@@ -133,7 +133,7 @@ public final class IncrementalAlterConfigsHandler implements ApiHandler<AlterCon
                                             + config.operation()
                                             + " on '"
                                             + config.name()
-                                            + "' is none of 0 set, 1 delete, 2 append, 3 subtract");
+                                            + "' is unknown; use 0 (set), 1 (delete), 2 (append) or 3 (subtract)");
                 };
         if (operation == Operation.DELETE) {
             return new ConfigChange(config.name(), operation, null);

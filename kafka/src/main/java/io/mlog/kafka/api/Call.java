@@ -178,7 +178,7 @@ public final class Call {
     /** Passes on the one answer. */
     public void deliver(KafkaReply answer) {
         if (!answered.compareAndSet(false, true)) {
-            throw new IllegalStateException("a second answer to one " + api.api() + " request");
+            throw new IllegalStateException("a second response to one " + api.api() + " request");
         }
         reply.accept(answer);
     }
@@ -204,7 +204,7 @@ public final class Call {
     }
 
     private void broken(Throwable failure) {
-        log.error("answering {} version {} failed", api.api(), version, failure);
+        log.error("handling {} version {} failed", api.api(), version, failure);
         if (!answered.get()) {
             close("internal error, see the broker's log: " + failure);
         }

@@ -1,5 +1,6 @@
 package io.mlog.kafka.api;
 
+import io.mlog.model.Plural;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.function.Supplier;
@@ -47,7 +48,7 @@ public final class FieldReader {
     public String string() {
         String value = nullableString();
         if (value == null) {
-            throw new IllegalArgumentException("a string is null that may not be");
+            throw new IllegalArgumentException("a non-nullable string is null");
         }
         return value;
     }
@@ -56,7 +57,7 @@ public final class FieldReader {
         int length = flexible ? in.readUnsignedVarint() - 1 : in.readShort();
         if (length > Short.MAX_VALUE) {
             throw new IllegalArgumentException(
-                    "a string of " + length + " bytes, of " + Short.MAX_VALUE + " at most");
+                    "a string of " + length + " bytes exceeds the limit of " + Short.MAX_VALUE);
         }
         return length < 0 ? null : in.readString(length);
     }
@@ -65,7 +66,7 @@ public final class FieldReader {
     public <T> List<T> list(Supplier<T> element) {
         List<T> elements = nullableList(element);
         if (elements == null) {
-            throw new IllegalArgumentException("a list is null that may not be");
+            throw new IllegalArgumentException("a non-nullable list is null");
         }
         return elements;
     }
@@ -79,7 +80,10 @@ public final class FieldReader {
         }
         if (length > remaining) {
             throw new IllegalArgumentException(
-                    "a list of " + length + " elements in " + remaining + " bytes");
+                    "a list of "
+                            + Plural.of(length, "element")
+                            + " cannot fit in "
+                            + Plural.of(remaining, "byte"));
         }
         List<T> elements = new ArrayList<>(length);
         for (int i = 0; i < length; i++) {
@@ -96,7 +100,10 @@ public final class FieldReader {
         int count = in.readUnsignedVarint();
         int remaining = in.remaining();
         if (count < 0 || count > remaining) {
-            throw new IllegalArgumentException(count + " tagged fields in " + remaining + " bytes");
+            throw new IllegalArgumentException(
+                    Plural.of(count, "tagged field")
+                            + " cannot fit in "
+                            + Plural.of(remaining, "byte"));
         }
         for (int i = 0; i < count; i++) {
             int tag = in.readUnsignedVarint();

@@ -27,7 +27,7 @@ public record NamedPartitions(String topic, List<Integer> partitions) {
     public static TopicPartition partition(String topic, int index) {
         if (index < 0) {
             throw new MlogException(
-                    ErrorCode.UNKNOWN_TOPIC_OR_PARTITION, "there is no partition " + index);
+                    ErrorCode.UNKNOWN_TOPIC_OR_PARTITION, "partition " + index + " does not exist");
         }
         return new TopicPartition(topic, index);
     }

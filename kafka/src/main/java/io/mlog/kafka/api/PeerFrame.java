@@ -47,7 +47,8 @@ public final class PeerFrame {
                 new ResponseHeaderData(reader, api.responseHeaderVersion(version)).correlationId();
         if (answered != correlationId) {
             throw new IllegalArgumentException(
-                    "it answers request %d, not %d".formatted(answered, correlationId));
+                    "the response has correlation id %d, expected %d"
+                            .formatted(answered, correlationId));
         }
         return reader;
     }

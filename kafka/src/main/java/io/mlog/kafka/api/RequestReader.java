@@ -2,6 +2,7 @@ package io.mlog.kafka.api;
 
 import io.mlog.model.ErrorCode;
 import io.mlog.model.MlogException;
+import io.mlog.model.Plural;
 import java.nio.ByteBuffer;
 import java.util.List;
 import org.apache.kafka.common.protocol.ByteBufferAccessor;
@@ -75,12 +76,12 @@ public final class RequestReader extends ByteBufferAccessor {
             throw new MlogException(
                     ErrorCode.POLICY_VIOLATION,
                     "an array of "
-                            + length
-                            + " elements behind "
+                            + Plural.of(length, "element")
+                            + " after "
                             + elements
-                            + " others; one request may have "
+                            + " in earlier arrays exceeds the limit of "
                             + (elements + maxOfNextArray)
-                            + " in all its arrays, send several");
+                            + " array elements per request; split the request");
         }
         requireLeft(length);
         elements += length;
@@ -100,9 +101,9 @@ public final class RequestReader extends ByteBufferAccessor {
         if (structureBytesLeft() < bytes && bytes <= frame.remaining()) {
             throw new MlogException(
                     ErrorCode.POLICY_VIOLATION,
-                    "more than "
+                    "the request has more than "
                             + maxStructureBytes
-                            + " bytes that are not record batches; send several requests");
+                            + " bytes excluding record batches; split the request");
         }
     }
 
@@ -110,7 +111,11 @@ public final class RequestReader extends ByteBufferAccessor {
     public ByteBuffer readByteBuffer(int sizeBytes) {
         if (sizeBytes < 0 || sizeBytes > frame.remaining()) {
             throw new IllegalArgumentException(
-                    sizeBytes + " bytes of records, but " + frame.remaining() + " are left");
+                    "the records have length "
+                            + sizeBytes
+                            + ", with only "
+                            + Plural.of(frame.remaining(), "byte")
+                            + " remaining");
         }
         recordBytes += sizeBytes;
         return super.readByteBuffer(sizeBytes);
@@ -124,10 +129,10 @@ public final class RequestReader extends ByteBufferAccessor {
                     "tagged field "
                             + tag
                             + " of "
-                            + sizeBytes
-                            + " bytes passes the limit of "
+                            + Plural.of(sizeBytes, "byte")
+                            + " exceeds the request limit of "
                             + maxStructureBytes
-                            + " bytes besides records");
+                            + " bytes excluding records");
         }
         return super.readUnknownTaggedField(fields, tag, sizeBytes);
     }

@@ -85,7 +85,6 @@ public final class DescribeClusterHandler implements ApiHandler<DescribeClusterR
                 .setErrorMessage(
                         "endpoint type "
                                 + type
-                                + " was asked for; this port serves brokers (1) only, use"
-                                + " bootstrap.servers");
+                                + " is not supported; this port serves only brokers (1), so use bootstrap.servers");
     }
 }

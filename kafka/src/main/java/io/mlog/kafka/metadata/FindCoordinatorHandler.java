@@ -136,7 +136,7 @@ public final class FindCoordinatorHandler implements ApiHandler<FindCoordinatorR
                         + key
                         + "' is coordinated by broker "
                         + brokerId
-                        + ", which is not in service; another one will take over, retry");
+                        + ", which is offline; retry after another broker takes over");
     }
 
     private static MlogException noCoordinators(byte type, String key) {

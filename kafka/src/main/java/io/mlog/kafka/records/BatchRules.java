@@ -2,6 +2,7 @@ package io.mlog.kafka.records;
 
 import io.mlog.kafka.api.Refusal;
 import io.mlog.model.ErrorCode;
+import io.mlog.model.Plural;
 import io.mlog.records.BatchHeader;
 import java.nio.ByteBuffer;
 import java.util.Optional;
@@ -28,8 +29,9 @@ final class BatchRules {
         if (batch.remaining() < BatchHeader.SIZE) {
             return refuse(
                     ErrorCode.CORRUPT_MESSAGE,
-                    batch.remaining()
-                            + " bytes are less than a record batch's header of "
+                    "the record batch has "
+                            + Plural.of(batch.remaining(), "byte")
+                            + ", less than the header size of "
                             + BatchHeader.SIZE);
         }
         int at = batch.position();
@@ -38,7 +40,7 @@ final class BatchRules {
                     ErrorCode.INVALID_RECORD,
                     "message format "
                             + BatchHeader.magic(batch, at)
-                            + " is not taken; Produce version 3 and later use format 2");
+                            + " is not supported; Produce version 3 and later use format 2");
         }
         if (BatchHeader.control(batch, at)) {
             return refuse(ErrorCode.INVALID_RECORD, "clients may not write control batches");
@@ -46,7 +48,10 @@ final class BatchRules {
         if (BatchHeader.codecId(batch, at) == ZSTD && version < FIRST_WITH_ZSTD) {
             return refuse(
                     ErrorCode.UNSUPPORTED_COMPRESSION_TYPE,
-                    "zstd needs Produce version " + FIRST_WITH_ZSTD + ", this is " + version);
+                    "zstd needs Produce version "
+                            + FIRST_WITH_ZSTD
+                            + " or later, but the request has version "
+                            + version);
         }
         return Optional.empty();
     }

@@ -49,7 +49,7 @@ final class LegacyProduce {
 
     static void refuse(ProduceRequest request, Call call) {
         if (request.acks() == 0) {
-            call.close("versions 0 to 2 are refused; use version 3 or later");
+            call.close("versions 0 to 2 are not supported; use version 3 or later");
         } else {
             call.replyBody(refusal(request, call.version()));
         }

@@ -137,7 +137,7 @@ final class ProduceAnswer {
             call.nothing();
         } else {
             call.close(
-                    "produce with acks=0 failed, which only a closed connection can tell: "
+                    "closing the connection to report a failed produce request with acks=0: "
                             + problem);
         }
     }
@@ -181,7 +181,7 @@ final class ProduceAnswer {
             return Optional.of(
                     new Refusal(
                             ErrorCode.UNKNOWN_TOPIC_ID,
-                            "no topic has the id " + topic.topicId() + "; ask for metadata again"));
+                            "no topic has the id " + topic.topicId() + "; refresh the metadata"));
         }
         if (partition.index() < 0) {
             return Optional.of(

@@ -5,6 +5,7 @@ import io.mlog.kafka.api.PeerFrame;
 import io.mlog.kafka.api.RequestReader;
 import io.mlog.kafka.api.TopicIds;
 import io.mlog.model.OffsetAndEpoch;
+import io.mlog.model.Plural;
 import io.mlog.model.TopicId;
 import io.mlog.model.TopicIdPartition;
 import io.mlog.services.LeaderAnswer;
@@ -116,7 +117,10 @@ public final class ReplicaFetchCodec {
     public static int correlationId(ByteBuffer frame) throws MalformedAnswerException {
         if (frame.remaining() < Integer.BYTES) {
             throw new MalformedAnswerException(
-                    "a frame of " + frame.remaining() + " bytes holds no correlation id", null);
+                    "a frame of "
+                            + Plural.of(frame.remaining(), "byte")
+                            + " is too short for a correlation id",
+                    null);
         }
         return frame.getInt(frame.position());
     }
@@ -137,11 +141,15 @@ public final class ReplicaFetchCodec {
             response = new FetchResponseData(reader, VERSION);
         } catch (RuntimeException e) {
             throw new MalformedAnswerException(
-                    sizeBytes + " bytes are no answer to a Fetch: " + e, e);
+                    "invalid Fetch response of " + Plural.of(sizeBytes, "byte") + ": " + e, e);
         }
         if (frame.hasRemaining()) {
             throw new MalformedAnswerException(
-                    frame.remaining() + " of " + sizeBytes + " bytes follow the answer", null);
+                    "unexpected bytes follow the response: "
+                            + frame.remaining()
+                            + " of "
+                            + sizeBytes,
+                    null);
         }
         return new LeaderAnswer(
                 KafkaErrors.code(response.errorCode()), response.sessionId(), entries(response));

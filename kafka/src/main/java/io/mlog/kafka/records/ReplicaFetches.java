@@ -148,7 +148,7 @@ final class ReplicaFetches {
      */
     private static EpochEndOffset told(OffsetAndEpoch divergence) {
         if (divergence.offset() < 0) {
-            throw new IllegalArgumentException("logs cannot part at " + divergence);
+            throw new IllegalArgumentException("invalid diverging epoch " + divergence);
         }
         return new EpochEndOffset()
                 .setEpoch(divergence.leaderEpoch())

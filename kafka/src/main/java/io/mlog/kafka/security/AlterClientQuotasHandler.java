@@ -102,8 +102,8 @@ public final class AlterClientQuotasHandler implements ApiHandler<AlterClientQuo
                             != null) {
                 throw new MlogException(
                         ErrorCode.INVALID_REQUEST,
-                        "quotas are for %s, each named once at most; not for '%s'"
-                                .formatted(TYPES, part.entityType()));
+                        "invalid quota entity type '%s'; the supported types are %s, each at most once"
+                                .formatted(part.entityType(), TYPES));
             }
         }
         return new QuotaEntity(

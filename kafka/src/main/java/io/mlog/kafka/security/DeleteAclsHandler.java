@@ -9,6 +9,7 @@ import io.mlog.kafka.api.Refusal;
 import io.mlog.model.Acl;
 import io.mlog.model.ErrorCode;
 import io.mlog.model.Operation;
+import io.mlog.model.Plural;
 import io.mlog.services.SecurityService;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
@@ -79,8 +80,10 @@ public final class DeleteAclsHandler implements ApiHandler<DeleteAclsRequestData
                 : Optional.of(
                         new Refusal(
                                 ErrorCode.POLICY_VIOLATION,
-                                "with %d ACLs a request may have %d filters; send the rest in another"
-                                        .formatted(image.acls().size(), most)));
+                                "with %s in the cluster, a request can have at most %s; send the rest in another request"
+                                        .formatted(
+                                                Plural.of(image.acls().size(), "ACL"),
+                                                Plural.of(most, "filter"))));
     }
 
     private CompletableFuture<DeleteAclsResponseData> delete(

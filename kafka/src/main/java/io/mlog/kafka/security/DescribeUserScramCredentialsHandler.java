@@ -82,7 +82,7 @@ public final class DescribeUserScramCredentialsHandler
     private static DescribeUserScramCredentialsResult result(
             String user, Collection<Credential> credentials) {
         return credentials.isEmpty()
-                ? refused(user, Errors.RESOURCE_NOT_FOUND, "there is no such user")
+                ? refused(user, Errors.RESOURCE_NOT_FOUND, "the user does not exist")
                 : new DescribeUserScramCredentialsResult()
                         .setUser(user)
                         .setErrorMessage(null)

@@ -28,7 +28,7 @@ final class KafkaAcls {
     static final Refusal DISABLED =
             new Refusal(
                     Errors.SECURITY_DISABLED.code(),
-                    "there are no ACLs here: whoever reaches the port may do everything");
+                    "authorization is disabled: every client that can connect has full access");
 
     private KafkaAcls() {}
 
@@ -95,6 +95,6 @@ final class KafkaAcls {
     private static MlogException invalid(String what, Object value) {
         return new MlogException(
                 ErrorCode.INVALID_REQUEST,
-                "an ACL cannot have the %s %s here".formatted(what, value));
+                "the %s %s is not supported in an ACL".formatted(what, value));
     }
 }

@@ -74,7 +74,8 @@ public final class SaslAuthenticateHandler implements ApiHandler<SaslAuthenticat
                         step -> bare(step.bytes()),
                         refusal ->
                                 new KafkaReply.Close(
-                                        VERSIONS.api(), "its login failed: " + refusal.message()))
+                                        VERSIONS.api(),
+                                        "authentication failed: " + refusal.message()))
                 .thenAccept(reply);
     }
 

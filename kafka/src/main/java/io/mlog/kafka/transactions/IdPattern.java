@@ -39,7 +39,8 @@ final class IdPattern {
         // The library looks for ever for the other cases of letters that are younger than its
         // tables.
         if (IGNORES_CASE.matcher(text).find() && BEYOND_ASCII.matcher(text).find()) {
-            throw new PatternSyntaxException("case is ignored in ASCII only");
+            throw new PatternSyntaxException(
+                    "case-insensitive matching is supported only for ASCII");
         }
         pattern = Pattern.compile(text);
         if (pattern.programSize() > MAX_INSTRUCTIONS) {

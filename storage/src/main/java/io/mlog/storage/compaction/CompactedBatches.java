@@ -105,7 +105,7 @@ final class CompactedBatches {
                             target.end().position(),
                             target.end().offset(),
                             "a compacted segment below 2 GiB",
-                            "more: lower segment.bytes"));
+                            "a larger segment: lower segment.bytes"));
         }
         target.append(batches, nowMs, LogConfig.DEFAULT.indexIntervalBytes());
         meter.written(size);

@@ -37,7 +37,7 @@ final class CompactedTransactions {
                             log.aborted(segment)
                                     .orElseThrow(() ->
                                             new CompactionStoppedException(
-                                                    segment.path() + " was dropped")));
+                                                    segment.path() + " was deleted")));
             searchedBase = segment.baseOffset();
         }
         return aborted.contains(batch, 0);

@@ -23,7 +23,7 @@ public record CompactionConfig(
                         && deleteRetentionMs >= 0;
         if (!possible) {
             throw new IllegalArgumentException(
-                    "no such compaction: min.cleanable.dirty.ratio "
+                    "invalid compaction settings: min.cleanable.dirty.ratio "
                             + minDirtyRatio
                             + ", min.compaction.lag.ms "
                             + minLagMs

@@ -25,7 +25,7 @@ final class CompactionMeter {
 
     private void pass(long bytes) throws CompactionStoppedException {
         if (!pace.passed(bytes)) {
-            throw new CompactionStoppedException("it was told to stop");
+            throw new CompactionStoppedException("the compaction was cancelled");
         }
     }
 

@@ -63,7 +63,10 @@ public final class CompactionRun {
         } catch (MlogException e) {
             throw e;
         } catch (RuntimeException e) {
-            LOGGER.error("compacting {} failed, a bug", log.context().topicPartition(), e);
+            LOGGER.error(
+                    "compaction of {} failed with an internal error",
+                    log.context().topicPartition(),
+                    e);
             return failed(e, memory, meter);
         } catch (IOException e) {
             return failed(e, memory, meter);
@@ -88,7 +91,7 @@ public final class CompactionRun {
                         log.context().directory().toString(),
                         0,
                         range.firstDirty(),
-                        "a compaction that goes on to its end",
+                        "a successful compaction",
                         e.toString());
         return uncleanable(damage, memory, meter);
     }

@@ -103,7 +103,7 @@ final class DirtyKeys {
                         segment.path().toString(),
                         reader.position(),
                         reader.baseOffset(),
-                        "records that can be read",
+                        "readable records",
                         why.reason()));
     }
 }

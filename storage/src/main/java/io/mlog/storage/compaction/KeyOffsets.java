@@ -37,7 +37,7 @@ final class KeyOffsets {
         try {
             digest = MessageDigest.getInstance("SHA-256");
         } catch (NoSuchAlgorithmException e) {
-            throw new IllegalStateException("every Java has SHA-256", e);
+            throw new IllegalStateException("SHA-256 is not available", e);
         }
     }
 
@@ -104,7 +104,7 @@ final class KeyOffsets {
         try {
             digest.digest(hash, 0, hash.length);
         } catch (java.security.DigestException e) {
-            throw new IllegalStateException("32 bytes hold a SHA-256", e);
+            throw new IllegalStateException("the buffer is too small for a SHA-256 digest", e);
         }
         long high = hashLongs.getLong(0);
         long low = hashLongs.getLong(Long.BYTES);

@@ -75,7 +75,8 @@ final class SegmentGroup implements AutoCloseable {
                     CompactionStoppedException {
         int bytes = next.end().position();
         if (!log.context().disk().fitsCompacted(bytes)) {
-            throw new NoSpaceException("there may be no space for " + bytes + " bytes more");
+            throw new NoSpaceException(
+                    "the disk may not have space for another " + bytes + " bytes");
         }
         hold(next);
         old.add(next);
@@ -86,7 +87,7 @@ final class SegmentGroup implements AutoCloseable {
     /** Keeps a segment's file open while it is read; the caller releases it. */
     static void hold(Segment segment) throws CompactionStoppedException {
         if (!segment.retain()) {
-            throw new CompactionStoppedException(segment.path() + " was dropped");
+            throw new CompactionStoppedException(segment.path() + " was deleted");
         }
     }
 
@@ -103,7 +104,7 @@ final class SegmentGroup implements AutoCloseable {
             swapped = log.replace(old, written);
             if (!swapped) {
                 throw new CompactionStoppedException(
-                        "the log was cut, dropped or closed meanwhile");
+                        "the log was truncated, deleted or closed during compaction");
             }
         }
         return rewrite.earliestHorizonMs();

@@ -92,7 +92,6 @@ public final class DiskSpace {
                 + root
                 + " is full (at most "
                 + keptBytes
-                + " bytes, kept for the metadata log, are left): delete topics or records, lower"
-                + " their retention, or add space; writing resumes by itself";
+                + " bytes remain, reserved for the metadata log): delete topics or records, lower their retention, or add space; writing resumes automatically";
     }
 }

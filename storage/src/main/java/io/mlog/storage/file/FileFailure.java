@@ -11,8 +11,9 @@ public final class FileFailure {
     /** The reason, with the file. */
     public static String reason(IOException failure) {
         if (failure instanceof AccessDeniedException denied) {
-            return denied.getFile()
-                    + " may not be accessed by the broker's user: see to its owner and permissions";
+            return "the broker's user is denied access to "
+                    + denied.getFile()
+                    + ": check its owner and permissions";
         }
         boolean bare = failure instanceof FileSystemException file && file.getReason() == null;
         return bare || failure.getMessage() == null ? failure.toString() : failure.getMessage();

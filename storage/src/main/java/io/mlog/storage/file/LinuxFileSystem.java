@@ -31,7 +31,7 @@ final class LinuxFileSystem {
     static Optional<String> whyNotWhole(Path directory) {
         if (!System.getProperty("os.name").equals("Linux")
                 || !isAtLeast(System.getProperty("os.version"), 5, 8)) {
-            return Optional.of("only Linux 5.8 and later reports what did not reach the disk");
+            return Optional.of("syncfs reports write errors only on Linux 5.8 and later");
         }
         try {
             return switch (Files.getFileStore(directory).type()) {
@@ -39,12 +39,13 @@ final class LinuxFileSystem {
                 case "ext4" ->
                         hasJournal(directory)
                                 ? Optional.empty()
-                                : Optional.of("its ext4 has no journal that was found");
+                                : Optional.of("no journal was found for the ext4 file system");
                 case String other ->
-                        Optional.of("%s is none of ext4, xfs and btrfs".formatted(other));
+                        Optional.of(
+                                "the file system is %s, not ext4, xfs or btrfs".formatted(other));
             };
         } catch (IOException | UncheckedIOException e) {
-            return Optional.of("its file system is not known: " + e.getMessage());
+            return Optional.of("the file system type cannot be determined: " + e.getMessage());
         }
     }
 

@@ -76,7 +76,7 @@ final class LinuxWholeDisk implements WholeDisk {
         } catch (IOException | RuntimeException | Error e) {
             throw e;
         } catch (Throwable e) {
-            throw new AssertionError("a call of C throws nothing", e);
+            throw new AssertionError("a native call threw an exception", e);
         }
     }
 
@@ -112,7 +112,7 @@ final class LinuxWholeDisk implements WholeDisk {
         } catch (IOException | RuntimeException | Error e) {
             throw e;
         } catch (Throwable e) {
-            throw new AssertionError("a call of C throws nothing", e);
+            throw new AssertionError("a native call threw an exception", e);
         }
     }
 

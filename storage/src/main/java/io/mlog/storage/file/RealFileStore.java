@@ -194,7 +194,7 @@ public final class RealFileStore implements FileStore {
     private static Closeable lock(Path file, Locking how) throws IOException {
         Path key = file.toAbsolutePath().normalize();
         if (!LOCKED.add(key)) {
-            throw new HeldLockException(key + " is held by another broker of this process");
+            throw new HeldLockException(key + " is held by another broker in this process");
         }
         try {
             FileChannel locked = how.lock(key);

@@ -77,9 +77,7 @@ final class CheckReport implements CheckListener {
             case DamagedFileException damaged -> damaged.damage();
             case NoSuchFileException missing ->
                     new Damage(file.toString(), 0, -1, "this file", "none");
-            default ->
-                    new Damage(
-                            file.toString(), 0, -1, "a file that can be read", failure.toString());
+            default -> new Damage(file.toString(), 0, -1, "a readable file", failure.toString());
         };
     }
 

@@ -46,7 +46,8 @@ final class CheckpointDump {
         try {
             print(file, kind, body);
         } catch (IllegalArgumentException | BufferUnderflowException e) {
-            throw CheckedFile.damaged(file, CheckedFile.HEADER_BYTES, "a body of this kind", e);
+            throw CheckedFile.damaged(
+                    file, CheckedFile.HEADER_BYTES, "valid contents for this file type", e);
         }
     }
 

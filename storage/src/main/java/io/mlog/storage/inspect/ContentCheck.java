@@ -39,12 +39,16 @@ final class ContentCheck {
                 || BatchHeader.recordCount(walk.header(), 0) == 0) {
             return Optional.empty();
         }
-        String expected = "a marker that commits or aborts";
+        String expected = "a commit or abort marker";
         try {
             return Optional.of(
                     MarkerBatch.read(walk.headerOrMarker(), 0)
                             .orElseThrow(() ->
-                                    corrupt(segment, walk, expected, "another control batch")));
+                                    corrupt(
+                                            segment,
+                                            walk,
+                                            expected,
+                                            "another type of control batch")));
         } catch (MlogException e) {
             throw corrupt(segment, walk, expected, e.reason());
         }
@@ -71,10 +75,7 @@ final class ContentCheck {
             }
         } catch (MlogException | IllegalArgumentException e) {
             throw corrupt(
-                    segment,
-                    walk,
-                    "records in the format of their topic",
-                    String.valueOf(e.getMessage()));
+                    segment, walk, "records in the topic's format", String.valueOf(e.getMessage()));
         }
     }
 

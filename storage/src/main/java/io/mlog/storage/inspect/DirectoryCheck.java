@@ -83,13 +83,13 @@ public final class DirectoryCheck {
     /** The same, and what {@code contents} can read, too. */
     public CheckTotals run(Contents contents, OtherCheck... others) throws IOException {
         if (!store.isDirectory(root)) {
-            throw new NoSuchFileException(root.toString(), null, "there is no such directory");
+            throw new NoSuchFileException(root.toString(), null, "the directory does not exist");
         }
         try (Closeable _ = lock()) {
             List<Path> partitions = partitions();
             boolean identified = store.exists(root.resolve(DirectoryMetadata.IDENTITY));
             if (partitions.isEmpty() && !identified) {
-                throw new IOException(root + " is no data directory of mlog");
+                throw new IOException(root + " is not an mlog data directory");
             }
             Checkpointed known = readMarks(!partitions.isEmpty());
             ByteBuffer window = ByteBuffer.allocateDirect(WINDOW_BYTES);

@@ -1,5 +1,6 @@
 package io.mlog.storage.inspect;
 
+import io.mlog.model.Plural;
 import io.mlog.storage.file.Damage;
 import io.mlog.storage.file.FileStore;
 import io.mlog.storage.file.StoreFile;
@@ -88,8 +89,8 @@ final class IndexCursor implements AutoCloseable {
                             files.timeIndex().toString(),
                             times.size(),
                             -1,
-                            wantedTimes
-                                    + " entries of 12 bytes for "
+                            Plural.of(wantedTimes, "entry", "entries")
+                                    + " of 12 bytes for "
                                     + index.size()
                                     + " bytes of offset index",
                             times.size() + " bytes"));

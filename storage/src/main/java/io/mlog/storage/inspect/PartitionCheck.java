@@ -140,7 +140,7 @@ final class PartitionCheck {
         } catch (IOException e) {
             report.unreadable(file, e);
         } catch (IllegalArgumentException e) {
-            report.finding(DirectoryCheck.body(file, "rising epochs", e));
+            report.finding(DirectoryCheck.body(file, "increasing leader epochs", e));
         }
         return null;
     }
@@ -158,7 +158,7 @@ final class PartitionCheck {
                                 0,
                                 end.offset(),
                                 "a segment that begins at offset " + end.offset(),
-                                "one that begins at " + files.baseOffset()));
+                                "a segment that begins at offset " + files.baseOffset()));
             }
             checkSegment(files, closed);
         }
@@ -182,7 +182,7 @@ final class PartitionCheck {
                             "a segment that begins at offset "
                                     + point.logStartOffset()
                                     + " or below",
-                            "one that begins at " + first.baseOffset()));
+                            "a segment that begins at offset " + first.baseOffset()));
         }
     }
 
@@ -259,7 +259,7 @@ final class PartitionCheck {
                             files.log().toString(),
                             Math.min(sizeBytes, stop.position()),
                             stop.offset(),
-                            "the stop's end at position "
+                            "the end recorded at shutdown, position "
                                     + stop.position()
                                     + " of segment "
                                     + stop.segmentBase(),
@@ -303,7 +303,10 @@ final class PartitionCheck {
                             pointsFile().toString(),
                             0,
                             point.logStartOffset(),
-                            "a log start of " + directory.getFileName() + " up to " + end.offset(),
+                            "a log start offset for "
+                                    + directory.getFileName()
+                                    + " of at most "
+                                    + end.offset(),
                             String.valueOf(point.logStartOffset())));
         }
     }
@@ -318,7 +321,7 @@ final class PartitionCheck {
                             directory.resolveSibling(checkpoint).toString(),
                             0,
                             offset,
-                            what + " of " + directory.getFileName() + " up to " + most,
+                            what + " for " + directory.getFileName() + " of at most " + most,
                             String.valueOf(offset)));
         }
     }
@@ -342,7 +345,7 @@ final class PartitionCheck {
         } catch (IOException e) {
             report.tell(known.stoppedCleanly(), CheckReport.asDamage(file, e));
         } catch (IllegalArgumentException e) {
-            report.finding(DirectoryCheck.body(file, "the state of producers", e));
+            report.finding(DirectoryCheck.body(file, "a producer snapshot", e));
         }
         return false;
     }
@@ -357,7 +360,7 @@ final class PartitionCheck {
                             CheckedFile.damaged(
                                     file,
                                     16,
-                                    "an offset up to the log's end " + endOffset,
+                                    "an offset of at most the log end offset " + endOffset,
                                     offset)));
         }
     }

@@ -1,5 +1,6 @@
 package io.mlog.storage.inspect;
 
+import io.mlog.model.Plural;
 import io.mlog.storage.file.Damage;
 import io.mlog.storage.file.FileStore;
 import io.mlog.storage.file.StoreFile;
@@ -158,8 +159,10 @@ final class SegmentCheck {
 
     private String rest(Damage damage, @Nullable BatchBoundary goesOnAt) {
         return goesOnAt == null
-                ? "; the " + (size - damage.position()) + " bytes from there on are unknown"
-                : "; batches follow again at position " + goesOnAt.position();
+                ? "; the remaining "
+                        + Plural.of(size - damage.position(), "byte")
+                        + " cannot be read"
+                : "; valid batches resume at position " + goesOnAt.position();
     }
 
     private void tellPending(String more) {

@@ -117,7 +117,7 @@ final class SegmentDump {
                             path.toString(),
                             walk.position(),
                             record.offset(),
-                            "a record in the format of its topic",
+                            "a record in the topic's format",
                             String.valueOf(e.getMessage())));
             sink.accept(RecordLine.of(record));
         }
@@ -170,7 +170,9 @@ final class SegmentDump {
     private void printRecords(BatchWalk walk) throws IOException {
         int size = walk.endPosition() - walk.position();
         if (size > MOST_BATCH_BYTES) {
-            notShown(walk, size + " bytes, at most " + MOST_BATCH_BYTES + " are opened");
+            notShown(
+                    walk,
+                    size + " bytes, above the limit of " + MOST_BATCH_BYTES + " for decoding");
             return;
         }
         ByteBuffer batch = ByteBuffer.allocate(size);

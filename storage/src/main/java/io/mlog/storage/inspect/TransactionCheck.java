@@ -79,7 +79,7 @@ final class TransactionCheck {
         } catch (IOException e) {
             report.tell(stoppedCleanly, CheckReport.asDamage(file, e));
         } catch (BufferUnderflowException e) {
-            wrong(file, -1, "as many entries as it counts", "fewer");
+            wrong(file, -1, "the declared number of entries", "fewer");
         }
     }
 
@@ -130,7 +130,7 @@ final class TransactionCheck {
                                 + producerId
                                 + " that ended at offset "
                                 + markerOffset,
-                        "an open one");
+                        "an open transaction");
             }
         }
     }
@@ -144,7 +144,7 @@ final class TransactionCheck {
                         present.file,
                         -1,
                         "the transactions of its segment",
-                        "others; delete this file, it is made anew");
+                        "different transactions; delete this file and the broker rebuilds it");
             }
         }
     }

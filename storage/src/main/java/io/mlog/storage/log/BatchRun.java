@@ -30,9 +30,9 @@ record BatchRun(int sizeBytes, long offsets) {
             if (!whole) {
                 throw new MlogException(
                         ErrorCode.CORRUPT_MESSAGE,
-                        "records for "
+                        "the records for "
                                 + target
-                                + " are no whole batches: none begins at byte "
+                                + " are not complete batches: no batch begins at byte "
                                 + (at - batches.position())
                                 + " of "
                                 + batches.remaining());

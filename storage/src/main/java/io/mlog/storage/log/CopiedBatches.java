@@ -28,7 +28,7 @@ final class CopiedBatches {
             if (base != offset || own < epoch) {
                 throw new MlogException(
                         ErrorCode.CORRUPT_MESSAGE,
-                        "a batch copied to %s begins at offset %d in leader epoch %d and does not continue a log that ends at %d in epoch %d"
+                        "a batch replicated to %s begins at offset %d in leader epoch %d, but the log ends at offset %d in epoch %d"
                                 .formatted(target, base, own, offset, epoch));
             }
             offset = BatchHeader.lastOffset(batches, at) + 1;

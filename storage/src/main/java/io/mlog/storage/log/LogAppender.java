@@ -51,11 +51,11 @@ final class LogAppender {
         LeaderEpochs before = log.epochs();
         if (leaderEpoch < before.latest()) {
             throw new IllegalStateException(
-                    "append to "
+                    "cannot append to "
                             + log.topicPartition()
                             + " in leader epoch "
                             + leaderEpoch
-                            + " after one in "
+                            + " after an append in epoch "
                             + before.latest());
         }
         takeSpace(batches, nowMs);
@@ -151,7 +151,7 @@ final class LogAppender {
         } catch (NoDescriptorException e) {
             throw e.retriable();
         } catch (IOException e) {
-            throw log.health().fail("a segment that could not be rolled", e);
+            throw log.health().fail("rolling a segment failed", e);
         }
         takeSnapshot(old.end().offset());
     }
@@ -169,7 +169,7 @@ final class LogAppender {
             if (e instanceof NoSpaceException) {
                 throw log.disk().exhausted();
             }
-            throw log.health().fail("a failed write", e);
+            throw log.health().fail("a write failed", e);
         }
     }
 
@@ -177,7 +177,7 @@ final class LogAppender {
         try {
             DescriptorWait.run(active::cutToEnd);
         } catch (IOException e) {
-            throw log.health().fail("a failed write that could not be undone", e);
+            throw log.health().fail("a write failed and could not be undone", e);
         }
     }
 

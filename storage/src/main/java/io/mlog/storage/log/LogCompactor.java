@@ -81,7 +81,7 @@ final class LogCompactor implements CompactedLog {
     @Override
     public void uncleanable(Damage why) {
         uncleanable = why;
-        LOGGER.error("{} cannot be compacted and stays as it is: {}", log.topicPartition(), why);
+        LOGGER.error("{} cannot be compacted and is left unchanged: {}", log.topicPartition(), why);
     }
 
     @Override

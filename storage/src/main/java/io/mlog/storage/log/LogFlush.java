@@ -101,7 +101,8 @@ final class LogFlush {
     /** Nothing above {@code point} counts as durable any more; the caller holds the lock. */
     void lowerTo(LogPosition point) {
         if (begun.availablePermits() > 0) {
-            throw new IllegalStateException("lowered beside flushes");
+            throw new IllegalStateException(
+                    "the flushed offset was lowered without pausing flushes");
         }
         if (point.offset() < flushed.offset()) {
             flushed = point;
@@ -114,7 +115,7 @@ final class LogFlush {
      */
     void restartAt(LogPosition point) {
         if (begun.availablePermits() > 0) {
-            throw new IllegalStateException("restarted beside flushes");
+            throw new IllegalStateException("the log was reset without pausing flushes");
         }
         flushed = point;
     }
@@ -208,7 +209,7 @@ final class LogFlush {
     }
 
     private MlogException fsyncFailed(IOException e) {
-        return log.health().fail("a failed fsync, which cannot be repeated,", e);
+        return log.health().fail("an fsync failed and cannot be retried", e);
     }
 
     /** Ends a shared flush whose data is all on disk; any thread. */
@@ -264,7 +265,7 @@ final class LogFlush {
             snapshots.writeTaken();
         } catch (IOException e) {
             LOGGER.warn(
-                    "producer state of {} is not saved, the next start may take longer: {}",
+                    "cannot save the producer state of {}, so the next start may take longer: {}",
                     log.topicPartition(),
                     e.getMessage());
         }

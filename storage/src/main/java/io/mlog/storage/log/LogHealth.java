@@ -50,17 +50,17 @@ final class LogHealth {
 
     /** Takes the log offline, unless it is already, and returns the refusal to throw. */
     MlogException fail(String what, IOException cause) {
-        LOGGER.error("log of {} goes offline: {}", name, what, cause);
+        LOGGER.error("taking the log of {} offline: {}", name, what, cause);
         MlogException answer =
                 refuse(
                         ErrorCode.STORAGE_ERROR,
                         "the log of "
                                 + name
-                                + " is offline since "
+                                + " is offline because "
                                 + what
                                 + ": "
                                 + cause.getMessage()
-                                + "; restart the broker when the disk is repaired");
+                                + "; repair the disk and restart the broker");
         anyUnsound.set(true);
         return answer;
     }
@@ -94,11 +94,14 @@ final class LogHealth {
         }
         anyUnsound.set(true);
         if (fresh) {
-            LOGGER.error("log of {} is damaged: {}", name, damage);
+            LOGGER.error("the log of {} is corrupt: {}", name, damage);
         }
         return new MlogException(
                 ErrorCode.CORRUPT_MESSAGE,
-                "the log of " + name + " is damaged and not served here: " + damage);
+                "the log of "
+                        + name
+                        + " is corrupt, and this broker cannot serve the affected records: "
+                        + damage);
     }
 
     /** Clears the notes: no damaged record is left in the log. */

@@ -226,9 +226,9 @@ final class LogReader {
                             + offset
                             + " of "
                             + log.topicPartition()
-                            + " is outside the log, which has offsets from "
+                            + " is out of range: the log start offset is "
                             + start
-                            + " up to, not including, "
+                            + " and the log end offset is "
                             + end);
         }
     }
@@ -248,7 +248,7 @@ final class LogReader {
 
     private static Damage missing(Segment first, long offset) {
         return new Damage(
-                first.path().toString(), 0, offset, "a segment below it", "it is the first one");
+                first.path().toString(), 0, offset, "an earlier segment", "no earlier segment");
     }
 
     private static long logEnd(Segment[] list) {

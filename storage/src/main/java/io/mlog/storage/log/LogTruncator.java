@@ -96,7 +96,7 @@ final class LogTruncator {
             try {
                 log.dropped().add(list[i]);
             } catch (IOException e) {
-                LOGGER.warn("cannot drop {}: {}", list[i].path(), e.getMessage());
+                LOGGER.warn("cannot delete {}: {}", list[i].path(), e.getMessage());
                 log.dropped().addClosing(list[i]);
             }
         }

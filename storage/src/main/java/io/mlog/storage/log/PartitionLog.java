@@ -149,7 +149,7 @@ public final class PartitionLog {
         if (offset >= logEndOffset()) {
             return logEndOffset();
         }
-        cut("a truncation to offset " + offset, () -> truncator.truncateTo(offset));
+        cut("truncating to offset " + offset, () -> truncator.truncateTo(offset));
         return logEndOffset();
     }
 
@@ -160,7 +160,7 @@ public final class PartitionLog {
      */
     public void restartAt(long offset) {
         log.health().check();
-        cut("a restart at offset " + offset, () -> truncator.restartAt(offset));
+        cut("resetting the log to offset " + offset, () -> truncator.restartAt(offset));
         log.health().whole();
     }
 
@@ -180,7 +180,7 @@ public final class PartitionLog {
         } catch (NoSpaceException e) {
             throw log.disk().exhausted();
         } catch (IOException e) {
-            throw log.health().fail("a copy of what is to be cut that failed", e);
+            throw log.health().fail("saving a copy of the records to be truncated failed", e);
         }
     }
 
@@ -201,9 +201,9 @@ public final class PartitionLog {
                     ErrorCode.OFFSET_OUT_OF_RANGE,
                     "records of "
                             + log.topicPartition()
-                            + " cannot be deleted below offset "
+                            + " cannot be deleted before offset "
                             + offset
-                            + ": the log ends at "
+                            + ": the log end offset is "
                             + logEndOffset());
         }
         truncator.advanceStart(offset);
@@ -526,7 +526,7 @@ public final class PartitionLog {
             });
         } catch (IOException e) {
             LOGGER.warn(
-                    "indexes of {} are not saved, the next start may take longer: {}",
+                    "cannot save the indexes of {}, so the next start may take longer: {}",
                     log.topicPartition(),
                     e.getMessage());
         }
@@ -565,7 +565,8 @@ public final class PartitionLog {
                 }
             });
         } catch (IOException e) {
-            throw new IllegalStateException("nothing here reads or writes", e);
+            throw new IllegalStateException(
+                    "unexpected I/O error in an operation that performs no I/O", e);
         } finally {
             log.segments().closed().unlock();
         }
@@ -593,7 +594,7 @@ public final class PartitionLog {
                         .run(log.segments().list(), logStartOffset(), producers);
             });
         } catch (IOException e) {
-            throw log.health().fail(what + " that failed", e);
+            throw log.health().fail(what + " failed", e);
         } finally {
             log.moved();
         }

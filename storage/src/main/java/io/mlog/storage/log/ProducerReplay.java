@@ -67,7 +67,7 @@ public final class ProducerReplay {
                 state.replay(walk.headerOrMarker(), 0);
             }
         } catch (CorruptBatchException e) {
-            LOGGER.warn("producer state misses the batches behind damage: {}", e.damage());
+            LOGGER.warn("the producer state omits the batches after corrupt data: {}", e.damage());
         } finally {
             buffers.giveBack(window);
         }

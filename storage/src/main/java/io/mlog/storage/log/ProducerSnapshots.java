@@ -149,7 +149,7 @@ public final class ProducerSnapshots {
 
     private void discard(long offset, Exception why) throws IOException {
         LOGGER.warn(
-                "{} is deleted, an older state and the batches are used: {}",
+                "deleting {} and rebuilding the producer state from an older snapshot and the log: {}",
                 path(offset),
                 why.getMessage());
         delete(offset);

@@ -71,7 +71,7 @@ final class SegmentSwap {
             try {
                 persistIndex(DescriptorWait.call(() -> replace(old, written, swap)));
             } catch (IOException e) {
-                throw log.health().fail("segments that were replaced only in part", e);
+                throw log.health().fail("replacing compacted segments failed partway", e);
             }
             return true;
         } finally {
@@ -110,7 +110,7 @@ final class SegmentSwap {
             compacted.persistIndex();
         } catch (IOException e) {
             LOGGER.warn(
-                    "the index of {} is not saved and will be made again: {}",
+                    "cannot save the index of {}; it will be rebuilt: {}",
                     compacted.path(),
                     e.getMessage());
         }

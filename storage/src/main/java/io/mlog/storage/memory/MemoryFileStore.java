@@ -266,7 +266,7 @@ public final class MemoryFileStore implements FileStore {
     private Closeable held(Path file) throws HeldLockException {
         Path key = normal(file);
         if (!locked.add(key)) {
-            throw new HeldLockException(file + " is held by another broker of this process");
+            throw new HeldLockException(file + " is held by another broker in this process");
         }
         return () -> unlock(key);
     }

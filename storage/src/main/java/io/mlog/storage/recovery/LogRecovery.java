@@ -163,7 +163,7 @@ public final class LogRecovery {
             savedEpochs = epochs;
         } catch (NoSpaceException full) {
             LOGGER.warn(
-                    "the leader epochs of {} are not saved yet: {}",
+                    "cannot save the leader epochs of {} yet: {}",
                     context.topicPartition(),
                     full.getMessage());
         }
@@ -213,7 +213,8 @@ public final class LogRecovery {
             notes.damages.add(e.damage());
         } catch (IllegalArgumentException e) {
             String found = String.valueOf(e.getMessage());
-            notes.damages.add(new Damage(file.toString(), 16, -1, "rising epochs", found));
+            notes.damages.add(
+                    new Damage(file.toString(), 16, -1, "increasing leader epochs", found));
         }
         return false;
     }

@@ -49,7 +49,8 @@ public final class UnfinishedSwaps {
         Long end = end(store, swap);
         if (end == null && store.exists(files.log())) {
             LOGGER.error(
-                    "{} cannot be read and is deleted; what it was made from is there", swap.log());
+                    "deleting the unreadable file {}; the original segments are intact",
+                    swap.log());
             store.delete(swap.log());
             return;
         }

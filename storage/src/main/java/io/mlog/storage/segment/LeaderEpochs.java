@@ -1,6 +1,7 @@
 package io.mlog.storage.segment;
 
 import io.mlog.model.OffsetAndEpoch;
+import io.mlog.model.Plural;
 import java.nio.ByteBuffer;
 import java.util.Arrays;
 
@@ -132,7 +133,10 @@ public final class LeaderEpochs {
         int count = body.remaining() < 4 ? -1 : body.getInt();
         if (count < 0 || body.remaining() != (long) count * ENTRY_BYTES) {
             throw new IllegalArgumentException(
-                    count + " entries of 12 bytes in " + body.remaining() + " bytes");
+                    "expected "
+                            + Plural.of(count, "entry", "entries")
+                            + " of 12 bytes, found "
+                            + Plural.of(body.remaining(), "byte"));
         }
         LeaderEpochs all = EMPTY;
         int[] epochs = new int[count];
@@ -142,7 +146,11 @@ public final class LeaderEpochs {
             starts[i] = body.getLong();
             if (i > 0 && (epochs[i] <= epochs[i - 1] || starts[i] <= starts[i - 1])) {
                 throw new IllegalArgumentException(
-                        "epoch " + epochs[i] + " at offset " + starts[i] + " does not rise");
+                        "epoch "
+                                + epochs[i]
+                                + " at offset "
+                                + starts[i]
+                                + " is not in increasing order");
             }
         }
         return count == 0 ? all : new LeaderEpochs(epochs, starts);

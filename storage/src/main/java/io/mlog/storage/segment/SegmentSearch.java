@@ -255,7 +255,7 @@ public final class SegmentSearch {
                 }
             }
             T result = steps.take(open(segment, safe, top, window));
-            LOGGER.warn("index of {} pointed wrong and is made again", segment.path());
+            LOGGER.warn("the index of {} has a wrong entry and is being rebuilt", segment.path());
             segment.rebuildIndex();
             return result;
         } finally {

@@ -154,7 +154,7 @@ public final class TransactionIndex {
         } catch (NoSuchFileException none) {
             return null;
         } catch (IOException | BufferUnderflowException unusable) {
-            LOGGER.warn("{} is made anew from its segment: {}", path, unusable.toString());
+            LOGGER.warn("rebuilding {} from its segment: {}", path, unusable.toString());
             return null;
         }
     }

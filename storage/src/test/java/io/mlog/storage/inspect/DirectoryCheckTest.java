@@ -203,7 +203,7 @@ class DirectoryCheckTest {
             disk.store.delete(new SegmentFiles(Disk.LOG_DIR, 0).index());
             List<Damage> alone = Heard.checking(disk).findings;
             assertThat(alone).extracting(Damage::position).contains((long) one);
-            assertThat(alone).anyMatch(damage -> damage.found().contains("are unknown"));
+            assertThat(alone).anyMatch(damage -> damage.found().contains("bytes cannot be read"));
         }
     }
 
@@ -291,7 +291,7 @@ class DirectoryCheckTest {
                     .hasMessageContaining("/data cannot be checked while a broker uses it");
             disk.store.createDirectories(Path.of("/empty"));
             assertThatThrownBy(() -> Heard.checking(disk.store, Path.of("/empty")))
-                    .hasMessageContaining("/empty is no data directory");
+                    .hasMessageContaining("/empty is not an mlog data directory");
             assertThatThrownBy(() -> Heard.checking(disk.store, Path.of("/nowhere")))
                     .hasMessageContaining("/nowhere");
         }

@@ -154,7 +154,8 @@ class AppendAndReadTest {
                                 assertThat(e.code()).isEqualTo(ErrorCode.OFFSET_OUT_OF_RANGE);
                                 assertThat(e.reason())
                                         .contains("offset 2 of orders-0")
-                                        .contains("from 0 up to, not including, 1");
+                                        .contains(
+                                                "log start offset is 0 and the log end offset is 1");
                             });
         }
     }
@@ -184,7 +185,7 @@ class AppendAndReadTest {
 
             assertThatThrownBy(() -> disk.append(3, "b"))
                     .isInstanceOf(IllegalStateException.class)
-                    .hasMessageContaining("epoch 3 after one in 4");
+                    .hasMessageContaining("epoch 3 after an append in epoch 4");
         }
     }
 

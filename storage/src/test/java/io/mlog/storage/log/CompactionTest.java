@@ -453,7 +453,7 @@ class CompactionTest {
         keyed.rollAndFlush();
         assertThat(keyed.compact().orElseThrow().end()).isEqualTo(End.UNCLEANABLE);
         assertThat(keyed.disk.log.uncleanable().orElseThrow().toString())
-                .contains("(offset 1): expected records that can be read, found record 1 of 2");
+                .contains("(offset 1): expected readable records, found record 1 of 2");
         assertThat(keyed.disk.log.isDamaged()).isFalse();
     }
 }

@@ -116,7 +116,7 @@ class CopiedAppendTest {
             ByteBuffer cut = bytesOf(leader, 58);
             BatchHeader.assign(cut, 0, 60, 2);
             BatchHeader.assign(cut, BatchHeader.sizeBytes(cut, 0), 61, 2);
-            assertRefused(follower, cut.limit(cut.limit() - 1), "no whole batches");
+            assertRefused(follower, cut.limit(cut.limit() - 1), "not complete batches");
             assertThat(follower.log.logEndOffset()).isEqualTo(60);
         }
     }

@@ -108,7 +108,7 @@ class FlushTest {
             assertOffline(() -> disk.log.read(0, 100, 1, true));
             assertThat(forces).hasValue(tried);
             assertThat(disk.log.flushedOffset()).isEqualTo(2);
-            assertThat(disk.log.offlineReason().orElseThrow()).contains("failed fsync");
+            assertThat(disk.log.offlineReason().orElseThrow()).contains("fsync failed");
         }
     }
 

@@ -14,7 +14,7 @@ public record BootIdentity(String nodeId, long bootEpoch, HostPort address) {
 
     public BootIdentity {
         if (!NODE_ID.matcher(nodeId).matches()) {
-            throw new IllegalArgumentException("a node id of another form");
+            throw new IllegalArgumentException("invalid node id");
         }
         if (bootEpoch < 0) {
             throw new IllegalArgumentException("boot epoch " + bootEpoch + " is below 0");
@@ -29,7 +29,7 @@ public record BootIdentity(String nodeId, long bootEpoch, HostPort address) {
     public static BootIdentity parse(String id, HostPort address) {
         int hash = id.lastIndexOf('#');
         if (hash < 0) {
-            throw new IllegalArgumentException("a member id without a boot epoch");
+            throw new IllegalArgumentException("the member id has no boot epoch");
         }
         return new BootIdentity(id.substring(0, hash), epoch(id.substring(hash + 1)), address);
     }
@@ -39,7 +39,7 @@ public record BootIdentity(String nodeId, long bootEpoch, HostPort address) {
         try {
             return Long.parseLong(digits);
         } catch (NumberFormatException e) {
-            throw new IllegalArgumentException("a boot epoch that is no number", e);
+            throw new IllegalArgumentException("the boot epoch is not a number", e);
         }
     }
 

@@ -1,5 +1,6 @@
 package io.mlog.cluster.gossip.wire;
 
+import io.mlog.model.Plural;
 import java.io.DataInputStream;
 import java.io.DataOutputStream;
 import java.io.EOFException;
@@ -15,7 +16,8 @@ final class Frames {
     static void write(DataOutputStream out, byte[] frame) throws IOException {
         if (frame.length > MAX_BYTES) {
             throw new IOException(
-                    "a frame of %d bytes, at most %d".formatted(frame.length, MAX_BYTES));
+                    "a frame of %d bytes exceeds the limit of %d"
+                            .formatted(frame.length, MAX_BYTES));
         }
         out.writeInt(frame.length);
         out.write(frame);
@@ -31,11 +33,13 @@ final class Frames {
     static byte[] read(DataInputStream in) throws IOException {
         int bytes = in.readInt();
         if (bytes < 1 || bytes > MAX_BYTES) {
-            throw new RefusedException(Refusal.MALFORMED, "a frame of " + bytes + " bytes");
+            throw new RefusedException(Refusal.MALFORMED, "invalid frame size " + bytes);
         }
         byte[] frame = in.readNBytes(bytes);
         if (frame.length < bytes) {
-            throw new EOFException("the end after %d of %d bytes".formatted(frame.length, bytes));
+            throw new EOFException(
+                    "the connection ended after %d of %s"
+                            .formatted(frame.length, Plural.of(bytes, "byte")));
         }
         return frame;
     }

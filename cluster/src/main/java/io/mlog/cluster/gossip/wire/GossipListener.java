@@ -79,7 +79,10 @@ final class GossipListener {
                 admit(port.accept());
             } catch (IOException e) {
                 if (!closed) {
-                    LOG.warn("gossip port {}: accepting failed: {}", port.address(), e.toString());
+                    LOG.warn(
+                            "cannot accept a connection on gossip port {}: {}",
+                            port.address(),
+                            e.toString());
                     pause();
                 }
             }
@@ -90,7 +93,7 @@ final class GossipListener {
         if (connections.size() >= MAX_CONNECTIONS || strangers.size() >= MAX_STRANGERS) {
             complaints.warn(
                     "crowded",
-                    "refused gossip from %s: there are %d connections, %d of them of strangers"
+                    "rejected gossip from %s: too many connections (%d open, %d from unidentified peers)"
                             .formatted(peer(socket), connections.size(), strangers.size()));
             closeQuietly(socket);
             return;
@@ -140,7 +143,7 @@ final class GossipListener {
         if (refused.refusal() != Refusal.OURSELVES) {
             complaints.warn(
                     socket.getInetAddress().getHostAddress() + refused.refusal().name(),
-                    "refused gossip from %s: %s".formatted(peer(socket), refused.getMessage()));
+                    "rejected gossip from %s: %s".formatted(peer(socket), refused.getMessage()));
         }
         socket.getOutputStream().write(refused.refusal().number());
         socket.shutdownOutput();
@@ -155,7 +158,7 @@ final class GossipListener {
     private static String peer(Socket socket) {
         return socket.getRemoteSocketAddress() instanceof InetSocketAddress address
                 ? address.getAddress().getHostAddress() + ":" + address.getPort()
-                : "someone who left";
+                : "a disconnected peer";
     }
 
     /** Prevents a busy loop when the process is out of file descriptors. */

@@ -9,6 +9,7 @@ import io.mlog.cluster.gossip.wire.Packet.Sync;
 import io.mlog.cluster.gossip.wire.Packet.TagsAnswer;
 import io.mlog.cluster.gossip.wire.Packet.TagsRequest;
 import io.mlog.model.HostPort;
+import io.mlog.model.Plural;
 import java.io.ByteArrayInputStream;
 import java.io.ByteArrayOutputStream;
 import java.io.DataInputStream;
@@ -69,12 +70,12 @@ final class GossipMessageCodec {
         try {
             int version = in.readUnsignedByte();
             if (version != VERSION) {
-                throw new IOException("a message of version " + version);
+                throw new IOException("unsupported message version " + version);
             }
             GossipMessage message =
                     new GossipMessage(readText(in), readAddress(in), readText(in), readPacket(in));
             if (in.available() > 0) {
-                throw new IOException(in.available() + " bytes too many");
+                throw new IOException(Plural.of(in.available(), "unexpected trailing byte"));
             }
             return message;
         } catch (IllegalArgumentException e) {
@@ -143,7 +144,7 @@ final class GossipMessageCodec {
                     new MembershipGossip(readText(in), in.readLong(), readText(in), readRecord(in));
             case TAGS_REQUEST -> new TagsRequest(readBoot(in));
             case TAGS_ANSWER -> new TagsAnswer(readBoot(in), readBytes(in));
-            default -> throw new IOException("a packet of kind " + kind);
+            default -> throw new IOException("unknown packet type " + kind);
         };
     }
 
@@ -161,7 +162,7 @@ final class GossipMessageCodec {
     private static List<MemberStatusRecord> readRecords(DataInputStream in) throws IOException {
         int size = in.readInt();
         if (size < 0 || size > Sync.MOST_SIGHTINGS) {
-            throw new IOException(size + " members at once");
+            throw new IOException("invalid member count " + size);
         }
         List<MemberStatusRecord> records = new ArrayList<>();
         for (int i = 0; i < size; i++) {
@@ -173,7 +174,9 @@ final class GossipMessageCodec {
     private static byte[] readBytes(DataInputStream in) throws IOException {
         int size = in.readInt();
         if (size < 0 || size > in.available()) {
-            throw new IOException("tags of %d bytes, %d are there".formatted(size, in.available()));
+            throw new IOException(
+                    "the tags have length %d, with only %s remaining"
+                            .formatted(size, Plural.of(in.available(), "byte")));
         }
         return in.readNBytes(size);
     }
@@ -195,7 +198,7 @@ final class GossipMessageCodec {
     private static HostPort readAddress(DataInputStream in) throws IOException {
         String host = in.readUTF();
         if (!HOST.matcher(host).matches()) {
-            throw new IOException("a host name of another form");
+            throw new IOException("invalid host name");
         }
         return new HostPort(host, in.readUnsignedShort());
     }
@@ -203,7 +206,10 @@ final class GossipMessageCodec {
     private static String readText(DataInputStream in) throws IOException {
         String text = in.readUTF();
         if (!TEXT.matcher(text).matches()) {
-            throw new IOException("a text of " + text.length() + " characters, or invisible ones");
+            throw new IOException(
+                    "a string of "
+                            + Plural.of(text.length(), "character")
+                            + " is too long or has unprintable characters");
         }
         return text;
     }
@@ -216,6 +222,7 @@ final class GossipMessageCodec {
                 return value;
             }
         }
-        throw new IOException("choice %d of %d".formatted(number, values.length));
+        throw new IOException(
+                "invalid enum value %d; there are %d values".formatted(number, values.length));
     }
 }

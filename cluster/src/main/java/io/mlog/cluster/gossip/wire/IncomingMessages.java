@@ -59,7 +59,7 @@ final class IncomingMessages {
             }
             throw new RefusedException(
                     Refusal.OTHER_CLUSTER,
-                    "%s, ours is %s".formatted(message.clusterId(), cluster));
+                    "%s, but this node belongs to %s".formatted(message.clusterId(), cluster));
         }
         return message;
     }

@@ -86,8 +86,7 @@ final class LibraryMessages {
             }
             default ->
                     throw new IllegalArgumentException(
-                            "the library sent a message that we do not know: "
-                                    + message.qualifier());
+                            "the gossip library sent an unknown message: " + message.qualifier());
         };
     }
 
@@ -198,6 +197,6 @@ final class LibraryMessages {
     }
 
     private static Object present(@Nullable Object field) {
-        return Objects.requireNonNull(field, "the library left out a field");
+        return Objects.requireNonNull(field, "the gossip library omitted a field");
     }
 }

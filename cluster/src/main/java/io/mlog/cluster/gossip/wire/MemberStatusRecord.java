@@ -12,7 +12,7 @@ public record MemberStatusRecord(BootIdentity boot, Status status, int incarnati
     public MemberStatusRecord {
         if (incarnation < 0 || incarnation > MOST_INCARNATIONS) {
             throw new IllegalArgumentException(
-                    "incarnation %d, allowed are 0 to %d"
+                    "incarnation %d is outside the range 0 to %d"
                             .formatted(incarnation, MOST_INCARNATIONS));
         }
     }

@@ -67,7 +67,8 @@ public sealed interface Packet {
             records = List.copyOf(records);
             if (records.size() > MOST_SIGHTINGS) {
                 throw new IllegalArgumentException(
-                        "%d members at once, at most %d".formatted(records.size(), MOST_SIGHTINGS));
+                        "%d members in one packet exceed the limit of %d"
+                                .formatted(records.size(), MOST_SIGHTINGS));
             }
         }
     }
@@ -84,7 +85,7 @@ public sealed interface Packet {
             implements Packet {
         public MembershipGossip {
             if (sequence < 0) {
-                throw new IllegalArgumentException("news number " + sequence);
+                throw new IllegalArgumentException("invalid sequence number " + sequence);
             }
         }
     }
@@ -99,7 +100,8 @@ public sealed interface Packet {
         public TagsAnswer {
             if (tags.length > MOST_BYTES) {
                 throw new IllegalArgumentException(
-                        "tags of %d bytes, at most %d".formatted(tags.length, MOST_BYTES));
+                        "tags of %d bytes exceed the limit of %d"
+                                .formatted(tags.length, MOST_BYTES));
             }
         }
     }

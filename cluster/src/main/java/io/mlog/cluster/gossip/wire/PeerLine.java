@@ -69,7 +69,8 @@ final class PeerLine {
         }
         if (!waiting.offer(outgoing)) {
             outgoing.sent.completeExceptionally(
-                    new IOException("%d messages to %s wait already".formatted(MAX_WAITING, peer)));
+                    new IOException(
+                            "%d messages to %s are already queued".formatted(MAX_WAITING, peer)));
         }
         return outgoing.sent;
     }
@@ -100,7 +101,7 @@ final class PeerLine {
         } finally {
             closed = true;
             drop();
-            failWaiting(new IOException("the line to " + peer + " was closed"));
+            failWaiting(new IOException("the connection to " + peer + " was closed"));
         }
     }
 

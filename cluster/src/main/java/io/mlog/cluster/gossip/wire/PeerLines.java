@@ -45,7 +45,7 @@ final class PeerLines implements PeerLine.Owner {
         if (line == null) {
             if (lines.size() >= MAX_LINES) {
                 return CompletableFuture.failedFuture(
-                        new IOException("there are %d peers already".formatted(MAX_LINES)));
+                        new IOException("the limit of %d peers is reached".formatted(MAX_LINES)));
             }
             line = new PeerLine(peer, this);
             lines.put(peer, line);
@@ -110,7 +110,7 @@ final class PeerLines implements PeerLine.Owner {
         if (reason != Refusal.OURSELVES) {
             complaints.warn(
                     peer + reason.name(),
-                    "%s refuses our gossip: %s".formatted(peer, reason.there()));
+                    "%s rejects gossip from this node: %s".formatted(peer, reason.there()));
         }
         listener.refused(peer, reason);
     }

@@ -30,7 +30,8 @@ final class ReflectedType {
         try {
             return new ReflectedType(Class.forName("io.scalecube.cluster." + name));
         } catch (ClassNotFoundException e) {
-            throw new IllegalStateException("the library has changed: " + name + " is gone", e);
+            throw new IllegalStateException(
+                    "incompatible gossip library: " + name + " is missing", e);
         }
     }
 
@@ -41,7 +42,7 @@ final class ReflectedType {
                 return constant;
             }
         }
-        throw new IllegalStateException("the library has changed: " + type + " has no " + name);
+        throw new IllegalStateException("incompatible gossip library: " + type + " has no " + name);
     }
 
     /** An object with these fields. */
@@ -53,7 +54,7 @@ final class ReflectedType {
             object.readExternal(playing(Arrays.asList(fields).iterator()));
             return object;
         } catch (ReflectiveOperationException | IOException e) {
-            throw new IllegalStateException("the library has changed: " + type.getName(), e);
+            throw new IllegalStateException("incompatible gossip library: " + type.getName(), e);
         }
     }
 
@@ -63,7 +64,7 @@ final class ReflectedType {
         try {
             ((Externalizable) type.cast(object)).writeExternal(recording(fields));
         } catch (IOException e) {
-            throw new IllegalStateException("the library has changed: " + type.getName(), e);
+            throw new IllegalStateException("incompatible gossip library: " + type.getName(), e);
         }
         return fields;
     }

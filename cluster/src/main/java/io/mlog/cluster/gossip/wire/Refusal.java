@@ -9,23 +9,28 @@ import java.util.Optional;
  */
 public enum Refusal {
     OTHER_VERSION(
-            1, "it speaks another version of the gossip wire", "it speaks another version of it"),
+            1,
+            "the peer uses another gossip protocol version",
+            "the peer uses another gossip protocol version"),
     IN_CLEAR(
             2,
-            "it is in clear, we have a --cluster-key",
-            "it has a --cluster-key, we were started without one"),
+            "the peer sent plaintext, but this node has a --cluster-key",
+            "the peer has a --cluster-key, but this node was started without one"),
     SEALED(
             3,
-            "it is sealed, we have no --cluster-key",
-            "it was started without --cluster-key, we have one"),
+            "the peer sent encrypted data, but this node has no --cluster-key",
+            "the peer was started without --cluster-key, but this node has one"),
     WRONG_KEY(
             4,
-            "it does not decrypt with our --cluster-key",
-            "it was started with another --cluster-key"),
-    OTHER_CLUSTER(5, "it is of another cluster", "it is of another cluster"),
-    OURSELVES(6, "it is our own", "it is this node itself"),
-    MALFORMED(7, "it is malformed", "it finds it malformed"),
-    NOT_GOSSIP(8, "it is no gossip of mlog", "it takes it for something else");
+            "the data cannot be decrypted with this node's --cluster-key",
+            "the peer was started with a different --cluster-key"),
+    OTHER_CLUSTER(5, "the peer belongs to another cluster", "the peer belongs to another cluster"),
+    OURSELVES(6, "the sender is this node itself", "the address is this node itself"),
+    MALFORMED(7, "the message is malformed", "the peer reports a malformed message"),
+    NOT_GOSSIP(
+            8,
+            "the data is not mlog gossip",
+            "the peer does not recognize the data as mlog gossip");
 
     private final int number;
     private final String here;

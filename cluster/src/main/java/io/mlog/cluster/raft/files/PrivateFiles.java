@@ -62,7 +62,7 @@ public final class PrivateFiles implements AutoCloseable {
             if (!warned) {
                 warned = true;
                 LOG.warn(
-                        "other users of this machine may be able to read the metadata in {}, whose mode could not be set: {}",
+                        "cannot set the permissions of {}, so other users of this machine may be able to read the metadata: {}",
                         path,
                         e.toString());
             }

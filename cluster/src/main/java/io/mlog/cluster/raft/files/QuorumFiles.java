@@ -81,7 +81,7 @@ public final class QuorumFiles {
                         ? asLogged(file, stored)
                         : StoredVoters.isAhead(stored, copied) ? stored : copied;
         if (!Arrays.equals(stored, right)) {
-            LOG.warn("{} is damaged or gone, and made anew", file);
+            LOG.warn("{} is corrupt or missing and is being rebuilt", file);
             DurableFile.replace(file, ByteBuffer.wrap(right));
         }
         if (!Arrays.equals(copied, right)) {
@@ -110,8 +110,8 @@ public final class QuorumFiles {
         if (entries.isEmpty() || stored.length == 0) {
             throw new DamagedMetadataException(
                     file,
-                    "is damaged or gone",
-                    "copy the file of that name from another node of the cluster");
+                    "is corrupt or missing",
+                    "copy the file of the same name from another broker of the cluster");
         }
         return entries.getFirst();
     }
@@ -133,7 +133,10 @@ public final class QuorumFiles {
         }
         StoredVote right =
                 copied.isPresent() ? copied.get() : voteOfTheOnlyVoter(file, self, logged);
-        LOG.warn("{} is damaged, gone or behind its copy, and made anew: {}", file, right);
+        LOG.warn(
+                "{} is corrupt, missing or older than its backup copy and is being rebuilt: {}",
+                file,
+                right);
         DurableFile.replace(file, ByteBuffer.wrap(right.toBytes()));
     }
 
@@ -151,8 +154,8 @@ public final class QuorumFiles {
         if (!onlyVoter) {
             throw new DamagedMetadataException(
                     file,
-                    "is damaged or gone",
-                    "write the lines 'term=N' and 'votedFor=nobody' into it, where N is mlog_metadata_term of the others while one of them leads");
+                    "is corrupt or missing",
+                    "write the lines 'term=N' and 'votedFor=nobody' into the file, where N is the metric mlog_metadata_term of the other brokers while one of them is the controller");
         }
         return new StoredVote(logged.lastTerm(), "");
     }

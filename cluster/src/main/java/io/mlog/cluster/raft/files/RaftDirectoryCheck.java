@@ -100,7 +100,11 @@ public final class RaftDirectoryCheck {
             long expected = first ? newestSnapshot + 1 : nextIndex;
             tell(
                     log,
-                    new Damaged(0, "entry " + expected, "a file from " + log.firstIndex(), false));
+                    new Damaged(
+                            0,
+                            "entry " + expected,
+                            "a file that begins at entry " + log.firstIndex(),
+                            false));
         }
         nextIndex = log.open() ? log.firstIndex() : log.lastIndex() + 1;
     }
@@ -112,9 +116,9 @@ public final class RaftDirectoryCheck {
                     last,
                     new Damaged(
                             0,
-                            "entries up to %d, which the newest snapshot goes to"
+                            "entries up to %d, where the newest snapshot ends"
                                     .formatted(newestSnapshot),
-                            "the last is " + (reached - 1),
+                            "entries up to " + (reached - 1),
                             true));
         }
     }
@@ -124,7 +128,7 @@ public final class RaftDirectoryCheck {
         try {
             RaftFileReader.read(file, content -> check(file, content));
         } catch (IOException e) {
-            tell(file, new Damaged(0, "a file that can be read", e.toString(), false));
+            tell(file, new Damaged(0, "a readable file", e.toString(), false));
         }
     }
 
@@ -151,11 +155,14 @@ public final class RaftDirectoryCheck {
             StoredVote copied = StoredVote.parse(copy.get()).orElseThrow();
             if (!stored.equals(copied)) {
                 boolean passing = stored.isLaterThan(copied) || copied.isLaterThan(stored);
-                tell(file, new Damaged(0, copied + " as in its copy", "" + stored, passing));
+                tell(file, new Damaged(0, copied + " as in its backup copy", "" + stored, passing));
             }
         } else if (!Arrays.equals(bytes, copy.get())) {
             boolean passing = StoredVoters.isAhead(bytes, copy.get());
-            tell(file, new Damaged(0, "what its copy has", "something else", passing));
+            tell(
+                    file,
+                    new Damaged(
+                            0, "the contents of its backup copy", "different contents", passing));
         }
     }
 
@@ -178,7 +185,7 @@ public final class RaftDirectoryCheck {
         try {
             return HexFormat.of().formatHex(MessageDigest.getInstance("MD5").digest(bytes));
         } catch (NoSuchAlgorithmException e) {
-            throw new IllegalStateException("every Java has MD5", e);
+            throw new IllegalStateException("MD5 is not available", e);
         }
     }
 

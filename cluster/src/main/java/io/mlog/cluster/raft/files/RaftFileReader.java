@@ -6,6 +6,7 @@ import io.mlog.cluster.raft.files.RaftFileContent.Matter;
 import io.mlog.core.metadata.codec.CommandCodec;
 import io.mlog.core.metadata.codec.ImageCodec;
 import io.mlog.core.metadata.image.MetadataFormatException;
+import io.mlog.model.Plural;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
@@ -54,7 +55,7 @@ public final class RaftFileReader {
                     read(copy.original(), ByteBuffer.wrap(content.get()), visitor);
                 } else {
                     visitor.accept(
-                            new Damaged(0, "a good checksum", bytes.limit() + " bytes", false));
+                            new Damaged(0, "a valid checksum", bytes.limit() + " bytes", false));
                 }
             }
         }
@@ -78,7 +79,7 @@ public final class RaftFileReader {
         }
         if (!LogEntries.hasHeader(bytes)) {
             boolean torn = log.open() && LogEntries.isZero(bytes, 0);
-            visitor.accept(new Damaged(0, "RaftLog1", "another beginning", torn));
+            visitor.accept(new Damaged(0, "RaftLog1", "a different file header", torn));
             return;
         }
         int at = LogEntries.HEADER_BYTES;
@@ -104,15 +105,16 @@ public final class RaftFileReader {
                     new Damaged(
                             at,
                             "entries up to " + log.lastIndex(),
-                            "the last is " + (index - 1),
+                            "entries up to " + (index - 1),
                             false));
         } else if (!LogEntries.isZero(bytes, at)) {
             int later = LogEntries.wholeBehind(bytes, at);
             visitor.accept(
                     new Damaged(
                             at,
-                            "entry " + index + " with a good checksum",
-                            (bytes.limit() - at) + " bytes that begin with none",
+                            "entry " + index + " with a valid checksum",
+                            Plural.of(bytes.limit() - at, "byte")
+                                    + " without a valid entry at the start",
                             log.open() && later == 0));
         }
     }
@@ -178,7 +180,7 @@ public final class RaftFileReader {
                         Map.of(
                                 "term", String.valueOf(vote.get().term()),
                                 "votedFor", vote.get().votedFor()))
-                : new Damaged(0, "term and votedFor", "something else", false);
+                : new Damaged(0, "term and votedFor", "different contents", false);
     }
 
     private static String text(ByteBuffer bytes) {

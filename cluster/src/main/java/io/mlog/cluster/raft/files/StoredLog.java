@@ -96,7 +96,7 @@ public final class StoredLog {
     private void refuseALostEnd(long last) throws IOException {
         for (RaftFile.Snapshot snapshot : snapshots.damaged()) {
             if (snapshot.index() > last) {
-                throw refusal(snapshot.path(), "is damaged, and the log ends before it");
+                throw refusal(snapshot.path(), "is corrupt, and the log ends before this snapshot");
             }
         }
         if (!segments.isEmpty() && segments.getLast().lastWritten() > last) {
@@ -120,15 +120,15 @@ public final class StoredLog {
         if (!snapshots.damaged().isEmpty()) {
             throw refusal(
                     snapshots.damaged().getFirst().path(),
-                    "is damaged, and the log begins at entry %d only".formatted(begin));
+                    "is corrupt, and the log only begins at entry %d".formatted(begin));
         }
-        throw refusal(directory, "lacks the log's entries %d to %d".formatted(needed, begin - 1));
+        throw refusal(directory, "is missing log entries %d to %d".formatted(needed, begin - 1));
     }
 
     private DamagedMetadataException damaged(StoredSegment segment, Run before) {
         return refusal(
                 segment.file().path(),
-                "is damaged at byte %d, in entry %d, which no snapshot covers"
+                "is corrupt at byte %d, in entry %d, which no snapshot covers"
                         .formatted(before.end(), before.last() + 1));
     }
 
@@ -136,14 +136,14 @@ public final class StoredLog {
         return new DamagedMetadataException(
                 file,
                 finding,
-                "stop another node of the cluster in good order, copy its directory %s over the one here, and start both; without another node restore the file from a copy"
+                "shut down another broker of the cluster cleanly, copy its directory %s over the one on this broker, and start both; if there is no other broker, restore the file from a backup"
                         .formatted(directory.resolveSibling("sm")));
     }
 
     private void beginAnew(long covered) throws IOException {
         StoredSegment last = segments.getLast();
         LOG.warn(
-                "{} {}, and the snapshot {} covers entries up to {}: a new metadata log begins behind it",
+                "{} {}, and the snapshot {} covers entries up to {}: starting a new metadata log after the snapshot",
                 last.file().path(),
                 last.finding(),
                 snapshots.whole().getFirst().path().getFileName(),
@@ -159,7 +159,7 @@ public final class StoredLog {
         }
         if (first > 0) {
             LOG.warn(
-                    "{} {}: the metadata log begins at entry {} now, since the snapshot covers those before",
+                    "{} {}: the metadata log now begins at entry {}, because the snapshot covers the earlier entries",
                     segments.get(first - 1).file().path(),
                     segments.get(first - 1).finding(),
                     segments.get(first).runs().getLast().first());
@@ -172,7 +172,7 @@ public final class StoredLog {
         boolean onlyTorn = segment.header() && segment.runs().size() == 1 && segment.file().open();
         if (onlyTorn) {
             LOG.warn(
-                    "{} ended in a torn entry: cut from {} to {} bytes",
+                    "{} ended with a partially written entry: truncated from {} to {} bytes",
                     path,
                     segment.sizeBytes(),
                     kept.end());
@@ -180,12 +180,12 @@ public final class StoredLog {
             return;
         }
         if (kept.isEmpty()) {
-            LOG.warn("{} {}, has no whole entry and is removed", path, segment.finding());
+            LOG.warn("{} {} and has no complete entry: deleting it", path, segment.finding());
             remove(List.of(segment));
             return;
         }
         LOG.warn(
-                "{} {}: its entries {} to {} are whole and kept, the snapshot covers those before",
+                "{} {}: keeping its intact entries {} to {}; the snapshot covers the earlier entries",
                 path,
                 segment.finding(),
                 kept.first(),

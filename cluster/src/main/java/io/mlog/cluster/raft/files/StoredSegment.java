@@ -33,7 +33,7 @@ record StoredSegment(
         long size = Files.size(file.path());
         if (size > LogEntries.MOST_FILE_BYTES) {
             throw new IOException(
-                    "%s has %d bytes, a file of the metadata log has at most %d"
+                    "%s has %d bytes, above the limit of %d for a metadata log file"
                             .formatted(file.path(), size, LogEntries.MOST_FILE_BYTES));
         }
         ByteBuffer bytes = ByteBuffer.wrap(Files.readAllBytes(file.path()));
@@ -76,7 +76,7 @@ record StoredSegment(
     String finding() {
         int damage = header ? runs.getFirst().end() : 0;
         return runs.size() > 1 || damagedEnd || !header
-                ? "is damaged at byte " + damage
+                ? "is corrupt at byte " + damage
                 : "ends with entry " + lastIndex();
     }
 

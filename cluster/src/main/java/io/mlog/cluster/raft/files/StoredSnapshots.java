@@ -60,12 +60,12 @@ record StoredSnapshots(
     void repair() throws IOException {
         for (RaftFile.Snapshot snapshot : damaged) {
             LOG.warn(
-                    "{} is damaged and removed: another snapshot and the log have what was in it",
+                    "deleting the corrupt snapshot {}: another snapshot and the log contain its data",
                     snapshot.path());
             Files.delete(snapshot.path());
         }
         for (RaftFile.Snapshot snapshot : withoutSum) {
-            LOG.warn("{} had no good checksum beside it, and gets one", snapshot.path());
+            LOG.warn("{} has no valid checksum file; writing a new one", snapshot.path());
             MD5FileUtil.computeAndSaveMd5ForFile(snapshot.path().toFile());
         }
     }

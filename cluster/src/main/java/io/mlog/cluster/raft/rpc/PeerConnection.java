@@ -71,7 +71,7 @@ final class PeerConnection implements Closeable {
             drop();
             // Not an InterruptedIOException, after which Ratis would take the peer for a new one.
             throw new TimeoutIOException(
-                    "no answer to %s within %d ms".formatted(call, timeoutMs), e);
+                    "no response to %s within %d ms".formatted(call, timeoutMs), e);
         } catch (IOException e) {
             drop();
             lost.run();
@@ -155,7 +155,8 @@ final class PeerConnection implements Closeable {
             }
             if (!sealing.allowsClear()) {
                 throw new IOException(
-                        address + " does not seal: it has no --cluster-key, or is stopping");
+                        address
+                                + " did not accept an encrypted connection: it has no --cluster-key, or is stopping");
             }
         }
         Socket clear = connect(address, timeoutMs);

@@ -124,6 +124,6 @@ public final class PeerLines implements Closeable {
 
     private HostPort addressOrFail(PeerId peer) throws IOException {
         return addressOf(peer)
-                .orElseThrow(() -> new IOException("nobody knows where " + peer + " is"));
+                .orElseThrow(() -> new IOException("the address of " + peer + " is unknown"));
     }
 }

@@ -154,7 +154,7 @@ final class QuorumCodec {
             case TRY_LATER -> new TryLater(in.readUTF());
             case KNOWN ->
                     new Known(in.readBoolean() ? Optional.of(takePeer(in)) : Optional.empty());
-            default -> throw new IOException("there is no reply of kind " + kind);
+            default -> throw new IOException("unknown reply type " + kind);
         };
     }
 
@@ -162,7 +162,7 @@ final class QuorumCodec {
         try {
             return PeerId.parse(in.readUTF());
         } catch (IllegalArgumentException e) {
-            throw new IOException("a peer that is none: " + e.getMessage(), e);
+            throw new IOException("invalid peer: " + e.getMessage(), e);
         }
     }
 
@@ -175,7 +175,7 @@ final class QuorumCodec {
                     new Leader(
                             PeerId.parse(in.readUTF()), new HostPort(in.readUTF(), in.readInt())));
         } catch (IllegalArgumentException e) {
-            throw new IOException("a leader that is none: " + e.getMessage(), e);
+            throw new IOException("invalid leader: " + e.getMessage(), e);
         }
     }
 
@@ -209,7 +209,7 @@ final class QuorumCodec {
             case UNTAKEN -> new CommandOutcome.Untaken(in.readUTF());
             case REFUSED -> new CommandOutcome.Refused(takeCode(in), in.readUTF());
             case UNKNOWN -> new CommandOutcome.Unknown(in.readUTF());
-            default -> throw new IOException("there is no outcome of kind " + kind);
+            default -> throw new IOException("unknown outcome type " + kind);
         };
     }
 
@@ -238,7 +238,7 @@ final class QuorumCodec {
     private static int takeCount(DataInputStream in, int most) throws IOException {
         int count = in.readInt();
         if (count < 0 || count > most) {
-            throw new IOException("a count of " + count + ", allowed are 0 to " + most);
+            throw new IOException("count " + count + " is outside the range 0 to " + most);
         }
         return count;
     }

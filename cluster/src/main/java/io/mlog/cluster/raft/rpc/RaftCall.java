@@ -47,6 +47,6 @@ enum RaftCall {
                 return call;
             }
         }
-        throw new IOException("there is no call " + number);
+        throw new IOException("unknown call type " + number);
     }
 }

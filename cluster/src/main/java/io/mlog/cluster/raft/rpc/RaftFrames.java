@@ -2,6 +2,7 @@ package io.mlog.cluster.raft.rpc;
 
 import io.mlog.cluster.net.FrameCipher;
 import io.mlog.cluster.net.Sealing;
+import io.mlog.model.Plural;
 import java.io.BufferedInputStream;
 import java.io.BufferedOutputStream;
 import java.io.DataInputStream;
@@ -57,7 +58,8 @@ final class RaftFrames {
         byte[] frame = sealing.seal(message.array());
         if (frame.length > MAX_BYTES) {
             throw new IOException(
-                    "a frame of %d bytes, at most %d".formatted(frame.length, MAX_BYTES));
+                    "a frame of %d bytes exceeds the limit of %d"
+                            .formatted(frame.length, MAX_BYTES));
         }
         out.writeInt(frame.length);
         out.write(frame);
@@ -73,17 +75,19 @@ final class RaftFrames {
     byte[] read() throws IOException {
         int bytes = in.readInt();
         if (bytes < 1 || bytes > MAX_BYTES) {
-            throw new IOException("a frame of " + bytes + " bytes, allowed are 1 to " + MAX_BYTES);
+            throw new IOException(
+                    "frame size " + bytes + " is outside the range 1 to " + MAX_BYTES);
         }
         byte[] frame = in.readNBytes(bytes);
         if (frame.length < bytes) {
             throw new EOFException(
-                    "the peer left after %d of %d bytes".formatted(frame.length, bytes));
+                    "the peer disconnected after %d of %s"
+                            .formatted(frame.length, Plural.of(bytes, "byte")));
         }
         try {
             return opening.open(frame);
         } catch (GeneralSecurityException e) {
-            throw new IOException("a frame was changed, repeated or left out on its way", e);
+            throw new IOException("a frame was modified, replayed or dropped in transit", e);
         }
     }
 }

@@ -34,7 +34,7 @@ import java.util.Optional;
  * </table>
  */
 final class RaftGreeting {
-    static final String IN_CLEAR = "it is in clear, we have a --cluster-key";
+    static final String IN_CLEAR = "the peer sent plaintext, but this node has a --cluster-key";
 
     private static final byte[] CLEAR = "mlograf1".getBytes(StandardCharsets.US_ASCII);
     private static final byte[] SEALED = "mlograf2".getBytes(StandardCharsets.US_ASCII);
@@ -83,7 +83,7 @@ final class RaftGreeting {
         FrameCipher replies = AesGcmSealing.of(Purpose.RAFT_REPLIES, key, ours, theirs);
         out.write(calls.seal(EMPTY));
         if (!opens(replies, in.readNBytes(AesGcmSealing.TAG_BYTES))) {
-            throw new IOException("it did not prove that it has our --cluster-key");
+            throw new IOException("the peer did not prove that it has this node's --cluster-key");
         }
         return Optional.of(new RaftFrames(socket, calls, replies));
     }
@@ -97,7 +97,7 @@ final class RaftGreeting {
         }
         if (!Arrays.equals(first, CLEAR)) {
             throw new RefusedException(
-                    "not a Raft peer of this version: its first bytes are another's");
+                    "the peer does not use this version of the Raft protocol: unexpected first bytes");
         }
         if (!sealing.allowsClear()) {
             throw new RefusedException(IN_CLEAR);
@@ -109,7 +109,8 @@ final class RaftGreeting {
             throws IOException {
         byte[] theirs = take(in, RANDOM_BYTES);
         if (!sealing.hasKey()) {
-            throw new RefusedException("it is sealed, we have no --cluster-key");
+            throw new RefusedException(
+                    "the peer sent encrypted data, but this node has no --cluster-key");
         }
         byte[] ours = random();
         socket.getOutputStream().write(ours);
@@ -122,7 +123,7 @@ final class RaftGreeting {
                 return new RaftFrames(socket, replies, calls);
             }
         }
-        throw new RefusedException("it does not decrypt with our --cluster-key");
+        throw new RefusedException("the data cannot be decrypted with this node's --cluster-key");
     }
 
     private static boolean opens(FrameCipher cipher, byte[] proof) {

@@ -72,7 +72,10 @@ final class RaftListener implements Closeable {
                 admit(port.accept());
             } catch (IOException e) {
                 if (!closed) {
-                    LOG.warn("raft port {}: accepting failed: {}", port.address(), e.toString());
+                    LOG.warn(
+                            "cannot accept a connection on Raft port {}: {}",
+                            port.address(),
+                            e.toString());
                     pause();
                 }
             }
@@ -140,7 +143,8 @@ final class RaftListener implements Closeable {
         String host = socket.getInetAddress().getHostAddress();
         complaints.warn(
                 host + why.getMessage(),
-                "refused Raft from %s:%d: %s".formatted(host, socket.getPort(), why.getMessage()));
+                "rejected a Raft connection from %s:%d: %s"
+                        .formatted(host, socket.getPort(), why.getMessage()));
     }
 
     private static void answer(RaftSession session, byte[] frame, RaftFrames frames)

@@ -119,7 +119,7 @@ public final class RatisInternals {
             field.setAccessible(true);
             return field;
         } catch (NoSuchFieldException e) {
-            throw new IllegalStateException("this is not the Ratis that mlog was built for", e);
+            throw new IllegalStateException("incompatible version of Apache Ratis", e);
         }
     }
 }

@@ -37,7 +37,7 @@ public final class ForetoldVotes extends RaftStorageMetadataFileImpl {
                             REFERENCE.get(META_FILE.get(impl));
             file.set(new ForetoldVotes(impl.getStorageDir().getMetaFile(), listener));
         } catch (IllegalAccessException e) {
-            throw new IllegalStateException("Ratis' file of votes cannot be reached", e);
+            throw new IllegalStateException("the vote file of Apache Ratis cannot be accessed", e);
         }
     }
 
@@ -55,7 +55,7 @@ public final class ForetoldVotes extends RaftStorageMetadataFileImpl {
             field.setAccessible(true);
             return field;
         } catch (NoSuchFieldException e) {
-            throw new IllegalStateException("this is not the Ratis that mlog was built for", e);
+            throw new IllegalStateException("incompatible version of Apache Ratis", e);
         }
     }
 }

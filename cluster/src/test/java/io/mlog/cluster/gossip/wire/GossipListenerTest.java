@@ -57,8 +57,8 @@ class GossipListenerTest {
                     .isEqualTo(Refusal.OTHER_VERSION);
             assertThat(
                             log.has(
-                                    "refused gossip from 127.0.0.1:",
-                                    "it is no gossip of mlog (first bytes 47 45 54 20"))
+                                    "rejected gossip from 127.0.0.1:",
+                                    "the data is not mlog gossip (first bytes 47 45 54 20"))
                     .isTrue();
             assertFriendIsHeard(post, key);
         }
@@ -149,7 +149,8 @@ class GossipListenerTest {
             while (silent.size() < GossipListener.MAX_STRANGERS + 10) {
                 silent.add(new Socket("127.0.0.1", post.address().port()));
             }
-            RecordingTransport.await("the crowd is noticed", () -> log.has("of strangers"));
+            RecordingTransport.await(
+                    "the crowd is noticed", () -> log.has("from unidentified peers"));
             for (Socket socket : silent) {
                 assertThat(isEnded(socket, drip)).isTrue();
                 socket.close();

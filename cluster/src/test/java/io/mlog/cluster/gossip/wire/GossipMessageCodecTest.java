@@ -34,7 +34,7 @@ class GossipMessageCodecTest {
             }
             byte[] longer = Arrays.copyOf(whole, whole.length + 1);
             assertThatThrownBy(() -> GossipMessageCodec.decode(longer))
-                    .hasMessage("1 bytes too many");
+                    .hasMessage("1 unexpected trailing byte");
         }
     }
 
@@ -72,10 +72,10 @@ class GossipMessageCodecTest {
     void whatIsOutOfBoundsIsRefusedWithoutItsText() throws IOException {
         assertRefused(
                 new GossipMessage("C\nFATAL", TestMessages.ONE.address(), "", packet()),
-                "a text of 7");
+                "a string of 7");
         assertRefused(
                 new GossipMessage("C", new HostPort("host\nFATAL", 1), "", packet()),
-                "a host name of another form");
+                "invalid host name");
         assertRefused(
                 new GossipMessage(
                         "C",
@@ -86,37 +86,37 @@ class GossipMessageCodecTest {
                                 1,
                                 "y",
                                 new MemberStatusRecord(TestMessages.ONE, Status.DEAD, 1))),
-                "a text of 101");
+                "a string of 101");
         byte[] version =
                 GossipMessageCodec.encode(
                         new GossipMessage("C", TestMessages.ONE.address(), "", packet()));
         version[0] = 2;
         assertThatThrownBy(() -> GossipMessageCodec.decode(version))
-                .hasMessage("a message of version 2");
+                .hasMessage("unsupported message version 2");
     }
 
     @Test
     void packetsOutOfBoundsCannotBeMade() {
         assertThatThrownBy(() -> new BootIdentity("no spaces", 1, TestMessages.ONE.address()))
-                .hasMessage("a node id of another form");
+                .hasMessage("invalid node id");
         assertThatThrownBy(() -> new BootIdentity("node-1", -1, TestMessages.ONE.address()))
                 .hasMessage("boot epoch -1 is below 0");
         assertThatThrownBy(() -> BootIdentity.parse("node-1", TestMessages.ONE.address()))
-                .hasMessage("a member id without a boot epoch");
+                .hasMessage("the member id has no boot epoch");
         assertThatThrownBy(() -> BootIdentity.parse("node-1#\nx", TestMessages.ONE.address()))
-                .hasMessage("a boot epoch that is no number");
+                .hasMessage("the boot epoch is not a number");
         assertThatThrownBy(() ->
                         new MemberStatusRecord(TestMessages.ONE, Status.ALIVE, Integer.MAX_VALUE))
                 .hasMessageContaining("incarnation 2147483647");
         assertThatThrownBy(() -> new TagsAnswer(TestMessages.ONE, new byte[4097]))
-                .hasMessage("tags of 4097 bytes, at most 4096");
+                .hasMessage("tags of 4097 bytes exceed the limit of 4096");
         assertThatThrownBy(() ->
                         new Sync(
                                 false,
                                 Collections.nCopies(
                                         2001,
                                         new MemberStatusRecord(TestMessages.ONE, Status.ALIVE, 1))))
-                .hasMessage("2001 members at once, at most 2000");
+                .hasMessage("2001 members in one packet exceed the limit of 2000");
     }
 
     private static Packet packet() {

@@ -65,7 +65,10 @@ class GossipTransportTest {
                 RecordingTransport theirs = RecordingTransport.of("D");
                 RecordingTransport undecided = RecordingTransport.of("")) {
             assertRefused(theirs, ours, Refusal.OTHER_CLUSTER, log);
-            assertThat(log.has("it is of another cluster (D, ours is C)")).isTrue();
+            assertThat(
+                            log.has(
+                                    "the peer belongs to another cluster (D, but this node belongs to C)"))
+                    .isTrue();
             undecided.sendTo(ours);
             ours.awaitLetterOf(undecided);
             ours.sendTo(undecided);
@@ -79,8 +82,12 @@ class GossipTransportTest {
         sender.sendInVain(receiver.address());
         sender.awaitRefusal(refusal);
         assertThat(receiver.messages).isEmpty();
-        assertThat(log.has("refused gossip from 127.0.0.1:", refusal.here())).isTrue();
-        assertThat(log.has(receiver.address() + " refuses our gossip: " + refusal.there()))
+        assertThat(log.has("rejected gossip from 127.0.0.1:", refusal.here())).isTrue();
+        assertThat(
+                        log.has(
+                                receiver.address()
+                                        + " rejects gossip from this node: "
+                                        + refusal.there()))
                 .isTrue();
     }
 

@@ -65,7 +65,7 @@ class RaftGreetingTest {
             byte[] sent = server.getInputStream().readAllBytes();
             assertThat(new String(sent, StandardCharsets.ISO_8859_1)).doesNotContain("credentials");
             server.getOutputStream().write(sent);
-            assertThatThrownBy(frames::read).hasMessageContaining("changed, repeated or left out");
+            assertThatThrownBy(frames::read).hasMessageContaining("modified, replayed or dropped");
         }
     }
 

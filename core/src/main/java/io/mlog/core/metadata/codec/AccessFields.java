@@ -36,7 +36,7 @@ final class AccessFields {
         try {
             return in.takeList(LEAST_BYTES, () -> takeEdit(in));
         } catch (MlogException invalid) {
-            throw in.damaged("an edit that is not allowed (" + invalid.reason() + ")");
+            throw in.damaged("an invalid edit (" + invalid.reason() + ")");
         }
     }
 
@@ -111,7 +111,7 @@ final class AccessFields {
                             Double.longBitsToDouble(in.takeLong()));
             case REMOVE_QUOTA ->
                     new AccessEdit.RemoveQuota(takeEntity(in), QuotaKey.ofKafkaName(in.takeText()));
-            default -> throw in.damaged("an edit of kind " + number);
+            default -> throw in.damaged("an unknown edit type " + number);
         };
     }
 

@@ -120,7 +120,7 @@ final class ClusterCommandFields {
                     case PREFERRED -> Election.PREFERRED;
                     case UNCLEAN -> Election.UNCLEAN;
                     case LONGEST_LOG -> Election.LONGEST_LOG;
-                    default -> throw in.damaged("an election of kind " + kind);
+                    default -> throw in.damaged("an unknown election type " + kind);
                 };
         return new ElectLeaders(
                 election, in.takeList(LEAST_PARTITION_BYTES, in::takePartition), in.takeInt());

@@ -137,7 +137,7 @@ public final class CommandCodec {
             }
             case Retired c ->
                     throw new IllegalArgumentException(
-                            "metadata command number %d is not written any more"
+                            "metadata command number %d is no longer written"
                                     .formatted(c.number()));
             case CompareImage c -> {
                 out.putByte(COMPARE_IMAGE);
@@ -192,7 +192,7 @@ public final class CommandCodec {
         int format = in.takeByte();
         if (format != FORMAT) {
             throw new MetadataFormatException(
-                    "a metadata command has format %d and this build knows format %d: start the build that wrote it or a newer one"
+                    "a metadata command has format %d, but this version of mlog supports format %d: run the version that wrote it or a newer one"
                             .formatted(format, FORMAT));
         }
         int number = in.takeByte();
@@ -241,7 +241,7 @@ public final class CommandCodec {
                     case REASSIGN_PARTITIONS -> ClusterCommandFields.takeReassignments(in);
                     default ->
                             throw new MetadataFormatException(
-                                    "metadata command number %d is not known to this build: start the build that wrote it or a newer one"
+                                    "metadata command number %d is unknown to this version of mlog: run the version that wrote it or a newer one"
                                             .formatted(number));
                 };
         in.end();
@@ -301,7 +301,7 @@ public final class CommandCodec {
             case RESET -> new ConfigEdit.Reset(in.takeText());
             case APPEND -> new ConfigEdit.Append(in.takeText(), in.takeText());
             case SUBTRACT -> new ConfigEdit.Subtract(in.takeText(), in.takeText());
-            default -> throw in.damaged("a config edit of kind " + kind);
+            default -> throw in.damaged("an unknown config edit type " + kind);
         };
     }
 }

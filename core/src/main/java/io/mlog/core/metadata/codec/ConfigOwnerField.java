@@ -25,7 +25,7 @@ final class ConfigOwnerField {
         return switch (kind) {
             case BROKER -> new ConfigOwner(ConfigOwner.Kind.BROKER, in.takeText());
             case GROUP -> ConfigOwner.group(in.takeText());
-            default -> throw in.damaged("configs of kind " + kind);
+            default -> throw in.damaged("an unknown config resource type " + kind);
         };
     }
 }

@@ -2,6 +2,7 @@ package io.mlog.core.metadata.codec;
 
 import io.mlog.core.metadata.image.MetadataFormatException;
 import io.mlog.model.HostPort;
+import io.mlog.model.Plural;
 import io.mlog.model.TopicId;
 import io.mlog.model.TopicIdPartition;
 import io.mlog.model.TopicPartition;
@@ -45,7 +46,7 @@ final class FieldReader {
     boolean takeFlag() {
         byte flag = takeByte();
         if (flag != 0 && flag != 1) {
-            throw damaged("a flag of " + flag);
+            throw damaged("an invalid flag value " + flag);
         }
         return flag == 1;
     }
@@ -76,7 +77,7 @@ final class FieldReader {
         String host = takeText();
         int port = takeInt();
         if (host.isEmpty() || port < 0 || port > 65535) {
-            throw damaged("the address '" + host + "' port " + port);
+            throw damaged("an invalid address '" + host + "' port " + port);
         }
         return new HostPort(host, port);
     }
@@ -119,7 +120,7 @@ final class FieldReader {
     /** Fails if bytes are left over. */
     public void end() {
         if (buffer.hasRemaining()) {
-            throw damaged(buffer.remaining() + " bytes too many");
+            throw damaged(Plural.of(buffer.remaining(), "unexpected trailing byte"));
         }
     }
 
@@ -132,7 +133,12 @@ final class FieldReader {
     private int takeCount(int leastBytes) {
         int count = takeInt();
         if (count < 0 || (long) count * leastBytes > buffer.remaining()) {
-            throw damaged("a count of " + count + " with " + buffer.remaining() + " bytes left");
+            throw damaged(
+                    "a count of "
+                            + count
+                            + " with "
+                            + Plural.of(buffer.remaining(), "byte")
+                            + " left");
         }
         return count;
     }
@@ -140,14 +146,14 @@ final class FieldReader {
     private int takePartitionIndex() {
         int partition = takeInt();
         if (partition < 0) {
-            throw damaged("a partition of " + partition);
+            throw damaged("an invalid partition number " + partition);
         }
         return partition;
     }
 
     private ByteBuffer left(int bytes) {
         if (buffer.remaining() < bytes) {
-            throw damaged("its end");
+            throw damaged("an unexpected end");
         }
         return buffer;
     }

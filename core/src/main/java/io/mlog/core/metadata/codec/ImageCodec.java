@@ -85,7 +85,7 @@ public final class ImageCodec {
         int format = header.takeInt();
         if (format != FORMAT) {
             throw new MetadataFormatException(
-                    "the metadata snapshot has format %d and this build knows format %d: start the build that wrote it or a newer one"
+                    "the metadata snapshot has format %d, but this version of mlog supports format %d: run the version that wrote it or a newer one"
                             .formatted(format, FORMAT));
         }
         int expected = header.takeInt();
@@ -93,7 +93,7 @@ public final class ImageCodec {
         int found = crc32c(body.duplicate());
         if (found != expected) {
             throw new MetadataFormatException(
-                    "the metadata snapshot's checksum is %08x instead of %08x: it is damaged"
+                    "the metadata snapshot's checksum is %08x instead of %08x: the snapshot is corrupt"
                             .formatted(found, expected));
         }
         return takeImage(new FieldReader("the metadata snapshot", body));
@@ -272,7 +272,7 @@ public final class ImageCodec {
         List<Integer> removing = takeBrokers(in);
         int more = in.takeByte();
         if ((more & ~(LOST_DIRECTORY | CANDIDATES)) != 0) {
-            throw in.damaged("a partition with fields " + more);
+            throw in.damaged("a partition with unknown fields " + more);
         }
         boolean candidates = (more & CANDIDATES) != 0;
         return new PartitionImage(

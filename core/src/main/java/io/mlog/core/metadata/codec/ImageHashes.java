@@ -46,7 +46,7 @@ public final class ImageHashes {
             if (ours.commandCount() == leaders.commandCount()
                     && ours.imageHash() != leaders.imageHash()) {
                 throw new IllegalStateException(
-                        "this node's metadata is not the leader's: after command %d the image hashes to %016x here and to %016x there; remove this node's data directory and let it join again"
+                        "this broker's metadata differs from the controller's: after command %d the hash is %016x on this broker and %016x on the controller; remove this broker's data directory and let it rejoin the cluster"
                                 .formatted(
                                         ours.commandCount(),
                                         ours.imageHash(),

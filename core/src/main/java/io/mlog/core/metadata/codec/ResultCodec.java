@@ -65,13 +65,13 @@ public final class ResultCodec {
      *     or of a newer build
      */
     public static CommandResult decode(ByteBuffer bytes) {
-        FieldReader in = new FieldReader("a command's result", bytes);
+        FieldReader in = new FieldReader("a command result", bytes);
         int kind = in.takeByte();
         CommandResult result =
                 switch (kind) {
                     case DONE -> new Done(in.takeLong(), takeOutcome(in));
                     case REFUSED -> new Refused(takeCode(in), in.takeText());
-                    default -> throw in.damaged("a kind of " + kind);
+                    default -> throw in.damaged("an unknown result type " + kind);
                 };
         in.end();
         return result;
@@ -130,7 +130,7 @@ public final class ResultCodec {
             case PARTITION_RESULTS ->
                     new Outcome.PartitionResults(
                             in.takeList(LEAST_RESULT_BYTES, () -> takePartitionResult(in)));
-            default -> throw in.damaged("an outcome of kind " + kind);
+            default -> throw in.damaged("an unknown outcome type " + kind);
         };
     }
 
@@ -143,7 +143,7 @@ public final class ResultCodec {
                         partition, ImageCodec.takePartition(partition.partition(), in));
             }
             case UNCHANGED -> new PartitionResult.Unchanged(takeCode(in), in.takeText());
-            default -> throw in.damaged("a partition's result of kind " + kind);
+            default -> throw in.damaged("an unknown partition result type " + kind);
         };
     }
 
@@ -152,7 +152,7 @@ public final class ResultCodec {
         try {
             return ErrorCode.valueOf(name);
         } catch (IllegalArgumentException e) {
-            throw in.damaged("the error code '" + name + "'");
+            throw in.damaged("an unknown error code '" + name + "'");
         }
     }
 }

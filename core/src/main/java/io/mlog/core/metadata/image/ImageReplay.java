@@ -159,7 +159,7 @@ public final class ImageReplay {
         void add(PartitionImage partition) {
             if (partition.partition() != partitions.size()) {
                 throw new IllegalStateException(
-                        "partition %d of %s follows %d others"
+                        "partition %d of %s is out of order; expected partition %d"
                                 .formatted(partition.partition(), name, partitions.size()));
             }
             partitions.add(partition);

@@ -89,7 +89,7 @@ public final class MetadataLevel {
     public static int known(int level) {
         if (level < 0 || level > NEWEST) {
             throw new MetadataFormatException(
-                    "the metadata is of level %d and this build knows levels up to %d: start the build that the other nodes run, or a newer one"
+                    "the cluster is at metadata version %d, but this version of mlog supports only up to %d: run the same version as the other brokers, or a newer one"
                             .formatted(level, NEWEST));
         }
         return level;

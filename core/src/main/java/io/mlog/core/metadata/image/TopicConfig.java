@@ -114,7 +114,7 @@ public record TopicConfig(
     private MlogException tooEarly(String value, int presentLevel) {
         return new MlogException(
                 ErrorCode.INVALID_CONFIG,
-                "%s can be set%s once the metadata is of level %d; it is of level %d: start the newer build on every node"
+                "setting %s%s needs metadata version %d, but the cluster is at metadata version %d: upgrade every broker"
                         .formatted(name, value, level, presentLevel));
     }
 
@@ -122,7 +122,7 @@ public record TopicConfig(
         if (value.length() > MetadataLimits.CONFIG_VALUE_LENGTH) {
             throw new MlogException(
                     ErrorCode.INVALID_CONFIG,
-                    "the value of %s has %d characters, at most %d are allowed"
+                    "the value of %s has %d characters; the limit is %d"
                             .formatted(name, value.length(), MetadataLimits.CONFIG_VALUE_LENGTH));
         }
         String text = value.trim();
@@ -192,6 +192,6 @@ public record TopicConfig(
     private MlogException invalid(String value) {
         return new MlogException(
                 ErrorCode.INVALID_CONFIG,
-                "%s is '%s', allowed is %s".formatted(name, value, range));
+                "invalid value '%s' for %s; allowed values: %s".formatted(value, name, range));
     }
 }

@@ -2,6 +2,7 @@ package io.mlog.core.metadata.image;
 
 import io.mlog.model.ErrorCode;
 import io.mlog.model.MlogException;
+import io.mlog.model.Plural;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -137,10 +138,10 @@ public final class TopicConfigs {
                 || value.length() > MetadataLimits.CONFIG_VALUE_LENGTH) {
             throw new MlogException(
                     ErrorCode.INVALID_CONFIG,
-                    "'%s' with a value of %d characters cannot be a topic config: names have up to 200 letters, digits, '.', '_' and '-', values up to %d characters"
+                    "'%s' with a value of %s is not a valid topic config: a name can have up to 200 letters, digits, '.', '_' and '-', and a value up to %d characters"
                             .formatted(
                                     name.substring(0, Math.min(name.length(), 200)),
-                                    value.length(),
+                                    Plural.of(value.length(), "character"),
                                     MetadataLimits.CONFIG_VALUE_LENGTH));
         }
         return value;
@@ -228,7 +229,7 @@ public final class TopicConfigs {
                 .orElseThrow(() ->
                         new MlogException(
                                 ErrorCode.INVALID_CONFIG,
-                                "'%s' is not a topic config; there are %s"
+                                "'%s' is not a topic config; the valid names are %s"
                                         .formatted(
                                                 name,
                                                 TopicConfigTable.ALL.stream()

@@ -14,7 +14,7 @@ public sealed interface QuorumChange {
     record AddListener(PeerId peer, HostPort address) implements QuorumChange {
         @Override
         public Optional<String> misfit(QuorumView present) {
-            return unless(present.member(peer).isEmpty(), peer + " is a member already");
+            return unless(present.member(peer).isEmpty(), peer + " is already a member");
         }
     }
 
@@ -36,7 +36,7 @@ public sealed interface QuorumChange {
     record Remove(PeerId peer) implements QuorumChange {
         @Override
         public Optional<String> misfit(QuorumView present) {
-            return unless(present.member(peer).isPresent(), peer + " is no member")
+            return unless(present.member(peer).isPresent(), peer + " is not a member")
                     .or(() -> unlessLeader(peer, present));
         }
     }
@@ -45,8 +45,8 @@ public sealed interface QuorumChange {
     record Replace(PeerId voter, PeerId listener) implements QuorumChange {
         @Override
         public Optional<String> misfit(QuorumView present) {
-            return unless(present.isVoter(voter), voter + " is no voter")
-                    .or(() -> unless(present.isListener(listener), listener + " is no listener"))
+            return unless(present.isVoter(voter), voter + " is not a voter")
+                    .or(() -> unless(present.isListener(listener), listener + " is not a listener"))
                     .or(() -> unlessLeader(voter, present));
         }
     }
@@ -54,7 +54,7 @@ public sealed interface QuorumChange {
     private static Optional<String> unlessLeader(PeerId peer, QuorumView present) {
         return unless(
                 !present.leadership().leader().equals(Optional.of(peer)),
-                peer + " leads: the leadership must be transferred first");
+                peer + " is the controller: transfer the leadership first");
     }
 
     private static Optional<String> unless(boolean fits, String misfit) {

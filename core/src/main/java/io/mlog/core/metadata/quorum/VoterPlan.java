@@ -2,6 +2,7 @@ package io.mlog.core.metadata.quorum;
 
 import io.mlog.model.HostPort;
 import io.mlog.model.PeerId;
+import io.mlog.model.Plural;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -98,7 +99,7 @@ public final class VoterPlan {
     }
 
     private Optional<Step> replace(QuorumMember wiped, PeerId successor) {
-        String why = "%s came back as %s".formatted(wiped.id(), successor);
+        String why = "%s rejoined as %s".formatted(wiped.id(), successor);
         boolean isVoter = view.isVoter(successor);
         if (isLeader(wiped) || (!isVoter && !isSpare(successor))) {
             return Optional.empty();
@@ -109,7 +110,7 @@ public final class VoterPlan {
     }
 
     private Optional<Step> dismiss(QuorumMember member) {
-        String why = member.id() + " belongs to the cluster no more";
+        String why = member.id() + " no longer belongs to the cluster";
         if (!member.voter()) {
             return change(new QuorumChange.Remove(member.id()), why);
         }
@@ -146,8 +147,10 @@ public final class VoterPlan {
         return voters + wanted <= MOST_VOTERS && spares.size() >= wanted
                 ? change(
                         new QuorumChange.Promote(Set.copyOf(spares.subList(0, wanted))),
-                        "there are %d voters and %d listeners that have caught up"
-                                .formatted(voters, spares.size()))
+                        "the quorum has %s and %s"
+                                .formatted(
+                                        Plural.of(voters, "voter"),
+                                        Plural.of(spares.size(), "caught-up listener")))
                 : Optional.empty();
     }
 
