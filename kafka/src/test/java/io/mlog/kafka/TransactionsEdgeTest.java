@@ -160,7 +160,8 @@ final class TransactionsEdgeTest {
             assertThat(codec.outcomes(5, answer.slice()))
                     .hasSameSizeAs(calls)
                     .containsOnly(outcome);
-            assertThatThrownBy(() -> codec.outcomes(6, answer)).hasMessageContaining("request 5");
+            assertThatThrownBy(() -> codec.outcomes(6, answer))
+                    .hasMessageContaining("correlation id 5");
         }
     }
 

@@ -186,8 +186,12 @@ public final class RecordsCheck {
         }
         BadRecord first = bad.getFirst();
         String message =
-                "the batch is rejected because of invalid records (%d of %d); record %d: %s"
-                        .formatted(badCount, count, first.index(), first.reason());
+                "%d of %s failed validation, so the batch is rejected; record %d: %s"
+                        .formatted(
+                                badCount,
+                                Plural.of(count, "record"),
+                                first.index(),
+                                first.reason());
         return Optional.of(new BadRecords(code, message, bad));
     }
 }

@@ -173,7 +173,7 @@ class DataDirectoryTest {
                             "orders-0 " + new TopicId(1, 2));
             assertThatThrownBy(() -> create(directory, "orders", 3))
                     .isInstanceOf(IOException.class)
-                    .hasMessageContaining("/srv/mlog/orders-0 exists already");
+                    .hasMessageContaining("/srv/mlog/orders-0 already exists");
             assertThat(create(directory, "half", 4).logEndOffset()).isZero();
         }
     }

@@ -91,7 +91,7 @@ final class BrokerDecider {
         if (command.bootEpoch() <= earlier.bootEpoch()) {
             throw new MlogException(
                     ErrorCode.INVALID_REQUEST,
-                    ("node %s has boot epoch %d but is registered with %d: an older incarnation of a broker cannot register again")
+                    "node %s has boot epoch %d but is registered with %d: an older incarnation of a broker cannot register again"
                             .formatted(command.nodeId(), command.bootEpoch(), earlier.bootEpoch()));
         }
     }

@@ -40,7 +40,7 @@ final class TopicConfigDecider {
         if (minIsr != null && Integer.parseInt(minIsr) > replicationFactor) {
             throw new MlogException(
                     ErrorCode.INVALID_CONFIG,
-                    ("min.insync.replicas is %s, but the topic's replication factor is %d: every write with acks=all would be rejected")
+                    "min.insync.replicas is %s, but the topic's replication factor is %d: every write with acks=all would be rejected"
                             .formatted(minIsr, replicationFactor));
         }
         checkLags(checked);

@@ -175,7 +175,7 @@ final class TopicDecider {
         if (present + added > MetadataLimits.PARTITIONS) {
             throw new MlogException(
                     ErrorCode.POLICY_VIOLATION,
-                    ("the cluster has %d partitions and the limit is %d, so %d more cannot be added: delete topics first")
+                    "the cluster has %d partitions and the limit is %d, so %d more cannot be added: delete topics first"
                             .formatted(present, MetadataLimits.PARTITIONS, added));
         }
     }

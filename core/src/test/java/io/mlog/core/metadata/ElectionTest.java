@@ -201,6 +201,6 @@ class ElectionTest {
         assertThat(cluster.results(new ElectLeaders(Election.UNCLEAN, List.of(T0, T0), 0)).get(1))
                 .isEqualTo(
                         new PartitionResult.Unchanged(
-                                ErrorCode.INVALID_REQUEST, "t-0 appears twice"));
+                                ErrorCode.INVALID_REQUEST, "t-0 appears twice in the request"));
     }
 }

@@ -117,7 +117,7 @@ class IsrChangeTest {
                         c -> wish(c, 3, 1, 2, 1, 3)),
                 row(
                         ErrorCode.NOT_LEADER,
-                        "whose leader is nobody",
+                        "which has no leader",
                         c -> {
                             c.fence(1, 2, 3);
                             PartitionImage now = c.topic("t").partitions().getFirst();
@@ -226,7 +226,7 @@ class IsrChangeTest {
         assertThat(results.get(2))
                 .isEqualTo(
                         new PartitionResult.Unchanged(
-                                ErrorCode.INVALID_REQUEST, "u-0 appears twice"));
+                                ErrorCode.INVALID_REQUEST, "u-0 appears twice in the request"));
         assertThat(cluster.shown("u", 0)).isEqualTo("2,1 isr 2 leader 2 epochs 0/1 eligible 1");
         assertThat(cluster.shown("u", 1)).isEqualTo("1,2 isr 1,2 leader 1 epochs 0/0");
     }

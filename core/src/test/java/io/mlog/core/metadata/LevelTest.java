@@ -48,7 +48,7 @@ class LevelTest {
         int id = cluster.start(older);
         Refused refused = cluster.refused(new RaiseLevel(3));
         assertThat(refused.code()).isEqualTo(ErrorCode.UNSUPPORTED_VERSION);
-        assertThat(refused.message()).contains("node-3", "0.1.0-SNAPSHOT", "level 3");
+        assertThat(refused.message()).contains("node-3", "0.1.0-SNAPSHOT", "metadata version 3");
         assertThat(MetadataLevel.knownToAll(cluster.image().brokers().values())).isEqualTo(2);
 
         cluster.start(Commands.broker("node-3", 2, null));
@@ -66,7 +66,7 @@ class LevelTest {
     void untilThenTheCommandsOfTheNextLevelAreRefused() {
         Commands cluster = Commands.clusterOf(1, 2).withTopic(1);
         assertThat(cluster.refused(new ReportLogs(1, 1, List.of())).message())
-                .contains("level 2", "level 3");
+                .contains("metadata version 2", "metadata version 3");
         assertThat(cluster.refused(new ElectLeaders(Election.LONGEST_LOG, List.of(), 1)).code())
                 .isEqualTo(ErrorCode.UNSUPPORTED_VERSION);
     }
@@ -81,8 +81,10 @@ class LevelTest {
                 new SetTopicConfigs(
                         "t", List.of(new ConfigEdit.Reset("message.timestamp.before.max.ms")));
 
-        assertThat(cluster.refused(put).message()).contains("level 4", "level 3");
-        assertThat(cluster.refused(reset).message()).contains("level 4", "level 3");
+        assertThat(cluster.refused(put).message())
+                .contains("metadata version 4", "metadata version 3");
+        assertThat(cluster.refused(reset).message())
+                .contains("metadata version 4", "metadata version 3");
         cluster.done(new RaiseLevel(4));
         cluster.done(put);
 
@@ -99,11 +101,13 @@ class LevelTest {
                         "setting compression.type to 'lz4'",
                         "needs metadata version 5",
                         "is at metadata version 4");
-        assertThat(refusal(cluster, "unclean.leader.election.enable", "TRUE")).contains("level 5");
-        assertThat(refusal(cluster, "flush.ms", "5")).contains("level 5");
+        assertThat(refusal(cluster, "unclean.leader.election.enable", "TRUE"))
+                .contains("metadata version 5");
+        assertThat(refusal(cluster, "flush.ms", "5")).contains("metadata version 5");
         assertThat(refusal(cluster, "vendor.x", "5")).contains("'vendor.x' is not a topic config");
         cluster.done(put("compression.type", "producer"));
-        assertThat(refusal(cluster, "compression.type", "LZ4")).contains("allowed is producer,");
+        assertThat(refusal(cluster, "compression.type", "LZ4"))
+                .contains("allowed values: producer,");
 
         cluster.done(new RaiseLevel(5));
         cluster.done(put("compression.type", "lz4"));

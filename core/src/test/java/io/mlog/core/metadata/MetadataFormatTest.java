@@ -142,7 +142,7 @@ class MetadataFormatTest {
         byte[] command = CommandCodec.encode(new CreateCluster("c", MetadataLevel.NEWEST + 1));
         assertThatThrownBy(() -> CommandCodec.decode(ByteBuffer.wrap(command)))
                 .isInstanceOf(MetadataFormatException.class)
-                .hasMessageContaining("level " + (MetadataLevel.NEWEST + 1))
+                .hasMessageContaining("metadata version " + (MetadataLevel.NEWEST + 1))
                 .hasMessageContaining("up to " + MetadataLevel.NEWEST);
     }
 

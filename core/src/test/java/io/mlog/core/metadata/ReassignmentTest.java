@@ -253,7 +253,7 @@ class ReassignmentTest {
         assertThat(results.get(1))
                 .isEqualTo(
                         new PartitionResult.Unchanged(
-                                ErrorCode.INVALID_REQUEST, "t-0 appears twice"));
+                                ErrorCode.INVALID_REQUEST, "t-0 appears twice in the request"));
     }
 
     @Test

@@ -56,7 +56,7 @@ class RefusalsTest {
 
     static Stream<Arguments> table() {
         return Stream.of(
-                row(ErrorCode.INVALID_REQUEST, "already cluster c-1", new CreateCluster("other")),
+                row(ErrorCode.INVALID_REQUEST, "already has id c-1", new CreateCluster("other")),
                 row(ErrorCode.INVALID_REQUEST, "cluster id has 0", new CreateCluster("")),
                 row(
                         ErrorCode.INVALID_REQUEST,
@@ -88,14 +88,20 @@ class RefusalsTest {
                         new UnfenceBroker(1, 0, List.of())),
                 row(
                         ErrorCode.BROKER_ID_NOT_REGISTERED,
-                        "the id 0",
+                        "broker 0 does not exist",
                         new UnfenceBroker(0, 1, List.of())),
                 row(
                         ErrorCode.STALE_BROKER_EPOCH,
                         "boot epoch 1, not with 3",
                         new BeginShutdown(1, 3)),
-                row(ErrorCode.BROKER_ID_NOT_REGISTERED, "the id 9", new BeginShutdown(9, 1)),
-                row(ErrorCode.BROKER_ID_NOT_REGISTERED, "the id 9", new UnregisterBroker(9)),
+                row(
+                        ErrorCode.BROKER_ID_NOT_REGISTERED,
+                        "broker 9 does not exist",
+                        new BeginShutdown(9, 1)),
+                row(
+                        ErrorCode.BROKER_ID_NOT_REGISTERED,
+                        "broker 9 does not exist",
+                        new UnregisterBroker(9)),
                 row(
                         ErrorCode.INVALID_REQUEST,
                         "broker 1 (node-1) is online with boot epoch 1: only a fenced broker",
@@ -106,7 +112,7 @@ class RefusalsTest {
                         new ChangePartitions(1, 2, List.of())),
                 row(
                         ErrorCode.BROKER_ID_NOT_REGISTERED,
-                        "the id 9",
+                        "broker 9 does not exist",
                         new ChangePartitions(9, 1, List.of())),
                 row(
                         ErrorCode.INVALID_REQUEST,
@@ -136,12 +142,12 @@ class RefusalsTest {
                         "is reserved or already in use",
                         topic(TopicId.ZERO)),
                 row(ErrorCode.INVALID_PARTITIONS, ", not 0", topic("t", 0, 1)),
-                row(ErrorCode.INVALID_PARTITIONS, "10001 were", topic("t", 10_001, 1)),
+                row(ErrorCode.INVALID_PARTITIONS, "not 10001", topic("t", 10_001, 1)),
                 row(
                         ErrorCode.INVALID_REPLICATION_FACTOR,
                         "replication factor 3 is invalid: it must be 1 to 2 with 2",
                         topic("t", 1, 3)),
-                row(ErrorCode.INVALID_REPLICATION_FACTOR, "0 replicas", topic("t", 1, 0)),
+                row(ErrorCode.INVALID_REPLICATION_FACTOR, "replication factor 0", topic("t", 1, 0)),
                 row(
                         ErrorCode.INVALID_REPLICA_ASSIGNMENT,
                         "for 2 partitions, but the assignment has 1",
@@ -181,7 +187,7 @@ class RefusalsTest {
                         new CreatePartitions("orders", 2, List.of())),
                 row(
                         ErrorCode.INVALID_PARTITIONS,
-                        "1 to 10000 partitions, 10001 were",
+                        "1 to 10000 partitions, not 10001",
                         new CreatePartitions("orders", 10_001, List.of())),
                 row(
                         ErrorCode.UNKNOWN_TOPIC_OR_PARTITION,
@@ -197,15 +203,15 @@ class RefusalsTest {
                         edit(new ConfigEdit.Put("segment.bytes", "12"))),
                 row(
                         ErrorCode.INVALID_CONFIG,
-                        "segment.ms is 'x'",
+                        "'x' for segment.ms",
                         edit(new ConfigEdit.Put("segment.ms", "x"))),
                 row(
                         ErrorCode.INVALID_CONFIG,
-                        "cleanup.policy is 'shred'",
+                        "'shred' for cleanup.policy",
                         edit(new ConfigEdit.Append("cleanup.policy", "shred"))),
                 row(
                         ErrorCode.INVALID_CONFIG,
-                        "leader.replication.throttled.replicas is '1'",
+                        "'1' for leader.replication.throttled.replicas",
                         edit(new ConfigEdit.Append("leader.replication.throttled.replicas", "1"))),
                 row(
                         ErrorCode.INVALID_CONFIG,

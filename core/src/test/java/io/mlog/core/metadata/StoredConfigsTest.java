@@ -70,7 +70,7 @@ class StoredConfigsTest {
     void whatCannotBeKeptIsRefused() {
         Commands cluster = Commands.clusterOf(2);
         assertThat(refusal(cluster, put(ConfigOwner.broker(3), "a", "1")))
-                .contains("no broker '3'", "[1, 2]");
+                .contains("broker '3' does not exist", "[1, 2]");
         assertThat(refusal(cluster, put(ConfigOwner.group(""), "a", "1"))).contains("0 characters");
         assertThat(refusal(cluster, put(BILLING, "a", "1".repeat(5000)))).contains("5000");
         assertThat(
@@ -86,7 +86,7 @@ class StoredConfigsTest {
         Commands cluster = Commands.clusterOf(1, 5);
         Refused refused = cluster.refused(put(BILLING, "a", "1"));
         assertThat(refused.code()).isEqualTo(ErrorCode.UNSUPPORTED_VERSION);
-        assertThat(refused.message()).contains("level 5", "level 6");
+        assertThat(refused.message()).contains("metadata version 5", "metadata version 6");
         cluster.done(new RaiseLevel(6));
         cluster.done(put(BILLING, "a", "1"));
     }

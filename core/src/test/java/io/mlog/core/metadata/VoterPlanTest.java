@@ -129,7 +129,7 @@ class VoterPlanTest {
         Optional<VoterPlan.Step> step = VoterPlan.next(view, peers("a b c2 d"), at("a b c2 d"));
         assertThat(((VoterPlan.Step.Change) step.orElseThrow()).change().misfit(view)).isEmpty();
         assertThat(new QuorumChange.Remove(peer("a")).misfit(view))
-                .hasValueSatisfying(why -> assertThat(why).contains("leads"));
+                .hasValueSatisfying(why -> assertThat(why).contains("is the controller"));
         assertThat(new QuorumChange.Promote(Set.of(peer("b"))).misfit(view)).isPresent();
         assertThat(new QuorumChange.Promote(Set.of()).misfit(view)).isPresent();
         assertThat(new QuorumChange.AddListener(peer("d"), ADDRESS).misfit(view)).isPresent();

@@ -50,7 +50,9 @@ final class TransactionRecordsTest {
         for (int length = 0; length < value.limit(); length++) {
             assertRefused(value.slice(0, length), "remaining");
         }
-        assertRefused(ByteBuffer.allocate(value.limit() + 2).put(value).clear(), "2 bytes follow");
+        assertRefused(
+                ByteBuffer.allocate(value.limit() + 2).put(value).clear(),
+                "followed by 2 unexpected bytes");
         assertThatIllegalArgumentException()
                 .isThrownBy(() -> TransactionRecords.id(TransactionRecords.key("copy").limit(6)));
     }

@@ -72,7 +72,7 @@ final class HostileRequestTest {
                                 List.of(
                                         new SyncGroupRequestAssignment()
                                                 .setAssignment(new byte[5 << 20])));
-        refused(ApiKeys.SYNC_GROUP, 5, request, "it may have 4194304");
+        refused(ApiKeys.SYNC_GROUP, 5, request, "the limit is 4194304");
     }
 
     /** In Kafka's hash table these would take hours; its classes could not read the answer. */
