@@ -1,7 +1,7 @@
 # A cluster of three brokers for evaluation. The brokers advertise 127.0.0.1:9094, 9097 and 9100 to clients on the
 # host, and connect to each other by host name.
 # There is no cluster key, TLS or authentication, so the ports are published on loopback only. For a secure setup, see
-# docs/getting-started/install.md.
+# docs/operations/containers.md.
 name: mlog
 
 x-broker: &broker

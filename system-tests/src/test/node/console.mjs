@@ -86,7 +86,7 @@ export async function withoutJavaScript(page, address) {
   const plain = await page.context().browser().newPage({ javaScriptEnabled: false });
   await plain.goto(address, { waitUntil: 'commit' });
   await plain.waitForURL('**/status');
-  await see(plain, 'This port speaks');
+  await see(plain, 'This port serves');
   await plain.close();
 }
 

@@ -171,7 +171,7 @@ final class ConsumerGroups implements MetricSource, AutoCloseable {
                 usage.unloadedGroups());
         samples.gauge(
                 "mlog_group_memory_ratio",
-                "Memory usage of the fullest __consumer_offsets partition that this broker leads, as a fraction of its limit.",
+                "Memory usage of the fullest __consumer_offsets partition that this broker leads, as a fraction of the level at which new groups are rejected.",
                 usage.fullness());
     }
 

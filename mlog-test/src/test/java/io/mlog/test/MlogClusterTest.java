@@ -118,7 +118,8 @@ class MlogClusterTest {
 
             only.stop();
 
-            assertThat(only.log()).noneMatch(line -> line.contains("stops while it leads"));
+            assertThat(only.log())
+                    .noneMatch(line -> line.contains("is stopping while it still leads"));
         }
     }
 

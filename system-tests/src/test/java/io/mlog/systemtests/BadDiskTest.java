@@ -82,7 +82,7 @@ class BadDiskTest {
 
         assertThat(broker.process().awaitExit(LIMIT)).isEqualTo(EX_IOERR);
         assertThat(broker.process().output())
-                .contains(broker.dataDir() + " takes no writes any more")
+                .contains(broker.dataDir() + " is no longer writable")
                 .contains("Read-only file system");
     }
 

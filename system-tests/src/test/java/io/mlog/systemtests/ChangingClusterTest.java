@@ -76,7 +76,7 @@ class ChangingClusterTest {
 
         assertThat(refused.exit()).isEqualTo(1);
         assertThat(refused.err())
-                .contains("has 3 replicas", "no other live broker", "add a node")
+                .contains("has 3 replicas", "no other online broker", "add a broker")
                 .hasLineCount(1);
         assertThat(cluster.node(2).http("/safe-to-stop").body()).isEqualTo("yes\n");
 
@@ -86,7 +86,9 @@ class ChangingClusterTest {
                 "node-3 is missed",
                 () -> cluster.node(2).http("/safe-to-stop").statusCode() == 503);
         assertThat(cluster.node(2).http("/safe-to-stop").body())
-                .contains("1 of 3 voters left", "2 partitions would refuse acks=all");
+                .contains(
+                        "1 of 3 voters left",
+                        "2 partitions would have too few in-sync replicas for acks=all");
         Ran smaller = run("cluster", "leave", "--node", "node-3", "--fewer-replicas").ok();
         assertThat(smaller.out()).contains("node-3 has left the cluster");
         assertGone("node-3", 1);
@@ -160,7 +162,7 @@ class ChangingClusterTest {
         Await.until(
                 LIMIT,
                 topic + " has moved",
-                () -> run("topic", "reassignments").out().contains("no partition is moving"));
+                () -> run("topic", "reassignments").out().contains("no reassignments in progress"));
         assertThat(cluster.describeTopic(2, topic))
                 .contains("\"replicas\":[\"node-4\",\"node-5\",\"node-1\"]");
     }
@@ -173,7 +175,9 @@ class ChangingClusterTest {
     private static void assertEnds(BrokerProcess broker) throws Exception {
         Child process = broker.process();
         assertThat(process.awaitExit(LIMIT)).as(process.output()).isZero();
-        assertThat(process.output()).contains("has left cluster").doesNotContain("ERROR");
+        assertThat(process.output())
+                .contains("was decommissioned from cluster")
+                .doesNotContain("ERROR");
     }
 
     private void assertGone(String node, int asKnownBy) {
@@ -187,7 +191,7 @@ class ChangingClusterTest {
         try (Child again = Child.start(broker.launch())) {
             again.stdin().close();
             assertThat(again.awaitExit(LIMIT)).isEqualTo(1);
-            assertThat(again.err().text()).contains(node + " was taken out of cluster");
+            assertThat(again.err().text()).contains(node + " was decommissioned from cluster");
         }
     }
 

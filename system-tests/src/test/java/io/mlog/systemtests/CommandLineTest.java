@@ -110,9 +110,9 @@ class CommandLineTest {
         assertThat(wrong.exit()).isEqualTo(1);
         assertThat(wrong.err())
                 .contains(
-                        "line 3: there is no field 'valeu'",
+                        "line 3: unknown field 'valeu'",
                         "this line and those after it are not sent")
-                .contains("1 records sent, 1 acknowledged");
+                .contains("1 record sent, 1 acknowledged");
     }
 
     @Test
@@ -132,7 +132,8 @@ class CommandLineTest {
 
         Ran beyond = shell(seek + "--offset 11");
         assertThat(beyond.exit()).isEqualTo(1);
-        assertThat(beyond.err()).contains("t-0 goes from offset 0 to 10, and 11 is not there");
+        assertThat(beyond.err())
+                .contains("the valid offsets of t-0 are 0 to 10, so 11 is out of range");
         Ran unknown = shell("\"$mlog\" group seek --group other --end");
         assertThat(unknown.exit()).isEqualTo(1);
         assertThat(unknown.err()).contains("there is no group 'other'");

@@ -47,7 +47,7 @@ class DataFilesTest {
         }
         Ran sound = verify(data);
         assertThat(sound.exit()).isZero();
-        assertThat(sound.out()).contains("sound: 1 partitions, ", " 0 findings");
+        assertThat(sound.out()).contains("ok: 1 partition, ", " 0 findings");
 
         Path output = folder.resolve("dump");
         Ran dump =

@@ -131,11 +131,14 @@ class DiskFullTest {
         String unfinished = changeUntilRefused();
         assertThat(JsonRpc.text(unfinished, "code")).isEqualTo("REQUEST_TIMED_OUT");
         assertThat(JsonRpc.text(unfinished, "message"))
-                .contains("may still happen", "No space left", "free some space");
+                .contains("may still be applied", "No space left", "free disk space");
         String next = change(0);
         assertThat(JsonRpc.text(next, "code")).isEqualTo("DISK_FULL");
         assertThat(JsonRpc.text(next, "message"))
-                .contains("the metadata log cannot be written", "free some space", "by themselves");
+                .contains(
+                        "the metadata log cannot be written",
+                        "free disk space",
+                        "resume automatically");
         readsGoOn(text);
         assertThat(call("{\"id\":1,\"type\":\"ListTopics\"}")).contains("small");
         assertThat(broker.http("/health").statusCode()).isEqualTo(200);

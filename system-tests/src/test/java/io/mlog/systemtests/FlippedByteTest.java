@@ -116,7 +116,7 @@ class FlippedByteTest {
                                         "5000")
                                 .to(back));
         assertThat(ran.exit()).isEqualTo(1);
-        assertThat(ran.err()).contains("is damaged and not served");
+        assertThat(ran.err()).contains("is corrupt, and this broker cannot serve");
         isABeginning(back);
     }
 

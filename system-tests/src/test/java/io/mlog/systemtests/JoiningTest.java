@@ -81,21 +81,19 @@ class JoiningTest {
                                 first.process()
                                         .err()
                                         .text()
-                                        .contains("it does not decrypt with our --cluster-key"));
+                                        .contains(
+                                                "cannot be decrypted with this node's --cluster-key"));
                 Await.until(
                         LIMIT,
                         "the stranger hears why",
                         () ->
                                 process.err()
                                         .text()
-                                        .contains("it was started with another --cluster-key"));
+                                        .contains("was started with a different --cluster-key"));
                 Await.until(
                         LIMIT,
                         "the stranger to say what it waits for",
-                        () ->
-                                stranger.http("/ready")
-                                        .body()
-                                        .contains("looking for the cluster of its peers"));
+                        () -> stranger.http("/ready").body().contains("waiting to join a cluster"));
                 assertThat(stranger.http("/ready").body()).contains("not ready");
                 assertThat(describe(first)).doesNotContain("node-9");
             }

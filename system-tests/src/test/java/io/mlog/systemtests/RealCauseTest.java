@@ -85,7 +85,7 @@ class RealCauseTest {
                     .awaitLine(
                             LIMIT,
                             "the cause",
-                            line -> line.contains("no file descriptor left of the " + DESCRIPTORS));
+                            line -> line.contains(DESCRIPTORS + " file descriptors"));
         } finally {
             for (Socket socket : sockets) {
                 socket.close();

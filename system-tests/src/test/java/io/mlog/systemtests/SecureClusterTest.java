@@ -30,8 +30,8 @@ import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
 /**
- * Three brokers with the cluster key, TLS, logins and ACLs, and the procedures of
- * docs/operations/cluster.md under load.
+ * Three brokers with the cluster key, TLS, logins and ACLs, and the procedures of docs/operations/
+ * under load.
  */
 @Timeout(1200)
 class SecureClusterTest {

@@ -55,7 +55,7 @@ class StartTest {
                         Integer.toString(broker.rpcPort()),
                         broker.dataDir().toString(),
                         "group",
-                        "bin/producer");
+                        "mlog produce");
     }
 
     /** Whichever port it is, before anything else happens: the data directory is not even made. */
@@ -67,7 +67,7 @@ class StartTest {
             String value = flag.endsWith("-addr") ? "127.0.0.1:" + port : port;
             Ran ran = startAndEnd(broker.flag(flag, value).launch());
             assertThat(ran.exit()).isEqualTo(1);
-            assertThat(ran.err()).contains(flag, port, "make run ARGS='" + flag + " ");
+            assertThat(ran.err()).contains(flag, port, "choose another port with", flag + " ");
             assertOneLine(ran);
             assertThat(broker.dataDir()).doesNotExist();
         }
@@ -107,7 +107,7 @@ class StartTest {
         assertThat(ran.err())
                 .contains(
                         broker.dataDir() + " belongs to cluster ",
-                        "its metadata log in raft is gone",
+                        "the metadata log in its raft directory is missing",
                         "restore that directory",
                         "--data-dir");
         assertOneLine(ran);

@@ -150,7 +150,7 @@ class UpgradeTest {
                                 .hasMessageContaining("transactions")
                                 .actual()
                                 .toString()
-                                .endsWith("start the newer build on node-3");
+                                .endsWith("upgrade node-3");
                     }
                 });
     }

@@ -23,7 +23,7 @@ final class AccessUsageTest {
                 "acl add --user a --producer --topic t* | invalid wildcard in 't*'",
                 "acl add --user a --producer --topic * --prefix | invalid wildcard in '*'",
                 "acl add --user a --producer --topic t --host there | an IP address",
-                "quota set --producer-byte-rate 1 | name one",
+                "quota set --producer-byte-rate 1 | specify at least one",
                 "quota set --user a | nothing to set",
                 "quota remove --user a --default-user | not both",
                 "user set --user a | use --new-password-file",

@@ -109,7 +109,7 @@ final class FileCommandsTest {
     void whatIsNoDataDirectoryIsOneLineOnStderrAndExitCode1() {
         assertThat(run("verify", folder.toString())).isEqualTo(1);
         assertThat(err.toString())
-                .isEqualTo("mlog verify: " + folder + " is no data directory of mlog\n");
+                .isEqualTo("mlog verify: " + folder + " is not an mlog data directory\n");
         assertThat(run("verify", folder.resolve("nowhere").toString())).isEqualTo(1);
         assertThat(err.toString()).contains("nowhere").hasLineCount(1);
         assertThat(run("verify")).isEqualTo(2);

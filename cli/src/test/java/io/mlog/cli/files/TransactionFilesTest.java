@@ -100,7 +100,7 @@ final class TransactionFilesTest {
         assertThat(run(1, "verify", data))
                 .contains(
                         "an open transaction of producer 3, found none",
-                        "producer 2 that ended at offset 3, found an open one",
+                        "producer 2 that ended at offset 3, found an open transaction",
                         "2 findings");
     }
 
@@ -134,8 +134,9 @@ final class TransactionFilesTest {
         other.putInt(BatchHeader.CRC_START - Integer.BYTES, (int) crc.getValue());
         write("orders", List.of(other), () -> {});
 
-        assertThat(run(1, "verify", data)).contains("another control batch");
-        assertThat(run(1, "dump", file("orders", ".log"))).contains("another control batch");
+        assertThat(run(1, "verify", data)).contains("another type of control batch");
+        assertThat(run(1, "dump", file("orders", ".log")))
+                .contains("another type of control batch");
     }
 
     @Test
@@ -168,7 +169,7 @@ final class TransactionFilesTest {
                         "transactionalIdExpired offset=1",
                         "damage ",
                         "record offset=2");
-        assertThat(run(1, "verify", data)).contains("records in the format of their topic");
+        assertThat(run(1, "verify", data)).contains("records in the topic's format");
     }
 
     private void write(String topic, List<ByteBuffer> batches, Runnable beforeTheStop)

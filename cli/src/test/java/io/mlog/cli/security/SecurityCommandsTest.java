@@ -123,8 +123,8 @@ final class SecurityCommandsTest {
     @CsvSource(
             delimiter = '|',
             value = {
-                "init --hosts ../a | cannot name '../a'",
-                "init --hosts 300.1.1.1 | cannot name",
+                "init --hosts ../a | '../a' is not a valid host",
+                "init --hosts 300.1.1.1 | is not a valid host",
                 "init --hosts 0.0.0.0 | clients cannot connect",
                 "init --hosts a,A | would share ports",
                 "init --hosts a --days 0 | use 1 to 3650",

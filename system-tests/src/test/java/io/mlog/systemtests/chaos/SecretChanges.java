@@ -6,7 +6,9 @@ import java.util.List;
 import java.util.Optional;
 import java.util.UUID;
 
-/** Replaces the secrets of a secure cluster as docs/operations/cluster.md tells. One thread. */
+/**
+ * Replaces the secrets of a secure cluster as docs/operations/certificates.md tells. One thread.
+ */
 final class SecretChanges {
     private final Stage stage;
     private final FaultyCluster cluster;

@@ -40,7 +40,7 @@ final class ConsoleClusterTest {
             cluster.node(3).kill9();
 
             browser.see(
-                            "1 partition can be neither read nor written; a replica is missing in 6 partitions")
+                            "1 partition cannot be read or written; a replica is out of sync in 6 partitions")
                     .see("1 issue found");
             browser.follow("fragile").see("Not searched: partition");
             Await.until(

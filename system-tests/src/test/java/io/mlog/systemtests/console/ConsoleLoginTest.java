@@ -53,7 +53,7 @@ final class ConsoleLoginTest {
             String site = "https://" + broker.address();
 
             browser.visit(site + "/topics").see("Log in to mlog").accessible();
-            logIn(browser, "alice", "a guess").see("The user or the password is wrong");
+            logIn(browser, "alice", "a guess").see("Incorrect user name or password");
             logIn(browser, "alice", PASSWORD)
                     .see("news")
                     .miss("salaries")

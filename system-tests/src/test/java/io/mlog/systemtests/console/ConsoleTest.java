@@ -194,7 +194,10 @@ final class ConsoleTest {
             missed.putAll(search.missed());
         }
         assertThat(found).containsExactlyInAnyOrder(0, 1);
-        assertThat(missed).containsOnlyKeys(2).asString().contains("decompresses to more");
+        assertThat(missed)
+                .containsOnlyKeys(2)
+                .asString()
+                .contains("decompressed record batch exceeds");
     }
 
     @Test
@@ -213,21 +216,25 @@ final class ConsoleTest {
     @Test
     void showsWhyAGroupLagsAndTheRecordAtWhichItStands() throws Exception {
         visit("/")
-                .see("signs of life come from billing-1")
-                .see("no member reads 4 partitions")
+                .see("heartbeats are arriving from billing-1")
+                .see("no member is assigned to 4 partitions")
                 .see("2 issues found")
                 .see("2 topics")
                 .see("3 consumer groups");
         browser.play("picture", picture("overview"), "light").accessible();
         browser.follow("Consumer groups").see("Cause of lag").accessible();
         browser.follow("billing").see("Lag: 4,000 records").accessible();
-        browser.press("Reset offsets…").press("Preview").see("stop them first").press("Close");
+        browser.press("Reset offsets…")
+                .press("Preview")
+                .see("stop its consumers first")
+                .press("Close");
         browser.follow("21,000").see("\"order\": 84003");
         browser.follow("Partitions and consumers").see("nightly-report").accessible();
         assertThat(mlog("why", "group", "billing", "--output", "json").out())
                 .containsOnlyOnce("\"cause\":\"MEMBER_STALLED\"");
-        assertThat(mlog("why", "cluster").out()).containsOnlyOnce("no member reads 4 partitions");
-        assertThatThrownBy(() -> place("billing", 0, 0)).hasMessageContaining("stop them first");
+        assertThat(mlog("why", "cluster").out())
+                .containsOnlyOnce("no member is assigned to 4 partitions");
+        assertThatThrownBy(() -> place("billing", 0, 0)).hasMessageContaining("stop all members");
     }
 
     @Test
@@ -251,7 +258,7 @@ final class ConsoleTest {
     void createsChangesAndDeletesATopicOnAnEmptyBrokerThatDiesMeanwhile() throws Exception {
         try (BrokerProcess empty = BrokerProcess.in(folder.resolve("empty"))) {
             empty.start();
-            assertThat(empty.http("/").body()).contains("This port speaks");
+            assertThat(empty.http("/").body()).contains("This port serves");
             List<String> threads = new ArrayList<>();
             Await.until(
                     LIMIT,
@@ -263,7 +270,7 @@ final class ConsoleTest {
             browser.press("Create topic…")
                     .fill("Name", "a b")
                     .press("Create")
-                    .see("none of a-z")
+                    .see("use only a-z")
                     .accessible();
             browser.fill("Name", "first")
                     .fill("Partitions", "2")
@@ -446,7 +453,7 @@ final class ConsoleTest {
         visit("/brokers").unfold("No").see("would have no leader").accessible();
         browser.follow("node-1")
                 .fill("Filter by name", "console")
-                .see("The pages for browsers")
+                .see("Web console mode")
                 .accessible();
     }
 

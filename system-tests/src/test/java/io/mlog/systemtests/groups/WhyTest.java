@@ -71,13 +71,17 @@ class WhyTest {
             write("read", 5, "all");
             awaitWhy(
                     List.of("group", "billing"),
-                    "a group of the new (KIP-848) protocol, Stable",
-                    "It is 5 records behind.",
+                    "uses the consumer (KIP-848) protocol and is Stable",
+                    "The total lag is 5 records.",
                     "lazy at ",
-                    "although it gives signs of life: it does not poll",
+                    "although it is sending heartbeats. It is not polling",
                     " joined");
         }
-        awaitWhy(List.of("group", "billing"), "It has no members", "no member reads it", " left");
+        awaitWhy(
+                List.of("group", "billing"),
+                "The group has no members",
+                "is not assigned to any member",
+                " left");
     }
 
     private void aFollowerThatHoldsTheHighWatermarkBack() throws Exception {
@@ -95,17 +99,17 @@ class WhyTest {
             awaitWhy(
                     cluster.node(leader).address(),
                     List.of("partition", "copied-0"),
-                    "copied-0 is led by node-" + leader,
+                    "The leader of copied-0 is node-" + leader,
                     "10 records above it are not committed yet",
                     "node-"
                             + follower
-                            + " holds it back: it counts as in sync, but lacks 10 records");
+                            + " is holding back the high watermark: it is in the ISR, but is 10 records behind");
             // The one that is asked first is the one that is stopped.
             awaitWhy(
                     cluster.node(follower).address() + "," + cluster.addresses(),
                     List.of("partition", "copied-0"),
-                    "node-" + follower + " is not in sync: its broker is ",
-                    "All 10 records up to offset 10 are committed");
+                    "node-" + follower + " is not in sync: the broker is ",
+                    "The log has 10 records, committed and readable up to offset 10");
         } finally {
             cluster.node(follower).process().signal("CONT");
         }
@@ -118,12 +122,14 @@ class WhyTest {
         cluster.node(leader).kill9();
         awaitWhy(
                 List.of("topic", "alone"),
-                "1 partition without a leader",
+                "1 partition has no leader",
                 "alone-0 has no leader",
                 "node-" + leader + " (failed)",
-                "What to do: start node-" + leader + " again");
+                "What to do: restart node-" + leader + " with");
         cluster.startAgain(List.of(leader));
-        awaitWhy(List.of("topic", "alone"), "every one has its leader and all replicas in sync");
+        awaitWhy(
+                List.of("topic", "alone"),
+                "every partition has a leader, all replicas are in sync");
     }
 
     /** Asks until the answer has all of that. */

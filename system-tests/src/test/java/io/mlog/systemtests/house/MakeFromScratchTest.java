@@ -72,7 +72,7 @@ class MakeFromScratchTest {
     @Timeout(2_500)
     void testOneRunsOneClass() throws Exception {
         assertThat(make("test-one", "CLASS=BoundedLogTest").out())
-                .contains("BoundedLogTest", "tests in 1 classes: 0 failed");
+                .contains("BoundedLogTest", " in 1 class: 0 failed");
     }
 
     @Test
@@ -93,7 +93,7 @@ class MakeFromScratchTest {
     @Order(4)
     @Timeout(2_500)
     void simulateRunsAsManySeedsAsItIsTold() throws Exception {
-        assertThat(make("simulate", "SEEDS=3").out()).contains("tests in 1 classes: 0 failed");
+        assertThat(make("simulate", "SEEDS=3").out()).contains(" in 1 class: 0 failed");
     }
 
     @Test
@@ -101,7 +101,7 @@ class MakeFromScratchTest {
     @Timeout(2_500)
     void chaosRunsForAsLongAsItIsToldAndSaysItsSeed() throws Exception {
         assertThat(make("chaos", "DURATION=5s", "SEED=7").out())
-                .contains("chaos: seed 7, THOROUGH, for PT5S", "tests in 1 classes: 0 failed");
+                .contains("chaos: seed 7, THOROUGH, for PT5S", " in 1 class: 0 failed");
     }
 
     @Test

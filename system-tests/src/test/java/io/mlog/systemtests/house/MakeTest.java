@@ -140,7 +140,7 @@ class MakeTest {
             broker.start(copy.make("run", "ARGS=" + flags));
             broker.process()
                     .out()
-                    .awaitLine(LIMIT, "how to use it", line -> line.contains("bin/producer"));
+                    .awaitLine(LIMIT, "how to use it", line -> line.contains("mlog produce"));
             String addrs = "ADDRS=" + broker.address();
 
             make("create-topic", addrs, "topic=lines", "partitions=2", "replicas=1");
@@ -166,7 +166,7 @@ class MakeTest {
         Ran started = Commands.run(Duration.ofSeconds(100), in(where, "local-cluster-start"));
         Ran stopped = make(in(where, "local-cluster-stop"));
         assertThat(started.exit()).as(started.err()).isZero();
-        assertThat(started.out()).contains("three brokers serve");
+        assertThat(started.out()).contains("three brokers are ready");
         assertThat(stopped.out()).contains("stopped 3 brokers");
         try (var files = Files.list(folder.resolve("cluster"))) {
             assertThat(files).noneMatch(file -> file.toString().endsWith(".pid"));

@@ -130,7 +130,7 @@ class SecureCommandsTest {
         mlog("acl remove --user alice --producer --topic shop. --prefix");
         assertThat(Commands.run(LIMIT, write).err()).contains("User:alice is not allowed");
         mlog("user delete --user alice");
-        assertThat(Commands.run(LIMIT, write).err()).contains("the login of 'alice'");
+        assertThat(Commands.run(LIMIT, write).err()).contains("authentication of 'alice'");
         assertThatThrownBy(() -> admin.deleteUser("alice")).hasMessageContaining("no user 'alice'");
     }
 
@@ -215,9 +215,11 @@ class SecureCommandsTest {
         Refused.assertAtOnce(
                 connection().addresses("localhost:" + broker.rpcPort()),
                 ErrorCode.TLS_FAILED,
-                "does not name this host");
+                "does not match this host");
         Refused.assertAtOnce(
-                connection().tls(Tls.system()), ErrorCode.TLS_FAILED, "give the cluster's CA");
+                connection().tls(Tls.system()),
+                ErrorCode.TLS_FAILED,
+                "set tls-ca to the cluster's CA");
         Refused.assertAtOnce(plain(), ErrorCode.SASL_AUTHENTICATION_FAILED, "TLS");
         Refused.assertAtOnce(
                 plain().login(Login.scram("admin", "any")),
@@ -237,7 +239,7 @@ class SecureCommandsTest {
             Refused.assertAtOnce(
                     plain().addresses(open.address()).login(Login.scram("admin", "any")),
                     ErrorCode.ILLEGAL_SASL_STATE,
-                    "the login of 'admin'");
+                    "authentication of 'admin'");
         }
     }
 

@@ -111,7 +111,7 @@ class WayBackInTest {
         Refused.assertAtOnce(
                 files.connection("admin").tls(Tls.trusting(oldCa)),
                 ErrorCode.TLS_FAILED,
-                "give the cluster's CA");
+                "set tls-ca to the cluster's CA");
     }
 
     private void renewUnderARunningClient(String flag) throws Exception {

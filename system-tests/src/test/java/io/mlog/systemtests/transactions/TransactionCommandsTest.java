@@ -68,7 +68,7 @@ class TransactionCommandsTest {
                                 "times out at",
                                 "mlog transaction abort --id till");
                 assertThat(mlog(broker, "why group g"))
-                        .contains("stands at a transaction", "Transaction 'till'");
+                        .contains("is blocked by a transaction", "Transaction 'till'");
                 assertThat(broker.http("/metrics").body())
                         .contains("mlog_last_stable_offset_lag_records{" + LABELS + "1");
                 assertThat(mlog(broker, "transaction list")).containsPattern("till +Ongoing");
@@ -87,7 +87,8 @@ class TransactionCommandsTest {
                 assertThatThrownBy(() -> admin.abortTransaction("till"))
                         .hasMessageContaining("till");
                 assertThat(admin.whyGroup("g"))
-                        .contains("It has read everything that it has committed for.");
+                        .contains(
+                                "The group has no lag in the partitions for which it has committed offsets.");
                 Await.until(
                         Shop.LIMIT,
                         "no lag",
