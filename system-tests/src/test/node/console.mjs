@@ -100,7 +100,7 @@ export async function foreignPage(page, read, command) {
     await assert.rejects(page.evaluate(address => fetch(address), read));
     await page.evaluate(address => fetch(address, { method: 'POST', mode: 'no-cors' }).catch(() => {}), command);
     await press(page, 'Send');
-    await see(page, "only from the broker's own pages");
+    await see(page, "only from the console's own pages");
   } finally {
     server.close().closeAllConnections();
   }

@@ -102,7 +102,7 @@ class SecureClusterTest {
             }
             Ran withOldKey =
                     files.mlog("topic", "list", "--node-config", files.nodeConfig(1).toString());
-            assertThat(withOldKey.err()).contains("the password is wrong");
+            assertThat(withOldKey.err()).contains("invalid user name or password");
         }
     }
 

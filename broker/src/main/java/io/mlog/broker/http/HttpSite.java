@@ -116,13 +116,13 @@ public final class HttpSite {
             return refuse(
                     question,
                     403,
-                    "this broker takes only HTTPS (tls=required), but for /health and /ready");
+                    "this broker requires HTTPS (tls=required), except for /health and /ready");
         }
         if (hasForeignHost(question, route.isWatched())) {
             return refuse(
                     question,
                     421,
-                    "'%s' is no name of this broker: use its IP address, or add the name to its setting http-hosts"
+                    "'%s' is not a known name of this broker: use its IP address, or add the name to the setting http-hosts"
                             .formatted(question.host()));
         }
         if (question.isPost()
@@ -131,7 +131,7 @@ public final class HttpSite {
             return refuse(
                     question,
                     403,
-                    "this is taken only from the broker's own pages; scripts have the JSON RPC and mlog's commands");
+                    "this request is accepted only from the console's own pages; in scripts, use the mlog commands or the JSON RPC");
         }
         return Optional.empty();
     }
@@ -150,7 +150,7 @@ public final class HttpSite {
     }
 
     private CompletableFuture<HttpAnswer> demandLogin(HttpQuestion question) {
-        audit(question, "log in first");
+        audit(question, "authentication is required");
         return logins.demand(question).now();
     }
 

@@ -86,7 +86,8 @@ final class BearerExchange implements Exchange {
         try {
             return new JwksVerificationKeyResolver(new JsonWebKeySet(file.read()).getJsonWebKeys());
         } catch (JoseException | ClassCastException e) {
-            throw file.refused("is no JSON Web Key Set, an object with a list \"keys\"");
+            throw file.refused(
+                    "is not a JSON Web Key Set: expected an object with the list \"keys\"");
         }
     }
 
@@ -94,7 +95,7 @@ final class BearerExchange implements Exchange {
     public Outcome step(String message) {
         Matcher parts = MESSAGE.matcher(message);
         if (!parts.lookingAt()) {
-            return new Failed("", "this is not a message of OAUTHBEARER");
+            return new Failed("", "malformed OAUTHBEARER message");
         }
         try {
             JwtClaims claims = tokens.processToClaims(parts.group("token"));
@@ -103,7 +104,8 @@ final class BearerExchange implements Exchange {
             if (user.isEmpty()
                     || Principals.isReserved(user)
                     || (as != null && !as.isEmpty() && !as.equals(user))) {
-                return new Failed(user, "the token's subject cannot log in under that name");
+                return new Failed(
+                        user, "the token's subject cannot authenticate as the requested user");
             }
             long leftMs =
                     claims.getExpirationTime().getValueInMillis() - System.currentTimeMillis();
@@ -112,7 +114,7 @@ final class BearerExchange implements Exchange {
                     : new Failed(user, "the token has expired");
         } catch (InvalidJwtException e) {
             return lacksKeys(e)
-                    ? new Undecided("the broker cannot get oauth-keys")
+                    ? new Undecided("the broker cannot load oauth-keys")
                     : new Failed("", why(e));
         } catch (MalformedClaimException e) {
             return new Failed("", "the token's sub or exp is malformed");
@@ -138,10 +140,10 @@ final class BearerExchange implements Exchange {
             return "the token has expired";
         }
         if (refusal.hasErrorCode(ErrorCodes.ISSUER_INVALID)) {
-            return "the token's issuer is not oauth-issuer";
+            return "the token's issuer does not match oauth-issuer";
         }
         if (refusal.hasErrorCode(ErrorCodes.AUDIENCE_INVALID)) {
-            return "the token is not for oauth-audience";
+            return "the token's audience does not match oauth-audience";
         }
         return "the token is not signed by one of oauth-keys, is not valid yet, or lacks one of iss, aud, sub and exp";
     }

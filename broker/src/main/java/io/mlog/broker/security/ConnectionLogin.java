@@ -32,7 +32,7 @@ public final class ConnectionLogin implements Login {
 
     private static final long FOREVER = Long.MAX_VALUE;
     private static final String ONLY_TLS =
-            "this broker takes only connections with TLS (tls=required)";
+            "this broker accepts only TLS connections (tls=required)";
 
     private final Security security;
     private final Logins logins;
@@ -113,10 +113,11 @@ public final class ConnectionLogin implements Login {
         if (isStranger()) {
             return lacksTls()
                     ? ONLY_TLS
-                    : "log in first (login=required), by one of " + mechanisms();
+                    : "authentication is required (login=required); the supported mechanisms are "
+                            + mechanisms();
         }
         if (now.untilMs() != FOREVER && nowMs.getAsLong() >= now.untilMs()) {
-            return "the login has run out: log in again";
+            return "the session has expired: authenticate again";
         }
         return now.userExists().getAsBoolean() ? null : "the user has been deleted";
     }
@@ -147,7 +148,7 @@ public final class ConnectionLogin implements Login {
             String why =
                     lacksTls()
                             ? ONLY_TLS
-                            : "the mechanism is none of "
+                            : "the SASL mechanism is not one of "
                                     + mechanisms()
                                     + (peer.tls() || security.config().plainWithoutTls()
                                             ? ""
@@ -173,7 +174,8 @@ public final class ConnectionLogin implements Login {
         Chosen chosen = chosen();
         if (token.length > MAX_BYTES) {
             throw refused(
-                    "the token has %d bytes, %d are allowed".formatted(token.length, MAX_BYTES));
+                    "the token has %d bytes, and the limit is %d"
+                            .formatted(token.length, MAX_BYTES));
         }
         state = Without.CHECKING;
         return logins.step(chosen.exchange(), token, peer.host())
@@ -233,13 +235,14 @@ public final class ConnectionLogin implements Login {
 
     private Step enter(Chosen chosen, String user, Proof proof, String token, long lifetimeMs) {
         if (chosen.onBehalfOf().isPresent() && proof != Proof.CLUSTER_KEY) {
-            throw refused("only a broker acts on behalf of others, not " + user);
+            throw refused("only a broker can act on behalf of other users, not " + user);
         }
         Identity before = identity;
         if (before.proof() != Proof.NONE
                 && before.proof() != Proof.CERTIFICATE
                 && !before.user().equals(user)) {
-            throw refused("a connection keeps its user: open another one for " + user);
+            throw refused(
+                    "the user of a connection cannot change: open another connection for " + user);
         }
         Caller caller =
                 chosen.onBehalfOf()

@@ -6,7 +6,7 @@ import io.mlog.model.MlogException;
 /** The broker's side of one login by one mechanism of SASL. One step at a time. */
 interface Exchange {
     /** The same for a user that does not exist. */
-    String WRONG_PASSWORD = "the user or the password is wrong";
+    String WRONG_PASSWORD = "invalid user name or password";
 
     /** Takes the client's next token. */
     Outcome step(String token);

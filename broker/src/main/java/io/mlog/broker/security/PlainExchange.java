@@ -8,11 +8,11 @@ record PlainExchange(Passwords passwords) implements Exchange {
     public Outcome step(String token) {
         String[] parts = token.split("\0", -1);
         if (parts.length != 3) {
-            return new Failed("", "this is not a message of PLAIN");
+            return new Failed("", "malformed PLAIN message");
         }
         return parts[0].isEmpty() || parts[0].equals(parts[1])
                 ? check(parts[1], parts[2])
-                : new Failed(parts[1], "a user cannot act as another");
+                : new Failed(parts[1], "the authorization id must be the same as the user name");
     }
 
     Outcome check(String user, String password) {

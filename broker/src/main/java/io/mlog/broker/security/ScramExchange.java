@@ -37,12 +37,12 @@ final class ScramExchange implements Exchange {
     private Outcome challenge(String token) {
         Matcher parts = FIRST.matcher(token);
         if (!parts.matches()) {
-            return new Failed("", "this is not the first message of SCRAM");
+            return new Failed("", "malformed first SCRAM message");
         }
         String user = parts.group("user").replace("=2C", ",").replace("=3D", "=");
         String as = parts.group("as");
         if (as != null && !as.isEmpty() && !as.equals(parts.group("user"))) {
-            return new Failed(user, "a user cannot act as another");
+            return new Failed(user, "the authorization id must be the same as the user name");
         }
         Credential credential = passwords.credential(user, mechanism);
         String nonce = parts.group("nonce") + ScramMechanism.randomText();
@@ -63,7 +63,7 @@ final class ScramExchange implements Exchange {
         if (!parts.matches()
                 || !parts.group("header").equals(before.header())
                 || !parts.group("nonce").endsWith(before.nonce())) {
-            return new Failed(before.user(), "this is not the answer to the challenge of SCRAM");
+            return new Failed(before.user(), "malformed response to the SCRAM challenge");
         }
         byte[] conversation = (before.conversation() + "," + parts.group("bare")).getBytes(UTF_8);
         // The password may have been changed since the challenge.

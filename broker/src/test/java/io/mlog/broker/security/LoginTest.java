@@ -69,7 +69,7 @@ final class LoginTest {
                 assertThatThrownBy(() -> admin.listTopics().names().get())
                         .cause()
                         .isInstanceOf(SaslAuthenticationException.class)
-                        .hasMessage("the user or the password is wrong");
+                        .hasMessage("invalid user name or password");
             }
         }
         assertThat(broker.audit.lines)
@@ -279,7 +279,7 @@ final class LoginTest {
                     .isInstanceOf(Authenticate.Response.class);
             assertThat(wire.logIn("admin", password("admin")))
                     .asString()
-                    .contains("keeps its user");
+                    .contains("user of a connection cannot change");
             wire.awaitClosed();
         }
     }
@@ -352,7 +352,7 @@ final class LoginTest {
                                     && (double) metric.metricValue() >= 3)) {
                 producer.send(new ProducerRecord<>("orders", new byte[1])).get();
             }
-            assertThat(lazy.ask(LIST)).asString().contains("log in again");
+            assertThat(lazy.ask(LIST)).asString().contains("authenticate again");
         }
     }
 

@@ -91,7 +91,7 @@ final class TlsTest {
             assertThat(with.ask(new InitProducer.Request()))
                     .asString()
                     .contains("User:CN=client,O=tests is not allowed");
-            assertThat(without.ask(LIST)).asString().contains("log in first");
+            assertThat(without.ask(LIST)).asString().contains("authentication is required");
         }
     }
 

@@ -460,7 +460,8 @@ final class ConsoleTest {
     @Test
     void foreignPagesAndNamesAreRefused() throws Exception {
         String own = "http://" + broker.address();
-        browser.visit("http://foreign.test:" + broker.rpcPort()).see("is no name of this broker");
+        browser.visit("http://foreign.test:" + broker.rpcPort())
+                .see("is not a known name of this broker");
         browser.play("foreignPage", own + "/api/topics", own + "/api/create-topic?topic=planted");
         assertThat(broker.http("/api/create-topic?topic=planted").statusCode()).isEqualTo(400);
         assertThat(admin.listTopics()).noneMatch(topic -> topic.name().equals("planted"));

@@ -130,7 +130,7 @@ class SecureCommandsTest {
         mlog("acl remove --user alice --producer --topic shop. --prefix");
         assertThat(Commands.run(LIMIT, write).err()).contains("User:alice is not allowed");
         mlog("user delete --user alice");
-        assertThat(Commands.run(LIMIT, write).err()).contains("authentication of 'alice'");
+        assertThat(Commands.run(LIMIT, write).err()).contains("authentication as 'alice'");
         assertThatThrownBy(() -> admin.deleteUser("alice")).hasMessageContaining("no user 'alice'");
     }
 
@@ -239,7 +239,7 @@ class SecureCommandsTest {
             Refused.assertAtOnce(
                     plain().addresses(open.address()).login(Login.scram("admin", "any")),
                     ErrorCode.ILLEGAL_SASL_STATE,
-                    "authentication of 'admin'");
+                    "authentication as 'admin'");
         }
     }
 
