@@ -43,8 +43,8 @@ public final class LateStarts {
             return SequenceOutcome.Accept.INSTANCE;
         }
         // A retry that starts within the last round may have lost its oldest batch on the way.
-        boolean sameRound = before != null && sequence > before.last;
-        lastSentBack.put(producerId, new Round(sameRound ? before.first : sequence, sequence));
+        int first = before != null && sequence > before.last ? before.first : sequence;
+        lastSentBack.put(producerId, new Round(first, sequence));
         keep(MOST);
         // The error after which every client repeats, knowing that nothing was written.
         return new SequenceOutcome.Refuse(
