@@ -346,7 +346,7 @@ class DailyOperationsTest {
                         admin.describeAcls(AclBindingFilter.ANY).values(),
                         admin.createAcls(List.of(allowed)).all(),
                         admin.deleteAcls(List.of(AclBindingFilter.ANY)).all())) {
-            refused(asked, SecurityDisabledException.class, "no ACLs");
+            refused(asked, SecurityDisabledException.class, "authorization is disabled");
         }
     }
 

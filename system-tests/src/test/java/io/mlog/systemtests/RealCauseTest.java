@@ -108,7 +108,7 @@ class RealCauseTest {
         assertThat(ran.err().lines())
                 .singleElement()
                 .asString()
-                .contains("only 64 file descriptors", "ulimit -n", "LimitNOFILE");
+                .contains("the limit is 64 file descriptors", "ulimit -n", "LimitNOFILE");
     }
 
     private static boolean canBeNobody() throws Exception {

@@ -134,8 +134,8 @@ final class TypedValuesTest {
 
     @ParameterizedTest
     @CsvSource({
-        "SSL://log1:9094, TLS and login have settings of their own: write log1:9094",
-        "SASL_PLAINTEXT://log1:9094, TLS and login have settings of their own: write log1:9094",
+        "SSL://log1:9094, TLS and authentication are configured with separate settings: use log1:9094",
+        "SASL_PLAINTEXT://log1:9094, TLS and authentication are configured with separate settings: use log1:9094",
         "0.0.0.0:9094, use this broker's host name or IP address",
         "PLAINTEXT://0.0.0.0:9094, use this broker's host name or IP address",
         "[::]:9094, use this broker's host name or IP address",

@@ -78,7 +78,7 @@ class PlacementRpcTest {
         assertThat(refused.code()).isEqualTo(ErrorCode.INVALID_REPLICATION_FACTOR);
         assertThat(refused.message())
                 .contains(
-                        "3 replicas of topic 'orders'", "1 to 2 are possible with 2 live brokers");
+                        "replication factor 3 is invalid for topic 'orders'", "it must be 1 to 2 with 2 brokers online");
     }
 
     @Test

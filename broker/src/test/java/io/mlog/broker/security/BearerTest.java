@@ -100,7 +100,7 @@ final class BearerTest {
         "exp, other, lacks",
         "sub, other, lacks",
         "aud, other, lacks",
-        "ann, mlog-node, under that name"
+        "ann, mlog-node, as the requested user"
     })
     void aWrongClaimIsNamedAndTheTokenIsNot(String right, String wrong, String why)
             throws Exception {

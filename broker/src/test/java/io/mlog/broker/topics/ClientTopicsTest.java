@@ -165,7 +165,7 @@ class ClientTopicsTest {
                             MlogException.class,
                             refusal -> {
                                 assertThat(refusal.code()).isEqualTo(ErrorCode.INVALID_TOPIC);
-                                assertThat(refusal.reason()).contains(INTERNAL, "own topic", why);
+                                assertThat(refusal.reason()).contains(INTERNAL, "an internal topic", why);
                             });
         }
     }

@@ -123,7 +123,7 @@ final class SecurityCommandsTest {
     @CsvSource(
             delimiter = '|',
             value = {
-                "init --hosts ../a | '../a' is not a valid host",
+                "init --hosts ../a | ): '../a' is not a valid host",
                 "init --hosts 300.1.1.1 | is not a valid host",
                 "init --hosts 0.0.0.0 | clients cannot connect",
                 "init --hosts a,A | would share ports",
