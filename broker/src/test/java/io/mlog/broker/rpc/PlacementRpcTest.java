@@ -78,7 +78,8 @@ class PlacementRpcTest {
         assertThat(refused.code()).isEqualTo(ErrorCode.INVALID_REPLICATION_FACTOR);
         assertThat(refused.message())
                 .contains(
-                        "replication factor 3 is invalid for topic 'orders'", "it must be 1 to 2 with 2 brokers online");
+                        "replication factor 3 is invalid for topic 'orders'",
+                        "it must be 1 to 2 with 2 brokers online");
     }
 
     @Test

@@ -165,7 +165,8 @@ class ClientTopicsTest {
                             MlogException.class,
                             refusal -> {
                                 assertThat(refusal.code()).isEqualTo(ErrorCode.INVALID_TOPIC);
-                                assertThat(refusal.reason()).contains(INTERNAL, "an internal topic", why);
+                                assertThat(refusal.reason())
+                                        .contains(INTERNAL, "an internal topic", why);
                             });
         }
     }

@@ -484,7 +484,7 @@ final class ConsoleTest {
                         "--field",
                         "ship.city=Porto");
         assertThat(found.out().lines()).hasSize(7).last().asString().contains("1@4\tcustomer-17\t");
-        assertThat(found.err()).contains("7 found; all 100000 offsets");
+        assertThat(found.err()).contains("7 found; searched 100000 offsets");
         assertThat(
                         mlog("topic", "volume", "--topic", "orders")
                                 .out()

@@ -137,7 +137,7 @@ class GroupMemoryTest {
             var listed = Commands.run(LIMIT, list.with("--addrs", cluster.node(1).address()));
 
             assertThat(listed.exit()).isNotZero();
-            assertThat(listed.err()).contains("of __consumer_offsets have no leader");
+            assertThat(listed.err()).contains("there is no leader for", "of __consumer_offsets");
         }
     }
 

@@ -260,7 +260,9 @@ class SecureCommandsTest {
         // Each text under something that it must have, so that an empty one does not pass.
         Map<String, String> shown = new LinkedHashMap<>();
         shown.put("cluster-key", Commands.run(LIMIT, config).ok().out());
-        shown.put("by PLAIN", Commands.run(LIMIT, config.env("MLOG_CLIENT_PASSWORD", wrong)).err());
+        shown.put(
+                "PLAIN authentication",
+                Commands.run(LIMIT, config.env("MLOG_CLIENT_PASSWORD", wrong)).err());
         shown.put(
                 "by OAUTHBEARER",
                 Commands.run(LIMIT, config.env("MLOG_CLIENT_TOKEN", token + "AA")).err());
