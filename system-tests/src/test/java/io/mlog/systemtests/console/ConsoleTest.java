@@ -130,7 +130,11 @@ final class ConsoleTest {
                 .first()
                 .asString()
                 .contains("\"offset\":4,", "trace");
-        browser.follow("Permalink").miss("matches in").see("partition 1, offset 22504");
+        browser.follow("Permalink")
+                .miss("Search complete")
+                .miss("Search incomplete")
+                .miss("so far in")
+                .see("partition 1, offset 22504");
     }
 
     @Test

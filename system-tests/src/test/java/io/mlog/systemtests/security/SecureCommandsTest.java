@@ -264,7 +264,7 @@ class SecureCommandsTest {
                 "PLAIN authentication",
                 Commands.run(LIMIT, config.env("MLOG_CLIENT_PASSWORD", wrong)).err());
         shown.put(
-                "by OAUTHBEARER",
+                "OAUTHBEARER authentication",
                 Commands.run(LIMIT, config.env("MLOG_CLIENT_TOKEN", token + "AA")).err());
         shown.put("broken.conf", files.mlog("server", "--config", broken.toString()).err());
         shown.put("padded.conf", files.mlog("server", "--config", padded.toString()).err());
