@@ -9,7 +9,7 @@ CLUSTER_ADDRS ?= 127.0.0.1:9094 127.0.0.1:9097 127.0.0.1:9100
 COMPOSE := docker compose -f infra/compose.yaml
 
 # Directories are in the list too, so that a deleted file is noticed.
-SOURCES := pom.xml $(wildcard */pom.xml) $(shell find */src/main 2>/dev/null)
+SOURCES := pom.xml $(wildcard $(addsuffix /*/pom.xml,api server tools)) $(shell find api/*/src/main server/*/src/main tools/*/src/main 2>/dev/null)
 
 .DEFAULT_GOAL := help
 .DELETE_ON_ERROR:
@@ -28,8 +28,8 @@ dist/.built: $(SOURCES)
 	@$(MAKE) --no-print-directory tools
 	@echo "building mlog, which takes two to three minutes"
 	@scripts/compile
-	@"$$JAVA_HOME/bin/java" -XX:TieredStopAtLevel=1 -XX:+UseSerialGC scripts/StackMaps.java cli/target/lib/picocli-*.jar
-	@scripts/assemble dist cli/target/lib/*.jar cli/target/mlog-cli-*.jar
+	@"$$JAVA_HOME/bin/java" -XX:TieredStopAtLevel=1 -XX:+UseSerialGC scripts/StackMaps.java tools/cli/target/lib/picocli-*.jar
+	@scripts/assemble dist tools/cli/target/lib/*.jar tools/cli/target/mlog-cli-*.jar
 	@echo "  creating the ahead-of-time caches for fast startup"
 	@bin/aot-cache make
 	@scripts/build-name >$@
@@ -104,12 +104,12 @@ test-slow: build ## run the slow tests, which take minutes each
 	@scripts/run-tests test -Dtest.excludedGroups= -Dgroups=slow -Dtest.timeoutSeconds=7200
 
 simulate: tools ## simulate clusters with injected faults; SEEDS=100000 sets the number of runs, SEED=N repeats one run
-	@scripts/run-tests test -pl simulation -am -Dtest=SimulationTest#freshSeedsKeepEveryPromise -Dsurefire.failIfNoSpecifiedTests=false \
+	@scripts/run-tests test -pl testing/simulation -am -Dtest=SimulationTest#freshSeedsKeepEveryPromise -Dsurefire.failIfNoSpecifiedTests=false \
 	  -Dsimulation.seeds=$(or $(SEEDS),$(if $(SEED),1,100000)) $(if $(SEED),-Dsimulation.seed=$(SEED)) $(if $(EVENTS),-Dsimulation.events=$(EVENTS)) \
 	  -Dtest.jvm='-Xmx1g -XX:+UseParallelGC' -Dtest.timeoutSeconds=0
 
 chaos: build ## inject faults into three brokers under load; DURATION=2m [SEED=N] [FAULTS=Kill,FullDisk] [SECURE=1]
-	@scripts/run-tests test -pl system-tests -am -Dtest='ChaosTest#nothingIsLostDoubledOrTakenBackForLong' -Dsurefire.failIfNoSpecifiedTests=false \
+	@scripts/run-tests test -pl testing/system-tests -am -Dtest='ChaosTest#nothingIsLostDoubledOrTakenBackForLong' -Dsurefire.failIfNoSpecifiedTests=false \
 	  -Dtest.excludedGroups= -Dtest.timeoutSeconds=0 $(if $(DURATION),-Dmlog.chaos.duration=$(DURATION)) $(if $(SEED),-Dmlog.chaos.seed=$(SEED)) \
 	  $(if $(FAULTS),-Dmlog.chaos.faults=$(FAULTS)) $(if $(SECURE),-Dmlog.chaos.secure=true)
 
@@ -118,22 +118,22 @@ test-coverage: build ## run the same tests as make test and report the coverage 
 	@scripts/coverage
 
 bench: build ## benchmark mlog and Apache Kafka on this machine
-	@benchmarks/compare.sh $(ARGS)
+	@testing/benchmarks/compare.sh $(ARGS)
 
 format: tools ## format the source code
 	@$(MVN) -q spotless:apply
 
 check: tools ## check formatting, compiler warnings, module dependencies and Java API compatibility
 	@$(MVN) -q spotless:check
-	@scripts/run-tests test -pl system-tests -am -Dtest=ArchitectureTest,PublicApiTest -Dsurefire.failIfNoSpecifiedTests=false
+	@scripts/run-tests test -pl testing/system-tests -am -Dtest=ArchitectureTest,PublicApiTest -Dsurefire.failIfNoSpecifiedTests=false
 
 api: tools ## record additions to the public Java API, which must stay compatible from then on
-	@scripts/run-tests test -pl system-tests -am -Dtest=PublicApiTest -Dsurefire.failIfNoSpecifiedTests=false -Dmlog.api.record=true
+	@scripts/run-tests test -pl testing/system-tests -am -Dtest=PublicApiTest -Dsurefire.failIfNoSpecifiedTests=false -Dmlog.api.record=true
 
 publish: tools ## write the client and test libraries to a Maven repository; DIR=DIRECTORY
 	@$(call need,DIR) scripts/publish '$(DIR)'
 
 clean: ## delete all build output
-	@rm -rf dist target */target benchmarks/*/target system-tests/programs/target
+	@rm -rf dist target */*/target testing/benchmarks/*/target testing/system-tests/programs/target
 
 need = $(if $($(1)),,echo "$(1) is required: run make $@ $(1)=…" >&2; exit 2;)

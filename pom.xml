@@ -20,27 +20,27 @@
 
   <!-- One module per kind of obligation: a module's pom proves what it cannot do. See docs/internals/architecture.md. -->
   <modules>
-    <module>model</module>
-    <module>records</module>
-    <module>storage</module>
-    <module>core</module>
-    <module>services</module>
-    <module>groups</module>
-    <module>protocol</module>
-    <module>kafka</module>
-    <module>cluster</module>
-    <module>client</module>
-    <module>console</module>
-    <module>broker</module>
-    <module>cli</module>
-    <module>embedded</module>
-    <module>mlog-test</module>
-    <module>bom</module>
-    <module>simulation</module>
-    <module>oracle</module>
-    <module>system-tests/programs</module>
-    <module>system-tests</module>
-    <module>benchmarks</module>
+    <module>api/model</module>
+    <module>server/records</module>
+    <module>server/storage</module>
+    <module>server/core</module>
+    <module>server/services</module>
+    <module>server/groups</module>
+    <module>api/protocol</module>
+    <module>server/kafka</module>
+    <module>server/cluster</module>
+    <module>api/client</module>
+    <module>tools/console</module>
+    <module>server/broker</module>
+    <module>tools/cli</module>
+    <module>tools/embedded</module>
+    <module>api/mlog-test</module>
+    <module>api/bom</module>
+    <module>testing/simulation</module>
+    <module>testing/oracle</module>
+    <module>testing/system-tests/programs</module>
+    <module>testing/system-tests</module>
+    <module>testing/benchmarks</module>
   </modules>
 
   <!-- The one place where versions are pinned. -->

@@ -1,0 +1,164 @@
+package io.mlog.systemtests.chaos;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.mlog.systemtests.chaos.Schedule.Pace;
+import io.mlog.systemtests.faults.FaultyCluster;
+import io.mlog.systemtests.faults.FaultyDisk;
+import io.mlog.systemtests.harness.Checkout;
+import io.mlog.systemtests.harness.Folders;
+import io.mlog.systemtests.harness.KafkaSink;
+import io.mlog.systemtests.harness.MlogSink;
+import io.mlog.systemtests.harness.ObservedTopic;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.Optional;
+import java.util.Set;
+import java.util.TreeSet;
+import java.util.concurrent.ThreadLocalRandom;
+import java.util.concurrent.TimeUnit;
+import java.util.function.Predicate;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
+
+/**
+ * Three real brokers under load while everything goes wrong, one thing after the other, drawn from
+ * a seed that is printed: {@code -Dmlog.chaos.seed=…} draws the same again. After a failure the
+ * data and logs of the brokers stay in {@code testing/system-tests/target/chaos}.
+ */
+class ChaosTest {
+    private static final Duration BRIEFLY = Duration.ofSeconds(15);
+    private static final Duration EVERY = Duration.ofMillis(4);
+    private static final Duration LIMIT = Duration.ofSeconds(90);
+    private static final String ELECTION_WAIT_MS = "3000";
+    private static final String TOPIC = "chaos";
+    private static final int PARTITIONS = 2;
+
+    @Test
+    @Timeout(600)
+    void nothingIsLostDoubledOrTakenBack() throws Exception {
+        run(Pace.BRIEF, BRIEFLY);
+    }
+
+    /** What {@code make chaos} runs; a {@link CopyJob} works beside the writers. */
+    @Test
+    @Tag("slow")
+    @Timeout(value = 48, unit = TimeUnit.HOURS)
+    void nothingIsLostDoubledOrTakenBackForLong() throws Exception {
+        run(Pace.THOROUGH, duration(System.getProperty("mlog.chaos.duration", "120s")));
+    }
+
+    private static void run(Pace pace, Duration duration) throws Exception {
+        long seed = Long.getLong("mlog.chaos.seed", ThreadLocalRandom.current().nextInt());
+        Path folder = Checkout.root().resolve("testing/system-tests/target/chaos/" + seed);
+        delete(folder);
+        System.out.printf("chaos: seed %d, %s, for %s%n", seed, pace, duration);
+        try (FaultyCluster cluster = FaultyCluster.onDisks(folder, 3)) {
+            cluster.logTo(folder);
+            for (int node : cluster.nodes()) {
+                cluster.node(node).flag("--election-wait-ms", ELECTION_WAIT_MS);
+            }
+            if (!System.getProperty("mlog.chaos.secure", "").isEmpty()) {
+                cluster.secure(folder.resolve("secure"));
+            }
+            cluster.start();
+            try (ObservedTopic topic =
+                    ObservedTopic.create(cluster.processes(), TOPIC, PARTITIONS)) {
+                topic.write(new KafkaSink(cluster.addresses(), TOPIC), EVERY);
+                topic.write(new MlogSink(cluster.addresses(), TOPIC), EVERY);
+                topic.readCopies();
+                topic.tail();
+                if (pace == Pace.THOROUGH) {
+                    try (CopyJob job = CopyJob.start(cluster, topic)) {
+                        job.awaitProgress(LIMIT);
+                        play(
+                                seed,
+                                new ChaosRun(cluster, topic, Optional.of(job)),
+                                new Schedule(seed, pace, possible(cluster)),
+                                duration,
+                                topic);
+                        assertThat(job.judge(LIMIT))
+                                .as("what seed %d did to the copy job", seed)
+                                .isEmpty();
+                        System.out.println("chaos: seed " + seed + ": " + job);
+                    }
+                } else {
+                    Predicate<Fault> withoutJob =
+                            possible(cluster)
+                                    .and(fault -> !(fault instanceof Fault.KillCoordinators));
+                    play(
+                            seed,
+                            new ChaosRun(cluster, topic, Optional.empty()),
+                            new Schedule(seed, pace, withoutJob),
+                            duration,
+                            topic);
+                }
+            }
+        }
+        delete(folder);
+    }
+
+    private static void play(
+            long seed, ChaosRun run, Schedule schedule, Duration duration, ObservedTopic topic)
+            throws Exception {
+        try {
+            run.run(schedule, duration);
+        } catch (AssertionError e) {
+            throw new AssertionError("seed " + seed + ", " + e.getMessage(), e);
+        }
+        assertThat(topic.judge(LIMIT)).as("what seed %d did", seed).isEmpty();
+        System.out.println("chaos: seed " + seed + ": " + run.summary());
+    }
+
+    /** With {@code -Dmlog.chaos.faults=FullDisk,HangingDisk} only those are. */
+    private static Predicate<Fault> possible(FaultyCluster cluster) throws IOException {
+        Optional<String> whyNot = FaultyDisk.whyNot();
+        whyNot.ifPresent(
+                reason -> System.out.println("chaos: no disk hangs in this run, since " + reason));
+        Set<String> wanted = wanted(System.getProperty("mlog.chaos.faults", ""));
+        return fault ->
+                wanted.contains(fault.getClass().getSimpleName())
+                        && switch (fault) {
+                            case Fault.HangingDisk _ -> whyNot.isEmpty();
+                            case Fault.RenewCertificates _, Fault.ReplaceKey _ ->
+                                    cluster.secureFiles().isPresent();
+                            case Fault _ -> true;
+                        };
+    }
+
+    private static Set<String> wanted(String names) {
+        Set<String> all =
+                Stream.of(Fault.class.getPermittedSubclasses())
+                        .map(Class::getSimpleName)
+                        .collect(Collectors.toCollection(TreeSet::new));
+        Set<String> wanted = names.isEmpty() ? all : Set.of(names.split(","));
+        if (!all.containsAll(wanted)) {
+            throw new IllegalArgumentException("faults are " + all + ", not " + names);
+        }
+        return wanted;
+    }
+
+    /** A number with {@code s}, {@code m} or {@code h} behind it. */
+    static Duration duration(String text) {
+        long number = Long.parseLong(text.substring(0, text.length() - 1));
+        return switch (text.charAt(text.length() - 1)) {
+            case 's' -> Duration.ofSeconds(number);
+            case 'm' -> Duration.ofMinutes(number);
+            case 'h' -> Duration.ofHours(number);
+            default ->
+                    throw new IllegalArgumentException(
+                            "a duration is a number and s, m or h, such as 90s, not " + text);
+        };
+    }
+
+    private static void delete(Path folder) throws IOException {
+        if (Files.exists(folder)) {
+            Folders.delete(folder);
+        }
+    }
+}

@@ -1,0 +1,168 @@
+package io.mlog.systemtests.embedded;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.mlog.systemtests.harness.Checkout;
+import io.mlog.systemtests.harness.Commands;
+import io.mlog.systemtests.harness.Launch;
+import io.mlog.systemtests.harness.Ran;
+import io.mlog.systemtests.harness.Tools;
+import java.io.File;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.List;
+import java.util.Optional;
+import java.util.regex.Pattern;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+import javax.tools.ToolProvider;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+
+/**
+ * Runs the tests of {@code examples/mlog-test} in JVMs of their own, with the packed jar. The
+ * module {@code testing/system-tests/programs} gathers the other jars.
+ */
+class ExampleTest {
+    private static final Path EXAMPLE =
+            Checkout.root().resolve("examples/mlog-test/src/test/java/example");
+    private static final Path OTHERS = Checkout.root().resolve("testing/system-tests/programs/target/jars");
+    private static final Path PACKED = Checkout.root().resolve("api/mlog-test/target");
+    private static final Duration LIMIT = Duration.ofMinutes(2);
+
+    @TempDir private Path classes;
+
+    @Test
+    void theOldestJavaClientsAndJUnitRunIt() throws Exception {
+        run("17", "2.8.2", "1.11.4");
+    }
+
+    @Tag("slow")
+    @ParameterizedTest
+    @CsvSource({
+        "17, 3.9.1, 1.11.4",
+        "17, 4.4.0, 6.1.3",
+        "21, 2.8.2, 1.11.4",
+        "21, 4.4.0, 6.1.3",
+        "25, 2.8.2, 1.11.4",
+        "25, 3.9.1, 6.1.3",
+        "25, 4.4.0, 6.1.3"
+    })
+    void everyJavaRunsItWithClientsOfEveryAge(String java, String clients, String junit)
+            throws Exception {
+        run(java, clients, junit);
+    }
+
+    /** Prints nothing either: a warning of ours would be one in the tests of everybody. */
+    private void run(String java, String clients, String junit) throws Exception {
+        String classPath =
+                Stream.of(
+                                jar(PACKED, "mlog-test-"),
+                                jar(OTHERS, "kafka-clients-" + clients),
+                                jar(OTHERS, "slf4j-api-"),
+                                jar(OTHERS, "junit-platform-console-standalone-" + junit))
+                        .map(Path::toString)
+                        .collect(Collectors.joining(File.pathSeparator));
+        compile(classPath);
+        // Old clients log in by a method that Java 24 has given up.
+        boolean hasSasl = !(java.equals("25") && clients.equals("2.8.2"));
+        Ran ran =
+                Commands.run(
+                                LIMIT,
+                                Launch.of(
+                                        javaOf(java).toString(),
+                                        "-XX:TieredStopAtLevel=1",
+                                        "-XX:+UseSerialGC",
+                                        "-cp",
+                                        classes + File.pathSeparator + classPath,
+                                        "org.junit.platform.console.ConsoleLauncher",
+                                        "execute",
+                                        "--disable-banner",
+                                        "--disable-ansi-colors",
+                                        "--fail-if-no-tests",
+                                        "--exclude-classname="
+                                                + (hasSasl ? "none" : ".*RightsTest"),
+                                        "--select-package=example"))
+                        .ok();
+        assertThat(ran.out())
+                .contains(
+                        " 0 tests skipped",
+                        " 0 tests aborted",
+                        "FailoverTest",
+                        "OrdersTest",
+                        "TransferTest");
+        assertThat(ran.out().contains("RightsTest")).isEqualTo(hasSasl);
+        assertThat(ran.err().lines().filter(line -> !line.startsWith("SLF4J"))).isEmpty();
+    }
+
+    private void compile(String classPath) throws IOException {
+        Stream<String> options =
+                Stream.of("--release=17", "-proc:none", "-cp", classPath, "-d", classes.toString());
+        String[] arguments =
+                Stream.concat(options, sources(EXAMPLE).stream().map(Path::toString))
+                        .toArray(String[]::new);
+        int failed = ToolProvider.getSystemJavaCompiler().run(null, null, null, arguments);
+        assertThat(failed).as("errors of the compiler").isZero();
+    }
+
+    private static Path jar(Path folder, String name) throws IOException {
+        try (Stream<Path> files = Files.list(folder)) {
+            return files.filter(file -> file.getFileName().toString().startsWith(name))
+                    .filter(file -> file.toString().endsWith(".jar"))
+                    .findFirst()
+                    .orElseThrow(() -> new IllegalStateException("no " + name + " in " + folder));
+        }
+    }
+
+    /**
+     * The launcher of a JDK of that version: the one that runs this, one beside it, or the one that
+     * a variable such as {@code JAVA_HOME_21} names.
+     */
+    private static Path javaOf(String version) throws IOException {
+        Path own = Path.of(System.getProperty("java.home"));
+        Stream<Path> named = Stream.ofNullable(System.getenv("JAVA_HOME_" + version)).map(Path::of);
+        try (Stream<Path> beside = Files.list(own.resolve(".."))) {
+            Optional<Path> home =
+                    Stream.concat(named, Stream.concat(Stream.of(own), beside))
+                            .filter(folder -> isJava(version, folder))
+                            .findFirst();
+            Tools.requireOrSkip(
+                    home.isPresent(),
+                    "no Java %s is beside %s or in JAVA_HOME_%s".formatted(version, own, version));
+            return home.orElseThrow().resolve("bin/java");
+        }
+    }
+
+    private static boolean isJava(String version, Path home) {
+        try {
+            return Files.isExecutable(home.resolve("bin/java"))
+                    && Files.readString(home.resolve("release"))
+                            .contains("JAVA_VERSION=\"" + version + ".");
+        } catch (IOException _) {
+            return false;
+        }
+    }
+
+    @Test
+    void theTestsOnThePageAreThoseOfTheExamples() throws Exception {
+        StringBuilder examples = new StringBuilder();
+        for (Path source : sources(Checkout.root().resolve("examples"))) {
+            examples.append(Files.readString(source));
+        }
+        String page = Files.readString(Checkout.root().resolve("docs/guides/mlog-test.md"));
+        assertThat(Pattern.compile("```java\n(@MlogTest[^`]*)").matcher(page).results())
+                .isNotEmpty()
+                .allSatisfy(shown -> assertThat(examples).contains(shown.group(1)));
+    }
+
+    private static List<Path> sources(Path folder) throws IOException {
+        try (Stream<Path> files = Files.walk(folder)) {
+            return files.filter(file -> file.toString().endsWith(".java")).toList();
+        }
+    }
+}

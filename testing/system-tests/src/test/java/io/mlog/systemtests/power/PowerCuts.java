@@ -1,0 +1,130 @@
+package io.mlog.systemtests.power;
+
+import io.mlog.systemtests.harness.Checkout;
+import io.mlog.systemtests.history.RecordId;
+import io.mlog.systemtests.history.Violation;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.SplittableRandom;
+import java.util.concurrent.ExecutorService;
+import java.util.concurrent.Executors;
+import java.util.concurrent.Future;
+import org.apache.kafka.common.TopicPartition;
+
+/**
+ * Cuts the power of a {@link RecordedLoad} at many moments, and holds what a broker then serves
+ * against what was acknowledged before.
+ */
+final class PowerCuts {
+    /** Much of a start and of an end is waiting. */
+    private static final int AT_ONCE = 2;
+
+    /** Disks with something wrong, as files for {@code mount -o loop}. */
+    private static final Path KEPT = Checkout.root().resolve("testing/system-tests/target/power-cuts");
+
+    private final RecordedLoad load;
+    private final Path folder;
+    private final long seed;
+
+    /**
+     * @param folder where it may have files of its own
+     * @param seed draws the cuts
+     */
+    PowerCuts(RecordedLoad load, Path folder, long seed) {
+        this.load = load;
+        this.folder = folder;
+        this.seed = seed;
+    }
+
+    /** What came of a cut at which so many writes were not flushed. */
+    record Outcome(PowerCut cut, int unflushedWrites, List<Violation> violations) {
+        boolean isWrong() {
+            return !violations.isEmpty();
+        }
+    }
+
+    /** Does so many, several at a time, and prints a line about them. */
+    List<Outcome> run(int count) throws Exception {
+        long began = System.nanoTime();
+        List<PowerCut> cuts =
+                PowerCut.draw(
+                        load.disk(),
+                        load.beganNanos(),
+                        load.endedNanos(),
+                        count,
+                        new SplittableRandom(seed));
+        List<Outcome> outcomes = new ArrayList<>();
+        try (CutDisks disks = disks(cuts, folder.resolve("flushed"));
+                ExecutorService threads = Executors.newFixedThreadPool(AT_ONCE)) {
+            List<Future<List<Outcome>>> workers = new ArrayList<>();
+            for (int i = 0; i < AT_ONCE; i++) {
+                Path own = Files.createDirectory(folder.resolve("worker" + i));
+                workers.add(threads.submit(() -> work(disks, own)));
+            }
+            for (Future<List<Outcome>> worker : workers) {
+                outcomes.addAll(worker.get());
+            }
+        }
+        System.out.printf(
+                "power cuts: %s %s, seed %d: %d states in %d s, %d with unflushed writes, %d with something wrong; %,d acknowledged records%n",
+                load.fileSystem(),
+                load.flags(),
+                seed,
+                outcomes.size(),
+                Duration.ofNanos(System.nanoTime() - began).toSeconds(),
+                outcomes.stream().filter(outcome -> outcome.unflushedWrites() > 0).count(),
+                outcomes.stream().filter(Outcome::isWrong).count(),
+                load.acknowledged());
+        return outcomes;
+    }
+
+    private CutDisks disks(List<PowerCut> cuts, Path flushedImage) throws IOException {
+        return new CutDisks(load.disk(), load.fileSystem().untornBytes(), cuts, flushedImage);
+    }
+
+    private List<Outcome> work(CutDisks disks, Path own) throws Exception {
+        List<Outcome> outcomes = new ArrayList<>();
+        Path image = own.resolve("image");
+        try (Reboots reboots = new Reboots(load.fileSystem(), own)) {
+            for (var left = disks.next(image); left.isPresent(); left = disks.next(image)) {
+                PowerCut cut = left.get().cut();
+                try {
+                    List<Violation> violations = judge(cut, reboots.values(image));
+                    outcomes.add(new Outcome(cut, left.get().unflushedWrites(), violations));
+                } catch (Exception | AssertionError e) {
+                    disks.endEarly();
+                    throw new AssertionError("no broker served all of " + keep(cut), e);
+                }
+            }
+        }
+        return outcomes;
+    }
+
+    private List<Violation> judge(PowerCut cut, Map<TopicPartition, List<byte[]>> values) {
+        List<Violation> violations = new ArrayList<>();
+        load.told()
+                .forEach((partition, history) -> {
+                    List<RecordId> log =
+                            values.getOrDefault(partition, List.of()).stream()
+                                    .map(RecordId::of)
+                                    .toList();
+                    violations.addAll(history.against(log, cut.nanos()));
+                });
+        return violations;
+    }
+
+    /** Makes the disk of this cut again, for a person who looks for the reason. */
+    Path keep(PowerCut cut) throws IOException, InterruptedException {
+        Path image = Files.createDirectories(KEPT).resolve(seed + "-" + cut.done());
+        Path scratch = Files.createTempDirectory(folder, "again");
+        try (CutDisks again = disks(List.of(cut), scratch.resolve("flushed"))) {
+            again.next(image);
+        }
+        return image;
+    }
+}
