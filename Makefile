@@ -26,9 +26,8 @@ tools:
 
 dist/.built: $(SOURCES)
 	@$(MAKE) --no-print-directory tools
-	@echo "building mlog, which takes two to three minutes"
+	@echo "building mlog, which takes about half a minute"
 	@scripts/compile
-	@"$$JAVA_HOME/bin/java" -XX:TieredStopAtLevel=1 -XX:+UseSerialGC scripts/StackMaps.java tools/cli/target/lib/picocli-*.jar
 	@scripts/assemble dist tools/cli/target/lib/*.jar tools/cli/target/mlog-cli-*.jar
 	@echo "  creating the ahead-of-time caches for fast startup"
 	@bin/aot-cache make
@@ -124,7 +123,7 @@ format: tools ## format the source code
 	@$(MVN) -q spotless:apply
 
 check: tools ## check formatting, compiler warnings, module dependencies and Java API compatibility
-	@$(MVN) -q spotless:check
+	@scripts/check
 	@scripts/run-tests test -pl testing/system-tests -am -Dtest=ArchitectureTest,PublicApiTest -Dsurefire.failIfNoSpecifiedTests=false
 
 api: tools ## record additions to the public Java API, which must stay compatible from then on
