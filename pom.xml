@@ -21,6 +21,7 @@
   <!-- One module per kind of obligation: a module's pom proves what it cannot do. See docs/internals/architecture.md. -->
   <modules>
     <module>api/model</module>
+    <module>tools/codegen</module>
     <module>server/records</module>
     <module>server/storage</module>
     <module>server/core</module>
@@ -217,6 +218,7 @@
       <dependency><groupId>io.mlog</groupId><artifactId>mlog-cluster</artifactId><version>${project.version}</version></dependency>
       <dependency><groupId>io.mlog</groupId><artifactId>mlog-client</artifactId><version>${project.version}</version></dependency>
       <dependency><groupId>io.mlog</groupId><artifactId>mlog-console</artifactId><version>${project.version}</version></dependency>
+      <dependency><groupId>io.mlog</groupId><artifactId>mlog-codegen</artifactId><version>${project.version}</version></dependency>
       <dependency><groupId>io.mlog</groupId><artifactId>mlog-broker</artifactId><version>${project.version}</version></dependency>
       <dependency><groupId>io.mlog</groupId><artifactId>mlog-cli</artifactId><version>${project.version}</version></dependency>
       <dependency><groupId>io.mlog</groupId><artifactId>mlog-embedded</artifactId><version>${project.version}</version></dependency>

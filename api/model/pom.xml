@@ -12,5 +12,8 @@
   <description>The glossary as types; depends on nothing</description>
   <properties>
     <mlog.internal>false</mlog.internal>
+    <!-- Applications use this module on Java 17. -->
+    <maven.compiler.release>17</maven.compiler.release>
+    <maven.compiler.testRelease>25</maven.compiler.testRelease>
   </properties>
 </project>

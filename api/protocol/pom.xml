@@ -12,6 +12,9 @@
   <description>Frames and the messages of the JSON RPC, shared by server and client</description>
   <properties>
     <mlog.internal>false</mlog.internal>
+    <!-- Applications use this module on Java 17. -->
+    <maven.compiler.release>17</maven.compiler.release>
+    <maven.compiler.testRelease>25</maven.compiler.testRelease>
   </properties>
   <dependencies>
     <dependency>
@@ -28,5 +31,36 @@
       <artifactId>jackson-databind</artifactId>
       <scope>test</scope>
     </dependency>
+    <!-- The test scope orders the build without making the processor a dependency of applications. -->
+    <dependency>
+      <groupId>io.mlog</groupId>
+      <artifactId>mlog-codegen</artifactId>
+      <scope>test</scope>
+    </dependency>
   </dependencies>
+  <build>
+    <plugins>
+      <plugin>
+        <groupId>org.apache.maven.plugins</groupId>
+        <artifactId>maven-compiler-plugin</artifactId>
+        <executions>
+          <execution>
+            <id>default-compile</id>
+            <configuration>
+              <annotationProcessorPaths combine.children="append">
+                <path>
+                  <groupId>io.mlog</groupId>
+                  <artifactId>mlog-codegen</artifactId>
+                  <version>${project.version}</version>
+                </path>
+              </annotationProcessorPaths>
+              <annotationProcessors>
+                <annotationProcessor>io.mlog.codegen.JsonCodecProcessor</annotationProcessor>
+              </annotationProcessors>
+            </configuration>
+          </execution>
+        </executions>
+      </plugin>
+    </plugins>
+  </build>
 </project>

@@ -16,15 +16,34 @@ import java.util.TreeMap;
 final class AccessFields {
     private AccessFields() {}
 
+    @Codec
+    static void writeMechanism(JsonWriter out, ScramMechanism mechanism) throws IOException {
+        out.value(mechanism.saslName());
+    }
+
+    @Codec
+    static void writeKey(JsonWriter out, QuotaKey key) throws IOException {
+        out.value(key.kafkaName());
+    }
+
+    @Codec
+    static QuotaKey key(JsonReader in) throws IOException {
+        return QuotaKey.ofKafkaName(in.string());
+    }
+
+    @Codec
     static ScramMechanism mechanism(JsonReader in) throws IOException {
         return in.oneOf(ScramMechanism.values(), ScramMechanism::saslName);
     }
 
+    @Codec
     static void writeAcl(JsonWriter out, Acl acl) throws IOException {
         out.beginObject();
         out.string("resourceType", acl.resourceType().name());
         out.string("name", acl.name());
-        out.flag("prefixed", acl.prefixed());
+        if (acl.prefixed()) {
+            out.bool("prefixed", true);
+        }
         out.string("principal", acl.principal());
         out.string("host", acl.host());
         out.string("operation", acl.operation().name());
@@ -32,6 +51,7 @@ final class AccessFields {
         out.endObject();
     }
 
+    @Codec
     static Acl acl(JsonReader in) throws IOException {
         in.object();
         ResourceType type = null;
@@ -63,14 +83,16 @@ final class AccessFields {
                 in.required("allow", allow));
     }
 
+    @Codec
     static void writeEntity(JsonWriter out, QuotaEntity entity) throws IOException {
-        out.field("entity");
+
         out.beginObject();
         out.optional("user", entity.user());
         out.optional("clientId", entity.clientId());
         out.endObject();
     }
 
+    @Codec
     static QuotaEntity entity(JsonReader in) throws IOException {
         Map<String, Optional<String>> names = in.optionalStringMap();
         return new QuotaEntity(
@@ -78,9 +100,9 @@ final class AccessFields {
                 names.getOrDefault("clientId", Optional.empty()));
     }
 
-    static void writeLimits(JsonWriter out, String name, Map<QuotaKey, Double> limits)
-            throws IOException {
-        out.field(name);
+    @Codec
+    static void writeLimits(JsonWriter out, Map<QuotaKey, Double> limits) throws IOException {
+
         out.beginObject();
         for (Map.Entry<QuotaKey, Double> limit : new TreeMap<>(limits).entrySet()) {
             out.decimal(limit.getKey().kafkaName(), limit.getValue());
@@ -88,6 +110,7 @@ final class AccessFields {
         out.endObject();
     }
 
+    @Codec
     static Map<QuotaKey, Double> limits(JsonReader in) throws IOException {
         in.object();
         Map<QuotaKey, Double> limits = new EnumMap<>(QuotaKey.class);

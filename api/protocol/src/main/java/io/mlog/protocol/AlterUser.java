@@ -3,7 +3,6 @@ package io.mlog.protocol;
 import io.mlog.model.ErrorCode;
 import io.mlog.model.MlogException;
 import io.mlog.model.ScramMechanism;
-import java.io.IOException;
 import java.util.List;
 
 /** Creates a user, replaces a user's password, or deletes a user. */
@@ -35,37 +34,6 @@ public final class AlterUser {
         public String toString() {
             return "(secret, " + mechanism.saslName() + ")";
         }
-
-        void write(JsonWriter out) throws IOException {
-            out.beginObject();
-            out.string("mechanism", mechanism.saslName());
-            out.bytes("salt", salt);
-            out.number("iterations", iterations);
-            out.bytes("saltedPassword", saltedPassword);
-            out.endObject();
-        }
-
-        static Salted read(JsonReader in) throws IOException {
-            in.object();
-            ScramMechanism mechanism = null;
-            Bytes salt = null;
-            Integer iterations = null;
-            Bytes saltedPassword = null;
-            for (String field = in.nextField(); field != null; field = in.nextField()) {
-                switch (field) {
-                    case "mechanism" -> mechanism = AccessFields.mechanism(in);
-                    case "salt" -> salt = in.bytesOrNull();
-                    case "iterations" -> iterations = in.int32(0, Integer.MAX_VALUE);
-                    case "saltedPassword" -> saltedPassword = in.bytesOrNull();
-                    default -> in.skip();
-                }
-            }
-            return new Salted(
-                    in.required("mechanism", mechanism),
-                    in.required("salt", salt),
-                    in.required("iterations", iterations),
-                    in.required("saltedPassword", saltedPassword));
-        }
     }
 
     /** The request. The credentials replace all existing ones; an empty list deletes the user. */
@@ -75,56 +43,11 @@ public final class AlterUser {
         }
 
         @Override
-        public String type() {
-            return "AlterUser";
-        }
-
-        @Override
         public Class<Response> responseType() {
             return Response.class;
-        }
-
-        @Override
-        public void writeFields(JsonWriter out) throws IOException {
-            out.string("user", user);
-            out.list("credentials", credentials, (to, each) -> each.write(to));
-        }
-
-        static Request read(JsonReader in) throws IOException {
-            String user = null;
-            List<Salted> credentials = null;
-            for (String field = in.nextField(); field != null; field = in.nextField()) {
-                switch (field) {
-                    case "user" -> user = in.string();
-                    case "credentials" -> credentials = in.list(Salted::read);
-                    default -> in.skip();
-                }
-            }
-            return new Request(in.required("user", user), in.required("credentials", credentials));
         }
     }
 
     /** The change is in effect on all online brokers. */
-    public record Response(boolean existed) implements RpcResponse {
-        @Override
-        public String type() {
-            return "AlterUserResponse";
-        }
-
-        @Override
-        public void writeFields(JsonWriter out) throws IOException {
-            out.bool("existed", existed);
-        }
-
-        static Response read(JsonReader in) throws IOException {
-            Boolean existed = null;
-            for (String field = in.nextField(); field != null; field = in.nextField()) {
-                switch (field) {
-                    case "existed" -> existed = in.bool();
-                    default -> in.skip();
-                }
-            }
-            return new Response(in.required("existed", existed));
-        }
-    }
+    public record Response(boolean existed) implements RpcResponse {}
 }

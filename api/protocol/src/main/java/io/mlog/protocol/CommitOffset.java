@@ -34,11 +34,6 @@ public final class CommitOffset {
         }
 
         @Override
-        public String type() {
-            return "CommitOffset";
-        }
-
-        @Override
         public Class<Response> responseType() {
             return Response.class;
         }
@@ -55,6 +50,7 @@ public final class CommitOffset {
             }
         }
 
+        @Codec
         static Request read(JsonReader in) throws IOException {
             String topic = null;
             int partition = 0;
@@ -98,26 +94,5 @@ public final class CommitOffset {
      *
      * @param success true
      */
-    public record Response(boolean success) implements RpcResponse {
-        @Override
-        public String type() {
-            return "CommitOffsetResponse";
-        }
-
-        @Override
-        public void writeFields(JsonWriter out) throws IOException {
-            out.bool("success", success);
-        }
-
-        static Response read(JsonReader in) throws IOException {
-            Boolean success = null;
-            for (String field = in.nextField(); field != null; field = in.nextField()) {
-                switch (field) {
-                    case "success" -> success = in.bool();
-                    default -> in.skip();
-                }
-            }
-            return new Response(in.required("success", success));
-        }
-    }
+    public record Response(boolean success) implements RpcResponse {}
 }

@@ -1,7 +1,6 @@
 package io.mlog.protocol;
 
 import io.mlog.model.HostPort;
-import java.io.IOException;
 import java.util.List;
 import java.util.Optional;
 import java.util.OptionalLong;
@@ -12,22 +11,10 @@ public final class DescribeCluster {
 
     /** The request; it has no fields. */
     public record Request() implements RpcRequest<Response> {
-        @Override
-        public String type() {
-            return "DescribeCluster";
-        }
 
         @Override
         public Class<Response> responseType() {
             return Response.class;
-        }
-
-        @Override
-        public void writeFields(JsonWriter out) {}
-
-        static Request read(JsonReader in) throws IOException {
-            in.skipFields();
-            return new Request();
         }
     }
 
@@ -39,36 +26,6 @@ public final class DescribeCluster {
     public record Response(String clusterId, List<Node> nodes, Raft raft) implements RpcResponse {
         public Response {
             nodes = List.copyOf(nodes);
-        }
-
-        @Override
-        public String type() {
-            return "DescribeClusterResponse";
-        }
-
-        @Override
-        public void writeFields(JsonWriter out) throws IOException {
-            out.string("clusterId", clusterId);
-            out.list("nodes", nodes, Node::write);
-            raft.write(out);
-        }
-
-        static Response read(JsonReader in) throws IOException {
-            String clusterId = null;
-            List<Node> nodes = null;
-            Raft raft = null;
-            for (String field = in.nextField(); field != null; field = in.nextField()) {
-                switch (field) {
-                    case "clusterId" -> clusterId = in.string();
-                    case "nodes" -> nodes = in.list(Node::read);
-                    case "raft" -> raft = Raft.read(in);
-                    default -> in.skip();
-                }
-            }
-            return new Response(
-                    in.required("clusterId", clusterId),
-                    in.required("nodes", nodes),
-                    in.required("raft", raft));
         }
     }
 
@@ -96,11 +53,11 @@ public final class DescribeCluster {
             String state,
             String version,
             List<String> roles,
-            int replicas,
-            int leads,
-            int outOfSync,
+            @Default int replicas,
+            @Default int leads,
+            @Default int outOfSync,
             OptionalLong lag,
-            Optional<List<String>> problems) {
+            @RejectNull Optional<List<String>> problems) {
         public Node {
             roles = List.copyOf(roles);
             problems = problems.map(List::copyOf);
@@ -131,67 +88,6 @@ public final class DescribeCluster {
                     lag,
                     Optional.empty());
         }
-
-        static Node read(JsonReader in) throws IOException {
-            in.object();
-            String id = null;
-            Integer brokerId = null;
-            HostPort addr = null;
-            String state = null;
-            String version = null;
-            List<String> roles = null;
-            int replicas = 0;
-            int leads = 0;
-            int outOfSync = 0;
-            OptionalLong lag = OptionalLong.empty();
-            Optional<List<String>> problems = Optional.empty();
-            for (String field = in.nextField(); field != null; field = in.nextField()) {
-                switch (field) {
-                    case "id" -> id = in.string();
-                    case "brokerId" -> brokerId = in.int32(0, Integer.MAX_VALUE);
-                    case "addr" -> addr = in.address();
-                    case "state" -> state = in.string();
-                    case "version" -> version = in.string();
-                    case "roles" -> roles = in.list(JsonReader::string);
-                    case "replicas" -> replicas = in.int32(0, Integer.MAX_VALUE);
-                    case "leads" -> leads = in.int32(0, Integer.MAX_VALUE);
-                    case "outOfSync" -> outOfSync = in.int32(0, Integer.MAX_VALUE);
-                    case "lag" -> lag = in.optionalInt64();
-                    case "problems" -> problems = Optional.of(in.list(JsonReader::string));
-                    default -> in.skip();
-                }
-            }
-            return new Node(
-                    in.required("id", id),
-                    in.required("brokerId", brokerId),
-                    in.required("addr", addr),
-                    in.required("state", state),
-                    in.required("version", version),
-                    in.required("roles", roles),
-                    replicas,
-                    leads,
-                    outOfSync,
-                    lag,
-                    problems);
-        }
-
-        static void write(JsonWriter out, Node element) throws IOException {
-            out.beginObject();
-            out.string("id", element.id);
-            out.number("brokerId", element.brokerId);
-            out.string("addr", element.addr.toString());
-            out.string("state", element.state);
-            out.string("version", element.version);
-            out.stringList("roles", element.roles);
-            out.number("replicas", element.replicas);
-            out.number("leads", element.leads);
-            out.number("outOfSync", element.outOfSync);
-            out.optional("lag", element.lag);
-            if (element.problems.isPresent()) {
-                out.stringList("problems", element.problems.get());
-            }
-            out.endObject();
-        }
     }
 
     /**
@@ -201,34 +97,9 @@ public final class DescribeCluster {
      * @param term the current Raft term
      * @param voters the node IDs of the voters
      */
-    public record Raft(Optional<String> leader, long term, List<String> voters) {
+    public record Raft(@NullIfEmpty Optional<String> leader, long term, List<String> voters) {
         public Raft {
             voters = List.copyOf(voters);
-        }
-
-        static Raft read(JsonReader in) throws IOException {
-            in.object();
-            Optional<String> leader = Optional.empty();
-            Long term = null;
-            List<String> voters = null;
-            for (String field = in.nextField(); field != null; field = in.nextField()) {
-                switch (field) {
-                    case "leader" -> leader = in.optionalString();
-                    case "term" -> term = in.int64();
-                    case "voters" -> voters = in.list(JsonReader::string);
-                    default -> in.skip();
-                }
-            }
-            return new Raft(leader, in.required("term", term), in.required("voters", voters));
-        }
-
-        void write(JsonWriter out) throws IOException {
-            out.field("raft");
-            out.beginObject();
-            out.stringOrNull("leader", leader);
-            out.number("term", term);
-            out.stringList("voters", voters);
-            out.endObject();
         }
     }
 }

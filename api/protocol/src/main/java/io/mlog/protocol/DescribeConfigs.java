@@ -1,6 +1,5 @@
 package io.mlog.protocol;
 
-import java.io.IOException;
 import java.util.List;
 import java.util.Optional;
 
@@ -14,30 +13,10 @@ public final class DescribeConfigs {
      * @param group the group, empty for the broker's settings
      */
     public record Request(Optional<String> group) implements RpcRequest<Response> {
-        @Override
-        public String type() {
-            return "DescribeConfigs";
-        }
 
         @Override
         public Class<Response> responseType() {
             return Response.class;
-        }
-
-        @Override
-        public void writeFields(JsonWriter out) throws IOException {
-            out.optional("group", group);
-        }
-
-        static Request read(JsonReader in) throws IOException {
-            Optional<String> group = Optional.empty();
-            for (String field = in.nextField(); field != null; field = in.nextField()) {
-                switch (field) {
-                    case "group" -> group = in.optionalString();
-                    default -> in.skip();
-                }
-            }
-            return new Request(group);
         }
     }
 
@@ -49,30 +28,6 @@ public final class DescribeConfigs {
     public record Response(String node, List<Config> configs) implements RpcResponse {
         public Response {
             configs = List.copyOf(configs);
-        }
-
-        @Override
-        public String type() {
-            return "DescribeConfigsResponse";
-        }
-
-        @Override
-        public void writeFields(JsonWriter out) throws IOException {
-            out.string("node", node);
-            out.list("configs", configs, Config::write);
-        }
-
-        static Response read(JsonReader in) throws IOException {
-            String node = null;
-            List<Config> configs = null;
-            for (String field = in.nextField(); field != null; field = in.nextField()) {
-                switch (field) {
-                    case "node" -> node = in.string();
-                    case "configs" -> configs = in.list(Config::read);
-                    default -> in.skip();
-                }
-            }
-            return new Response(in.required("node", node), in.required("configs", configs));
         }
     }
 
@@ -88,43 +43,8 @@ public final class DescribeConfigs {
      */
     public record Config(
             String name,
-            Optional<String> value,
+            @NullIfEmpty Optional<String> value,
             String source,
-            boolean changeable,
-            String meaning) {
-        static Config read(JsonReader in) throws IOException {
-            in.object();
-            String name = null;
-            Optional<String> value = Optional.empty();
-            String source = null;
-            boolean changeable = false;
-            String meaning = "";
-            for (String field = in.nextField(); field != null; field = in.nextField()) {
-                switch (field) {
-                    case "name" -> name = in.string();
-                    case "value" -> value = in.optionalString();
-                    case "source" -> source = in.string();
-                    case "changeable" -> changeable = in.bool();
-                    case "meaning" -> meaning = in.string();
-                    default -> in.skip();
-                }
-            }
-            return new Config(
-                    in.required("name", name),
-                    value,
-                    in.required("source", source),
-                    changeable,
-                    meaning);
-        }
-
-        static void write(JsonWriter out, Config element) throws IOException {
-            out.beginObject();
-            out.string("name", element.name);
-            out.stringOrNull("value", element.value);
-            out.string("source", element.source);
-            out.bool("changeable", element.changeable);
-            out.string("meaning", element.meaning);
-            out.endObject();
-        }
-    }
+            @Default boolean changeable,
+            @Default String meaning) {}
 }

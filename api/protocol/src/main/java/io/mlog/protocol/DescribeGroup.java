@@ -11,30 +11,10 @@ public final class DescribeGroup {
 
     /** The request. */
     public record Request(String group) implements RpcRequest<Response> {
-        @Override
-        public String type() {
-            return "DescribeGroup";
-        }
 
         @Override
         public Class<Response> responseType() {
             return Response.class;
-        }
-
-        @Override
-        public void writeFields(JsonWriter out) throws IOException {
-            out.string("group", group);
-        }
-
-        static Request read(JsonReader in) throws IOException {
-            String group = null;
-            for (String field = in.nextField(); field != null; field = in.nextField()) {
-                switch (field) {
-                    case "group" -> group = in.string();
-                    default -> in.skip();
-                }
-            }
-            return new Request(in.required("group", group));
         }
     }
 
@@ -55,75 +35,17 @@ public final class DescribeGroup {
             String coordinatorNodeId,
             String groupType,
             String state,
-            String protocolType,
-            int epoch,
-            String assignor,
+            @Default String protocolType,
+            @Default @Between(min = Integer.MIN_VALUE) int epoch,
+            @Default String assignor,
             List<Member> members,
             List<Offset> offsets,
-            List<Event> events)
+            @Default List<Event> events)
             implements RpcResponse {
         public Response {
             members = List.copyOf(members);
             offsets = List.copyOf(offsets);
             events = List.copyOf(events);
-        }
-
-        @Override
-        public String type() {
-            return "DescribeGroupResponse";
-        }
-
-        @Override
-        public void writeFields(JsonWriter out) throws IOException {
-            out.string("group", group);
-            out.string("coordinatorNodeId", coordinatorNodeId);
-            out.string("groupType", groupType);
-            out.string("state", state);
-            out.string("protocolType", protocolType);
-            out.number("epoch", epoch);
-            out.string("assignor", assignor);
-            out.list("members", members, Member::write);
-            out.list("offsets", offsets, Offset::write);
-            out.list("events", events, Event::write);
-        }
-
-        static Response read(JsonReader in) throws IOException {
-            String group = null;
-            String coordinatorNodeId = null;
-            String groupType = null;
-            String state = null;
-            String protocolType = "";
-            int epoch = 0;
-            String assignor = "";
-            List<Member> members = null;
-            List<Offset> offsets = null;
-            List<Event> events = List.of();
-            for (String field = in.nextField(); field != null; field = in.nextField()) {
-                switch (field) {
-                    case "group" -> group = in.string();
-                    case "coordinatorNodeId" -> coordinatorNodeId = in.string();
-                    case "groupType" -> groupType = in.string();
-                    case "state" -> state = in.string();
-                    case "protocolType" -> protocolType = in.string();
-                    case "epoch" -> epoch = in.int32(Integer.MIN_VALUE, Integer.MAX_VALUE);
-                    case "assignor" -> assignor = in.string();
-                    case "members" -> members = in.list(Member::read);
-                    case "offsets" -> offsets = in.list(Offset::read);
-                    case "events" -> events = in.list(Event::read);
-                    default -> in.skip();
-                }
-            }
-            return new Response(
-                    in.required("group", group),
-                    in.required("coordinatorNodeId", coordinatorNodeId),
-                    in.required("groupType", groupType),
-                    in.required("state", state),
-                    protocolType,
-                    epoch,
-                    assignor,
-                    in.required("members", members),
-                    in.required("offsets", offsets),
-                    events);
         }
     }
 
@@ -139,51 +61,12 @@ public final class DescribeGroup {
     public record Member(
             String memberId,
             Optional<String> instanceId,
-            String clientId,
-            String host,
-            int epoch,
+            @Default String clientId,
+            @Default String host,
+            @Default @Between(min = Integer.MIN_VALUE) int epoch,
             List<TopicPartition> assigned) {
         public Member {
             assigned = List.copyOf(assigned);
-        }
-
-        static Member read(JsonReader in) throws IOException {
-            in.object();
-            String memberId = null;
-            Optional<String> instanceId = Optional.empty();
-            String clientId = "";
-            String host = "";
-            int epoch = 0;
-            List<TopicPartition> assigned = null;
-            for (String field = in.nextField(); field != null; field = in.nextField()) {
-                switch (field) {
-                    case "memberId" -> memberId = in.string();
-                    case "instanceId" -> instanceId = in.optionalString();
-                    case "clientId" -> clientId = in.string();
-                    case "host" -> host = in.string();
-                    case "epoch" -> epoch = in.int32(Integer.MIN_VALUE, Integer.MAX_VALUE);
-                    case "assigned" -> assigned = in.list(PartitionField::read);
-                    default -> in.skip();
-                }
-            }
-            return new Member(
-                    in.required("memberId", memberId),
-                    instanceId,
-                    clientId,
-                    host,
-                    epoch,
-                    in.required("assigned", assigned));
-        }
-
-        static void write(JsonWriter out, Member element) throws IOException {
-            out.beginObject();
-            out.string("memberId", element.memberId);
-            out.optional("instanceId", element.instanceId);
-            out.string("clientId", element.clientId);
-            out.string("host", element.host);
-            out.number("epoch", element.epoch);
-            out.list("assigned", element.assigned, PartitionField::write);
-            out.endObject();
         }
     }
 
@@ -194,6 +77,7 @@ public final class DescribeGroup {
      * @param committedAtMs when it was committed, ms since the epoch
      */
     public record Offset(TopicPartition partition, long offset, long committedAtMs) {
+        @Codec
         static Offset read(JsonReader in) throws IOException {
             in.object();
             String topic = null;
@@ -216,6 +100,7 @@ public final class DescribeGroup {
                     committedAtMs);
         }
 
+        @Codec
         static void write(JsonWriter out, Offset element) throws IOException {
             out.beginObject();
             out.string("topic", element.partition.topic());
@@ -234,36 +119,6 @@ public final class DescribeGroup {
      * @param epoch generation or group epoch after it; -1 when it has none
      * @param what a human-readable description
      */
-    public record Event(long atMs, String kind, int epoch, String what) {
-        static Event read(JsonReader in) throws IOException {
-            in.object();
-            Long atMs = null;
-            String kind = null;
-            int epoch = -1;
-            String what = null;
-            for (String field = in.nextField(); field != null; field = in.nextField()) {
-                switch (field) {
-                    case "atMs" -> atMs = in.int64();
-                    case "kind" -> kind = in.string();
-                    case "epoch" -> epoch = in.int32(-1, Integer.MAX_VALUE);
-                    case "what" -> what = in.string();
-                    default -> in.skip();
-                }
-            }
-            return new Event(
-                    in.required("atMs", atMs),
-                    in.required("kind", kind),
-                    epoch,
-                    in.required("what", what));
-        }
-
-        static void write(JsonWriter out, Event element) throws IOException {
-            out.beginObject();
-            out.number("atMs", element.atMs);
-            out.string("kind", element.kind);
-            out.number("epoch", element.epoch);
-            out.string("what", element.what);
-            out.endObject();
-        }
-    }
+    public record Event(
+            long atMs, String kind, @Default("-1") @Between(min = -1) int epoch, String what) {}
 }

@@ -1,6 +1,5 @@
 package io.mlog.protocol;
 
-import java.io.IOException;
 import java.util.List;
 
 /** Returns the size of every topic, counting only the partitions that the broker leads. */
@@ -12,49 +11,15 @@ public final class DescribeLoad {
     public record Request() implements RpcRequest<Response> {
 
         @Override
-        public String type() {
-            return "DescribeLoad";
-        }
-
-        @Override
         public Class<Response> responseType() {
             return Response.class;
-        }
-
-        @Override
-        public void writeFields(JsonWriter out) throws IOException {}
-
-        static Request read(JsonReader in) throws IOException {
-            in.skipFields();
-            return new Request();
         }
     }
 
     /** Every topic, in no order. */
-    public record Response(List<Topic> topics) implements RpcResponse {
+    public record Response(@Default List<Topic> topics) implements RpcResponse {
         public Response {
             topics = List.copyOf(topics);
-        }
-
-        @Override
-        public String type() {
-            return "DescribeLoadResponse";
-        }
-
-        @Override
-        public void writeFields(JsonWriter out) throws IOException {
-            out.list("topics", topics, Topic::write);
-        }
-
-        static Response read(JsonReader in) throws IOException {
-            List<Topic> topics = List.of();
-            for (String field = in.nextField(); field != null; field = in.nextField()) {
-                switch (field) {
-                    case "topics" -> topics = in.list(Topic::read);
-                    default -> in.skip();
-                }
-            }
-            return new Response(topics);
         }
     }
 
@@ -74,49 +39,5 @@ public final class DescribeLoad {
             int led,
             long records,
             long written,
-            long bytes) {
-
-        static void write(JsonWriter out, Topic element) throws IOException {
-            out.beginObject();
-            out.string("name", element.name);
-            out.number("partitions", element.partitions);
-            out.number("replicas", element.replicas);
-            out.number("led", element.led);
-            out.number("records", element.records);
-            out.number("written", element.written);
-            out.number("bytes", element.bytes);
-            out.endObject();
-        }
-
-        static Topic read(JsonReader in) throws IOException {
-            String name = null;
-            Integer partitions = null;
-            Integer replicas = null;
-            Integer led = null;
-            Long records = null;
-            Long written = null;
-            Long bytes = null;
-            in.object();
-            for (String field = in.nextField(); field != null; field = in.nextField()) {
-                switch (field) {
-                    case "name" -> name = in.string();
-                    case "partitions" -> partitions = in.int32(0, Integer.MAX_VALUE);
-                    case "replicas" -> replicas = in.int32(0, Integer.MAX_VALUE);
-                    case "led" -> led = in.int32(0, Integer.MAX_VALUE);
-                    case "records" -> records = in.int64();
-                    case "written" -> written = in.int64();
-                    case "bytes" -> bytes = in.int64();
-                    default -> in.skip();
-                }
-            }
-            return new Topic(
-                    in.required("name", name),
-                    in.required("partitions", partitions),
-                    in.required("replicas", replicas),
-                    in.required("led", led),
-                    in.required("records", records),
-                    in.required("written", written),
-                    in.required("bytes", bytes));
-        }
-    }
+            long bytes) {}
 }

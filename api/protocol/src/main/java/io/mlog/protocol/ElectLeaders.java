@@ -1,6 +1,5 @@
 package io.mlog.protocol;
 
-import java.io.IOException;
 import java.util.List;
 import java.util.Optional;
 import java.util.OptionalInt;
@@ -18,7 +17,8 @@ public final class ElectLeaders {
      *     loses the records that only other replicas have; otherwise the preferred leader is
      *     elected if it is in sync
      */
-    public record Request(Optional<String> topic, OptionalInt partition, boolean unclean)
+    public record Request(
+            Optional<String> topic, @RejectNull OptionalInt partition, @OmitDefault boolean unclean)
             implements RpcRequest<Response> {
         public Request {
             if (partition.isPresent()) {
@@ -28,35 +28,8 @@ public final class ElectLeaders {
         }
 
         @Override
-        public String type() {
-            return "ElectLeaders";
-        }
-
-        @Override
         public Class<Response> responseType() {
             return Response.class;
-        }
-
-        @Override
-        public void writeFields(JsonWriter out) throws IOException {
-            out.optional("topic", topic);
-            out.optional("partition", partition);
-            out.flag("unclean", unclean);
-        }
-
-        static Request read(JsonReader in) throws IOException {
-            Optional<String> topic = Optional.empty();
-            OptionalInt partition = OptionalInt.empty();
-            boolean unclean = false;
-            for (String field = in.nextField(); field != null; field = in.nextField()) {
-                switch (field) {
-                    case "topic" -> topic = in.optionalString();
-                    case "partition" -> partition = OptionalInt.of(in.int32(0, Integer.MAX_VALUE));
-                    case "unclean" -> unclean = in.bool();
-                    default -> in.skip();
-                }
-            }
-            return new Request(topic, partition, unclean);
         }
     }
 
@@ -69,27 +42,6 @@ public final class ElectLeaders {
         public Response {
             partitions = List.copyOf(partitions);
         }
-
-        @Override
-        public String type() {
-            return "ElectLeadersResponse";
-        }
-
-        @Override
-        public void writeFields(JsonWriter out) throws IOException {
-            out.list("partitions", partitions, Elected::write);
-        }
-
-        static Response read(JsonReader in) throws IOException {
-            List<Elected> partitions = null;
-            for (String field = in.nextField(); field != null; field = in.nextField()) {
-                switch (field) {
-                    case "partitions" -> partitions = in.list(Elected::read);
-                    default -> in.skip();
-                }
-            }
-            return new Response(in.required("partitions", partitions));
-        }
     }
 
     /**
@@ -99,36 +51,8 @@ public final class ElectLeaders {
      * @param error why nothing was changed
      */
     public record Elected(
-            String topic, int partition, Optional<String> leaderNodeId, Optional<Refusal> error) {
-        static Elected read(JsonReader in) throws IOException {
-            in.object();
-            String topic = null;
-            Integer partition = null;
-            Optional<String> leader = Optional.empty();
-            Optional<Refusal> error = Optional.empty();
-            for (String field = in.nextField(); field != null; field = in.nextField()) {
-                switch (field) {
-                    case "topic" -> topic = in.string();
-                    case "partition" -> partition = in.int32(0, Integer.MAX_VALUE);
-                    case "leaderNodeId" -> leader = in.optionalString();
-                    case "error" -> error = Optional.of(Refusal.read(in));
-                    default -> in.skip();
-                }
-            }
-            return new Elected(
-                    in.required("topic", topic),
-                    in.required("partition", partition),
-                    leader,
-                    error);
-        }
-
-        static void write(JsonWriter out, Elected element) throws IOException {
-            out.beginObject();
-            out.string("topic", element.topic);
-            out.number("partition", element.partition);
-            out.stringOrNull("leaderNodeId", element.leaderNodeId);
-            Refusal.write(out, element.error);
-            out.endObject();
-        }
-    }
+            String topic,
+            int partition,
+            @NullIfEmpty Optional<String> leaderNodeId,
+            @RejectNull Optional<Refusal> error) {}
 }

@@ -1,7 +1,6 @@
 package io.mlog.protocol;
 
 import io.mlog.model.TopicId;
-import java.io.IOException;
 import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
@@ -36,13 +35,13 @@ public final class FetchBatch {
      */
     public record Request(
             String topic,
-            int partition,
-            long offset,
-            int maxCount,
-            int maxBytes,
-            int maxWaitMs,
-            boolean allowFollower,
-            boolean uncommitted)
+            @Default int partition,
+            @Between(min = 0) long offset,
+            @Between(min = 1) int maxCount,
+            @Default("FetchBatch.DEFAULT_MAX_BYTES") @Between(min = 1) int maxBytes,
+            @Default @Between(max = Range.MAX_WAIT_MS) int maxWaitMs,
+            @OmitDefault boolean allowFollower,
+            @OmitDefault boolean uncommitted)
             implements RpcRequest<Response> {
         public Request {
             Objects.requireNonNull(topic);
@@ -68,58 +67,8 @@ public final class FetchBatch {
         }
 
         @Override
-        public String type() {
-            return "FetchBatch";
-        }
-
-        @Override
         public Class<Response> responseType() {
             return Response.class;
-        }
-
-        @Override
-        public void writeFields(JsonWriter out) throws IOException {
-            out.string("topic", topic);
-            out.number("partition", partition);
-            out.number("offset", offset);
-            out.number("maxCount", maxCount);
-            out.number("maxBytes", maxBytes);
-            out.number("maxWaitMs", maxWaitMs);
-            out.flag("allowFollower", allowFollower);
-            out.flag("uncommitted", uncommitted);
-        }
-
-        static Request read(JsonReader in) throws IOException {
-            String topic = null;
-            int partition = 0;
-            Long offset = null;
-            Integer maxCount = null;
-            int maxBytes = DEFAULT_MAX_BYTES;
-            int maxWaitMs = 0;
-            boolean allowFollower = false;
-            boolean uncommitted = false;
-            for (String field = in.nextField(); field != null; field = in.nextField()) {
-                switch (field) {
-                    case "topic" -> topic = in.string();
-                    case "partition" -> partition = in.int32(0, Integer.MAX_VALUE);
-                    case "offset" -> offset = in.int64(0, Long.MAX_VALUE);
-                    case "maxCount" -> maxCount = in.int32(1, Integer.MAX_VALUE);
-                    case "maxBytes" -> maxBytes = in.int32(1, Integer.MAX_VALUE);
-                    case "maxWaitMs" -> maxWaitMs = in.int32(0, Range.MAX_WAIT_MS);
-                    case "allowFollower" -> allowFollower = in.bool();
-                    case "uncommitted" -> uncommitted = in.bool();
-                    default -> in.skip();
-                }
-            }
-            return new Request(
-                    in.required("topic", topic),
-                    partition,
-                    in.required("offset", offset),
-                    in.required("maxCount", maxCount),
-                    maxBytes,
-                    maxWaitMs,
-                    allowFollower,
-                    uncommitted);
         }
     }
 
@@ -138,8 +87,8 @@ public final class FetchBatch {
             List<FetchedRecord> entries,
             long nextOffset,
             long highWatermark,
-            long logStartOffset,
-            Optional<TopicId> topicId)
+            @Default long logStartOffset,
+            @RejectNull Optional<TopicId> topicId)
             implements RpcResponse {
         public Response {
             entries = List.copyOf(entries);
@@ -152,44 +101,6 @@ public final class FetchBatch {
                 long highWatermark,
                 long logStartOffset) {
             this(entries, nextOffset, highWatermark, logStartOffset, Optional.empty());
-        }
-
-        @Override
-        public String type() {
-            return "FetchBatchResponse";
-        }
-
-        @Override
-        public void writeFields(JsonWriter out) throws IOException {
-            out.list("entries", entries, FetchedRecord::write);
-            out.number("nextOffset", nextOffset);
-            out.number("highWatermark", highWatermark);
-            out.number("logStartOffset", logStartOffset);
-            out.optional("topicId", topicId.map(TopicId::toString));
-        }
-
-        static Response read(JsonReader in) throws IOException {
-            List<FetchedRecord> entries = null;
-            Long nextOffset = null;
-            Long highWatermark = null;
-            long logStartOffset = 0;
-            TopicId topicId = null;
-            for (String field = in.nextField(); field != null; field = in.nextField()) {
-                switch (field) {
-                    case "entries" -> entries = in.list(FetchedRecord::read);
-                    case "nextOffset" -> nextOffset = in.int64();
-                    case "highWatermark" -> highWatermark = in.int64();
-                    case "logStartOffset" -> logStartOffset = in.int64();
-                    case "topicId" -> topicId = in.topicId();
-                    default -> in.skip();
-                }
-            }
-            return new Response(
-                    in.required("entries", entries),
-                    in.required("nextOffset", nextOffset),
-                    in.required("highWatermark", highWatermark),
-                    logStartOffset,
-                    Optional.ofNullable(topicId));
         }
     }
 }

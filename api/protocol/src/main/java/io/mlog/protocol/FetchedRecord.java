@@ -1,6 +1,5 @@
 package io.mlog.protocol;
 
-import java.io.IOException;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
@@ -14,43 +13,11 @@ import org.jspecify.annotations.Nullable;
  */
 public record FetchedRecord(
         long offset,
-        long timestampMs,
-        @Nullable Bytes key,
-        @Nullable Bytes value,
-        List<RecordHeader> headers) {
+        @Default("-1") long timestampMs,
+        @OmitDefault @Nullable Bytes key,
+        @Default @Nullable Bytes value,
+        @OmitDefault List<RecordHeader> headers) {
     public FetchedRecord {
         headers = List.copyOf(headers);
-    }
-
-    static FetchedRecord read(JsonReader in) throws IOException {
-        Long offset = null;
-        long timestampMs = -1;
-        Bytes key = null;
-        Bytes value = null;
-        List<RecordHeader> headers = List.of();
-        in.object();
-        for (String field = in.nextField(); field != null; field = in.nextField()) {
-            switch (field) {
-                case "offset" -> offset = in.int64();
-                case "timestampMs" -> timestampMs = in.int64();
-                case "key" -> key = in.bytesOrNull();
-                case "value" -> value = in.bytesOrNull();
-                case "headers" -> headers = RecordHeader.readList(in);
-                default -> in.skip();
-            }
-        }
-        return new FetchedRecord(in.required("offset", offset), timestampMs, key, value, headers);
-    }
-
-    static void write(JsonWriter out, FetchedRecord record) throws IOException {
-        out.beginObject();
-        out.number("offset", record.offset);
-        out.number("timestampMs", record.timestampMs);
-        if (record.key != null) {
-            out.bytes("key", record.key);
-        }
-        out.bytes("value", record.value);
-        RecordHeader.writeList(out, record.headers);
-        out.endObject();
     }
 }

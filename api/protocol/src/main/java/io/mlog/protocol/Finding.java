@@ -1,7 +1,5 @@
 package io.mlog.protocol;
 
-import java.io.IOException;
-
 /**
  * One cause of a problem, reported once for all the partitions that it affects.
  *
@@ -22,43 +20,4 @@ public record Finding(
 
     /** Information that requires no action. */
     public static final String NOTE = "note";
-
-    static void write(JsonWriter out, Finding element) throws IOException {
-        out.beginObject();
-        out.string("level", element.level);
-        out.string("cause", element.cause);
-        out.string("about", element.about);
-        out.string("name", element.name);
-        out.number("partitions", element.partitions);
-        out.string("sentence", element.sentence);
-        out.endObject();
-    }
-
-    static Finding read(JsonReader in) throws IOException {
-        String level = null;
-        String cause = null;
-        String about = null;
-        String name = null;
-        Integer partitions = null;
-        String sentence = null;
-        in.object();
-        for (String field = in.nextField(); field != null; field = in.nextField()) {
-            switch (field) {
-                case "level" -> level = in.string();
-                case "cause" -> cause = in.string();
-                case "about" -> about = in.string();
-                case "name" -> name = in.string();
-                case "partitions" -> partitions = in.int32(0, Integer.MAX_VALUE);
-                case "sentence" -> sentence = in.string();
-                default -> in.skip();
-            }
-        }
-        return new Finding(
-                in.required("level", level),
-                in.required("cause", cause),
-                in.required("about", about),
-                in.required("name", name),
-                in.required("partitions", partitions),
-                in.required("sentence", sentence));
-    }
 }

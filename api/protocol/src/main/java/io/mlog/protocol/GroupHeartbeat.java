@@ -1,7 +1,6 @@
 package io.mlog.protocol;
 
 import io.mlog.model.TopicPartition;
-import java.io.IOException;
 import java.util.List;
 import java.util.Optional;
 
@@ -35,8 +34,10 @@ public final class GroupHeartbeat {
     public record Request(
             String group,
             String memberId,
-            int memberEpoch,
-            int rebalanceTimeoutMs,
+            @Between(min = LEAVE) int memberEpoch,
+            @OmitDefault("GroupHeartbeat.DEFAULT_REBALANCE_TIMEOUT_MS")
+                    @Between(min = 1, max = Range.MAX_WAIT_MS)
+                    int rebalanceTimeoutMs,
             Optional<List<String>> topics,
             Optional<List<TopicPartition>> owned)
             implements RpcRequest<Response> {
@@ -51,65 +52,8 @@ public final class GroupHeartbeat {
         }
 
         @Override
-        public String type() {
-            return "GroupHeartbeat";
-        }
-
-        @Override
         public Class<Response> responseType() {
             return Response.class;
-        }
-
-        @Override
-        public void writeFields(JsonWriter out) throws IOException {
-            out.string("group", group);
-            out.string("memberId", memberId);
-            out.number("memberEpoch", memberEpoch);
-            if (rebalanceTimeoutMs != DEFAULT_REBALANCE_TIMEOUT_MS) {
-                out.number("rebalanceTimeoutMs", rebalanceTimeoutMs);
-            }
-            if (topics.isPresent()) {
-                out.stringList("topics", topics.get());
-            }
-            if (owned.isPresent()) {
-                out.list("owned", owned.get(), PartitionField::write);
-            }
-        }
-
-        static Request read(JsonReader in) throws IOException {
-            String group = null;
-            String memberId = null;
-            Integer memberEpoch = null;
-            int rebalanceTimeoutMs = DEFAULT_REBALANCE_TIMEOUT_MS;
-            Optional<List<String>> topics = Optional.empty();
-            Optional<List<TopicPartition>> owned = Optional.empty();
-            for (String field = in.nextField(); field != null; field = in.nextField()) {
-                switch (field) {
-                    case "group" -> group = in.string();
-                    case "memberId" -> memberId = in.string();
-                    case "memberEpoch" -> memberEpoch = in.int32(LEAVE, Integer.MAX_VALUE);
-                    case "rebalanceTimeoutMs" ->
-                            rebalanceTimeoutMs = in.int32(1, Range.MAX_WAIT_MS);
-                    case "topics" ->
-                            topics =
-                                    in.isNull()
-                                            ? Optional.empty()
-                                            : Optional.of(in.list(JsonReader::string));
-                    case "owned" ->
-                            owned =
-                                    in.isNull()
-                                            ? Optional.empty()
-                                            : Optional.of(in.list(PartitionField::read));
-                    default -> in.skip();
-                }
-            }
-            return new Request(
-                    in.required("group", group),
-                    in.required("memberId", memberId),
-                    in.required("memberEpoch", memberEpoch),
-                    rebalanceTimeoutMs,
-                    topics,
-                    owned);
         }
     }
 
@@ -122,47 +66,12 @@ public final class GroupHeartbeat {
      * @param assignment partitions that the member may read from now on; empty when unchanged
      */
     public record Response(
-            int memberEpoch, int heartbeatIntervalMs, Optional<List<TopicPartition>> assignment)
+            @Between(min = LEAVE) int memberEpoch,
+            int heartbeatIntervalMs,
+            Optional<List<TopicPartition>> assignment)
             implements RpcResponse {
         public Response {
             assignment = assignment.map(List::copyOf);
-        }
-
-        @Override
-        public String type() {
-            return "GroupHeartbeatResponse";
-        }
-
-        @Override
-        public void writeFields(JsonWriter out) throws IOException {
-            out.number("memberEpoch", memberEpoch);
-            out.number("heartbeatIntervalMs", heartbeatIntervalMs);
-            if (assignment.isPresent()) {
-                out.list("assignment", assignment.get(), PartitionField::write);
-            }
-        }
-
-        static Response read(JsonReader in) throws IOException {
-            Integer memberEpoch = null;
-            Integer heartbeatIntervalMs = null;
-            Optional<List<TopicPartition>> assignment = Optional.empty();
-            for (String field = in.nextField(); field != null; field = in.nextField()) {
-                switch (field) {
-                    case "memberEpoch" -> memberEpoch = in.int32(LEAVE, Integer.MAX_VALUE);
-                    case "heartbeatIntervalMs" ->
-                            heartbeatIntervalMs = in.int32(0, Integer.MAX_VALUE);
-                    case "assignment" ->
-                            assignment =
-                                    in.isNull()
-                                            ? Optional.empty()
-                                            : Optional.of(in.list(PartitionField::read));
-                    default -> in.skip();
-                }
-            }
-            return new Response(
-                    in.required("memberEpoch", memberEpoch),
-                    in.required("heartbeatIntervalMs", heartbeatIntervalMs),
-                    assignment);
         }
     }
 }

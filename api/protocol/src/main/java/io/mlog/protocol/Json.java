@@ -32,13 +32,27 @@ final class Json {
                     .disable(com.fasterxml.jackson.core.StreamWriteFeature.FLUSH_PASSED_TO_STREAM)
                     .build();
 
+    /** The {@code type} field of each message, derived from the name of its enclosing class. */
+    static final ClassValue<String> TYPES =
+            new ClassValue<>() {
+                @Override
+                protected String computeValue(Class<?> message) {
+                    String name = message.getEnclosingClass().getSimpleName();
+                    return RpcResponse.class.isAssignableFrom(message) ? name + "Response" : name;
+                }
+            };
+
     private Json() {}
 
     static void write(JsonGenerator generator, OptionalLong id, Message message)
             throws IOException {
         JsonWriter out = new JsonWriter(generator);
         out.beginObject();
-        out.numberOrNull("id", id);
+        if (id.isPresent()) {
+            out.number("id", id.getAsLong());
+        } else {
+            out.nullValue("id");
+        }
         out.string("type", message.type());
         message.writeFields(out);
         out.endObject();

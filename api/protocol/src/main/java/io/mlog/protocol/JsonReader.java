@@ -13,6 +13,7 @@ import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.function.Function;
@@ -38,7 +39,7 @@ final class JsonReader {
 
     /** One element of a list. */
     interface ElementReader<T> {
-        T read(JsonReader in) throws IOException;
+        T read() throws IOException;
     }
 
     /** Expects that the present value is an object; its fields come next. */
@@ -73,17 +74,11 @@ final class JsonReader {
         parser.skipChildren();
     }
 
-    /** Skips all remaining fields. */
-    void skipFields() throws IOException {
-        while (nextField() != null) {
-            skip();
-        }
-    }
-
     boolean isNull() {
         return parser.currentToken() == JsonToken.VALUE_NULL;
     }
 
+    @Codec
     String string() throws IOException {
         expect(JsonToken.VALUE_STRING, "a string");
         return parser.getText();
@@ -97,6 +92,7 @@ final class JsonReader {
         return Optional.ofNullable(stringOrNull());
     }
 
+    @Codec
     @Nullable Bytes bytesOrNull() throws IOException {
         if (isNull()) {
             return null;
@@ -157,6 +153,7 @@ final class JsonReader {
         return OptionalLong.of(int64(-1, Long.MAX_VALUE));
     }
 
+    @Codec
     boolean bool() {
         JsonToken token = parser.currentToken();
         if (token == JsonToken.VALUE_TRUE || token == JsonToken.VALUE_FALSE) {
@@ -191,6 +188,7 @@ final class JsonReader {
         return isNull() ? OptionalLong.empty() : OptionalLong.of(int64());
     }
 
+    @Codec
     TopicId topicId() throws IOException {
         String text = string();
         try {
@@ -204,6 +202,7 @@ final class JsonReader {
         return isNull() ? Optional.empty() : Optional.of(address());
     }
 
+    @Codec
     HostPort address() throws IOException {
         String text = string();
         try {
@@ -217,12 +216,13 @@ final class JsonReader {
         expect(JsonToken.START_ARRAY, "an array");
         List<T> elements = new ArrayList<>();
         while (parser.nextToken() != JsonToken.END_ARRAY) {
-            elements.add(element.read(this));
+            elements.add(element.read());
         }
         return elements;
     }
 
     /** An object of strings, in the order of the text. */
+    @Codec
     Map<String, String> stringMap() throws IOException {
         object();
         Map<String, String> map = new LinkedHashMap<>();
@@ -233,6 +233,7 @@ final class JsonReader {
     }
 
     /** An object of strings and nulls, in the order of the text. */
+    @Codec
     Map<String, Optional<String>> optionalStringMap() throws IOException {
         object();
         Map<String, Optional<String>> map = new LinkedHashMap<>();
@@ -286,7 +287,7 @@ final class JsonReader {
     }
 
     private String found() {
-        return switch (parser.currentToken()) {
+        return switch (Objects.requireNonNullElse(parser.currentToken(), JsonToken.NOT_AVAILABLE)) {
             case VALUE_STRING -> "a string";
             case VALUE_NUMBER_INT -> "an integer";
             case VALUE_NUMBER_FLOAT -> "a decimal number";
@@ -294,7 +295,7 @@ final class JsonReader {
             case VALUE_NULL -> "null";
             case START_OBJECT -> "an object";
             case START_ARRAY -> "an array";
-            case null, default -> "the end of the input";
+            default -> "the end of the input";
         };
     }
 }

@@ -2,6 +2,7 @@ package io.mlog.protocol;
 
 import com.fasterxml.jackson.core.JsonGenerator;
 import io.mlog.model.HostPort;
+import io.mlog.model.TopicId;
 import java.io.IOException;
 import java.util.List;
 import java.util.Map;
@@ -11,7 +12,12 @@ import java.util.OptionalLong;
 import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
-/** Writes the fields of one message. One thread, one message. */
+/**
+ * Writes the fields of one message. One thread, one message.
+ *
+ * <p>Generated code calls {@link #field} and then writes a value. The methods that take a name do
+ * both, for hand-written codecs.
+ */
 final class JsonWriter {
     private final JsonGenerator generator;
 
@@ -21,7 +27,7 @@ final class JsonWriter {
 
     /** Writes one element of a list. */
     interface ElementWriter<T> {
-        void write(JsonWriter out, T element) throws IOException;
+        void write(T element) throws IOException;
     }
 
     void beginObject() throws IOException {
@@ -36,12 +42,70 @@ final class JsonWriter {
         generator.writeFieldName(name);
     }
 
-    void string(String name, String value) throws IOException {
-        generator.writeStringField(name, value);
+    void value(long value) throws IOException {
+        generator.writeNumber(value);
     }
 
-    void stringElement(String value) throws IOException {
+    @Codec
+    void value(boolean value) throws IOException {
+        generator.writeBoolean(value);
+    }
+
+    @Codec
+    void value(String value) throws IOException {
         generator.writeString(value);
+    }
+
+    @Codec
+    void value(HostPort value) throws IOException {
+        value(value.toString());
+    }
+
+    @Codec
+    void value(TopicId value) throws IOException {
+        value(value.toString());
+    }
+
+    /** Base64, or null. */
+    @Codec
+    void value(@Nullable Bytes value) throws IOException {
+        if (value == null) {
+            generator.writeNull();
+        } else {
+            generator.writeBinary(value.array(), value.offset(), value.length());
+        }
+    }
+
+    <T> void list(List<T> elements, ElementWriter<T> writer) throws IOException {
+        generator.writeStartArray();
+        for (T element : elements) {
+            writer.write(element);
+        }
+        generator.writeEndArray();
+    }
+
+    /** An object, sorted by name. */
+    @Codec
+    void stringMap(Map<String, String> map) throws IOException {
+        beginObject();
+        for (Map.Entry<String, String> entry : new TreeMap<>(map).entrySet()) {
+            string(entry.getKey(), entry.getValue());
+        }
+        endObject();
+    }
+
+    /** An object, sorted by name. An empty value is written as null. */
+    @Codec
+    void optionalStringMap(Map<String, Optional<String>> map) throws IOException {
+        beginObject();
+        for (Map.Entry<String, Optional<String>> entry : new TreeMap<>(map).entrySet()) {
+            generator.writeStringField(entry.getKey(), entry.getValue().orElse(null));
+        }
+        endObject();
+    }
+
+    void string(String name, String value) throws IOException {
+        generator.writeStringField(name, value);
     }
 
     void number(String name, long value) throws IOException {
@@ -50,10 +114,6 @@ final class JsonWriter {
 
     void decimal(String name, double value) throws IOException {
         generator.writeNumberField(name, value);
-    }
-
-    void numberElement(long value) throws IOException {
-        generator.writeNumber(value);
     }
 
     void bool(String name, boolean value) throws IOException {
@@ -66,16 +126,8 @@ final class JsonWriter {
 
     /** Base64, or null. */
     void bytes(String name, @Nullable Bytes value) throws IOException {
-        generator.writeFieldName(name);
-        bytesElement(value);
-    }
-
-    void bytesElement(@Nullable Bytes value) throws IOException {
-        if (value == null) {
-            generator.writeNull();
-        } else {
-            generator.writeBinary(value.array(), value.offset(), value.length());
-        }
+        field(name);
+        value(value);
     }
 
     /** Leaves the field out when there is no value. */
@@ -97,63 +149,5 @@ final class JsonWriter {
         if (value.isPresent()) {
             string(name, value.get());
         }
-    }
-
-    /** Leaves the field out when it is false. */
-    void flag(String name, boolean value) throws IOException {
-        if (value) {
-            bool(name, true);
-        }
-    }
-
-    /** The number, or null. */
-    void numberOrNull(String name, OptionalLong value) throws IOException {
-        if (value.isPresent()) {
-            number(name, value.getAsLong());
-        } else {
-            nullValue(name);
-        }
-    }
-
-    /** The string, or null. */
-    void stringOrNull(String name, Optional<String> value) throws IOException {
-        if (value.isPresent()) {
-            string(name, value.get());
-        } else {
-            nullValue(name);
-        }
-    }
-
-    /** The address as text, or null. */
-    void addressOrNull(String name, Optional<HostPort> value) throws IOException {
-        stringOrNull(name, value.map(HostPort::toString));
-    }
-
-    <T> void list(String name, List<T> elements, ElementWriter<T> writer) throws IOException {
-        generator.writeArrayFieldStart(name);
-        for (T element : elements) {
-            writer.write(this, element);
-        }
-        generator.writeEndArray();
-    }
-
-    void stringList(String name, List<String> elements) throws IOException {
-        list(name, elements, JsonWriter::stringElement);
-    }
-
-    void stringMap(String name, Map<String, String> map) throws IOException {
-        generator.writeObjectFieldStart(name);
-        for (Map.Entry<String, String> entry : new TreeMap<>(map).entrySet()) {
-            string(entry.getKey(), entry.getValue());
-        }
-        generator.writeEndObject();
-    }
-
-    void optionalStringMap(String name, Map<String, Optional<String>> map) throws IOException {
-        generator.writeObjectFieldStart(name);
-        for (Map.Entry<String, Optional<String>> entry : new TreeMap<>(map).entrySet()) {
-            stringOrNull(entry.getKey(), entry.getValue());
-        }
-        generator.writeEndObject();
     }
 }

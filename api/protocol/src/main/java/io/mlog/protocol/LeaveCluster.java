@@ -24,6 +24,12 @@ public final class LeaveCluster {
             this.word = word;
         }
 
+        @Codec
+        static void write(JsonWriter out, Phase phase) throws IOException {
+            out.value(phase.word);
+        }
+
+        @Codec
         static Phase read(JsonReader in) throws IOException {
             String word = in.string();
             for (Phase phase : values()) {
@@ -42,34 +48,12 @@ public final class LeaveCluster {
      * @param fewerReplicas whether a partition's replication factor may be reduced if no other
      *     broker can take the replica
      */
-    public record Request(String node, boolean fewerReplicas) implements RpcRequest<Response> {
-        @Override
-        public String type() {
-            return "LeaveCluster";
-        }
+    public record Request(String node, @OmitDefault boolean fewerReplicas)
+            implements RpcRequest<Response> {
 
         @Override
         public Class<Response> responseType() {
             return Response.class;
-        }
-
-        @Override
-        public void writeFields(JsonWriter out) throws IOException {
-            out.string("node", node);
-            out.flag("fewerReplicas", fewerReplicas);
-        }
-
-        static Request read(JsonReader in) throws IOException {
-            String node = null;
-            boolean fewerReplicas = false;
-            for (String field = in.nextField(); field != null; field = in.nextField()) {
-                switch (field) {
-                    case "node" -> node = in.string();
-                    case "fewerReplicas" -> fewerReplicas = in.bool();
-                    default -> in.skip();
-                }
-            }
-            return new Request(in.required("node", node), fewerReplicas);
         }
     }
 
@@ -78,32 +62,6 @@ public final class LeaveCluster {
      *
      * @param partitions the number of partitions that still have a replica on the broker
      */
-    public record Response(String node, Phase phase, int partitions) implements RpcResponse {
-        @Override
-        public String type() {
-            return "LeaveClusterResponse";
-        }
-
-        @Override
-        public void writeFields(JsonWriter out) throws IOException {
-            out.string("node", node);
-            out.string("phase", phase.word);
-            out.number("partitions", partitions);
-        }
-
-        static Response read(JsonReader in) throws IOException {
-            String node = null;
-            Phase phase = null;
-            int partitions = 0;
-            for (String field = in.nextField(); field != null; field = in.nextField()) {
-                switch (field) {
-                    case "node" -> node = in.string();
-                    case "phase" -> phase = Phase.read(in);
-                    case "partitions" -> partitions = in.int32(0, Integer.MAX_VALUE);
-                    default -> in.skip();
-                }
-            }
-            return new Response(in.required("node", node), in.required("phase", phase), partitions);
-        }
-    }
+    public record Response(String node, Phase phase, @Default int partitions)
+            implements RpcResponse {}
 }

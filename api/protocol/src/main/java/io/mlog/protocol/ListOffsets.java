@@ -16,7 +16,11 @@ public final class ListOffsets {
      * @param uncommitted whether records of open and of aborted transactions are included
      */
     public record Request(
-            String topic, int partition, At at, boolean allowFollower, boolean uncommitted)
+            String topic,
+            @Default int partition,
+            At at,
+            @OmitDefault boolean allowFollower,
+            @OmitDefault boolean uncommitted)
             implements RpcRequest<Response> {
         public Request {
             Range.check("partition", partition, 0, Integer.MAX_VALUE);
@@ -28,46 +32,8 @@ public final class ListOffsets {
         }
 
         @Override
-        public String type() {
-            return "ListOffsets";
-        }
-
-        @Override
         public Class<Response> responseType() {
             return Response.class;
-        }
-
-        @Override
-        public void writeFields(JsonWriter out) throws IOException {
-            out.string("topic", topic);
-            out.number("partition", partition);
-            at.write(out);
-            out.flag("allowFollower", allowFollower);
-            out.flag("uncommitted", uncommitted);
-        }
-
-        static Request read(JsonReader in) throws IOException {
-            String topic = null;
-            int partition = 0;
-            At at = null;
-            boolean allowFollower = false;
-            boolean uncommitted = false;
-            for (String field = in.nextField(); field != null; field = in.nextField()) {
-                switch (field) {
-                    case "topic" -> topic = in.string();
-                    case "partition" -> partition = in.int32(0, Integer.MAX_VALUE);
-                    case "at" -> at = At.read(in);
-                    case "allowFollower" -> allowFollower = in.bool();
-                    case "uncommitted" -> uncommitted = in.bool();
-                    default -> in.skip();
-                }
-            }
-            return new Request(
-                    in.required("topic", topic),
-                    partition,
-                    in.required("at", at),
-                    allowFollower,
-                    uncommitted);
         }
     }
 
@@ -77,31 +43,8 @@ public final class ListOffsets {
      * @param offset empty when no record is at or after the requested time
      * @param timestampMs of the record found by time, ms since the epoch; otherwise empty
      */
-    public record Response(OptionalLong offset, OptionalLong timestampMs) implements RpcResponse {
-        @Override
-        public String type() {
-            return "ListOffsetsResponse";
-        }
-
-        @Override
-        public void writeFields(JsonWriter out) throws IOException {
-            out.numberOrNull("offset", offset);
-            out.numberOrNull("timestampMs", timestampMs);
-        }
-
-        static Response read(JsonReader in) throws IOException {
-            OptionalLong offset = OptionalLong.empty();
-            OptionalLong timestampMs = OptionalLong.empty();
-            for (String field = in.nextField(); field != null; field = in.nextField()) {
-                switch (field) {
-                    case "offset" -> offset = in.optionalInt64();
-                    case "timestampMs" -> timestampMs = in.optionalInt64();
-                    default -> in.skip();
-                }
-            }
-            return new Response(offset, timestampMs);
-        }
-    }
+    public record Response(@NullIfEmpty OptionalLong offset, @NullIfEmpty OptionalLong timestampMs)
+            implements RpcResponse {}
 
     /** The requested offset. */
     public sealed interface At {
@@ -124,29 +67,31 @@ public final class ListOffsets {
                 Range.check("at", timestampMs, 0, Long.MAX_VALUE);
             }
         }
+    }
 
-        private static At read(JsonReader in) throws IOException {
-            if (!in.standsOnString()) {
-                return new AtOrAfter(in.int64(0, Long.MAX_VALUE));
-            }
-            String text = in.string();
-            return switch (text) {
-                case "earliest" -> new Earliest();
-                case "latest" -> new Latest();
-                default ->
-                        throw in.refuse(
-                                "field 'at' is '"
-                                        + text
-                                        + "', but must be earliest, latest or a time in ms since the epoch");
-            };
+    @Codec
+    static At readAt(JsonReader in) throws IOException {
+        if (!in.standsOnString()) {
+            return new At.AtOrAfter(in.int64(0, Long.MAX_VALUE));
         }
+        String text = in.string();
+        return switch (text) {
+            case "earliest" -> new At.Earliest();
+            case "latest" -> new At.Latest();
+            default ->
+                    throw in.refuse(
+                            "field 'at' is '"
+                                    + text
+                                    + "', but must be earliest, latest or a time in ms since the epoch");
+        };
+    }
 
-        private void write(JsonWriter out) throws IOException {
-            switch (this) {
-                case Earliest() -> out.string("at", "earliest");
-                case Latest() -> out.string("at", "latest");
-                case AtOrAfter(long timestampMs) -> out.number("at", timestampMs);
-            }
+    @Codec
+    static void writeAt(JsonWriter out, At at) throws IOException {
+        if (at instanceof At.AtOrAfter time) {
+            out.value(time.timestampMs());
+        } else {
+            out.value(at instanceof At.Earliest ? "earliest" : "latest");
         }
     }
 }

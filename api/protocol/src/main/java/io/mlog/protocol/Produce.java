@@ -40,11 +40,6 @@ public final class Produce {
         }
 
         @Override
-        public String type() {
-            return "Produce";
-        }
-
-        @Override
         public Class<Response> responseType() {
             return Response.class;
         }
@@ -56,6 +51,7 @@ public final class Produce {
             new Target(partition, acks, timeoutMs, stamp).write(out);
         }
 
+        @Codec
         static Request read(JsonReader in) throws IOException {
             String topic = null;
             Bytes key = null;
@@ -90,32 +86,6 @@ public final class Produce {
      *
      * @param timestampMs the record's timestamp, ms since the epoch
      */
-    public record Response(int partition, long offset, long timestampMs) implements RpcResponse {
-        @Override
-        public String type() {
-            return "ProduceResponse";
-        }
-
-        @Override
-        public void writeFields(JsonWriter out) throws IOException {
-            out.number("partition", partition);
-            out.number("offset", offset);
-            out.number("timestampMs", timestampMs);
-        }
-
-        static Response read(JsonReader in) throws IOException {
-            int partition = 0;
-            Long offset = null;
-            long timestampMs = -1;
-            for (String field = in.nextField(); field != null; field = in.nextField()) {
-                switch (field) {
-                    case "partition" -> partition = in.int32(0, Integer.MAX_VALUE);
-                    case "offset" -> offset = in.int64();
-                    case "timestampMs" -> timestampMs = in.int64();
-                    default -> in.skip();
-                }
-            }
-            return new Response(partition, in.required("offset", offset), timestampMs);
-        }
-    }
+    public record Response(@Default int partition, long offset, @Default("-1") long timestampMs)
+            implements RpcResponse {}
 }

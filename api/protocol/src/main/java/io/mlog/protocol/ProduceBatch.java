@@ -41,11 +41,6 @@ public final class ProduceBatch {
         }
 
         @Override
-        public String type() {
-            return "ProduceBatch";
-        }
-
-        @Override
         public Class<Response> responseType() {
             return Response.class;
         }
@@ -56,12 +51,15 @@ public final class ProduceBatch {
             new Target(partition, acks, timeoutMs, stamp).write(out);
             out.optional("compression", compression);
             if (records.stream().allMatch(NewRecord::isValueOnly)) {
-                out.list("values", records, (to, record) -> to.bytesElement(record.value()));
+                out.field("values");
+                out.list(records, record -> out.value(record.value()));
             } else {
-                out.list("records", records, NewRecord::write);
+                out.field("records");
+                out.list(records, record -> NewRecord.write(out, record));
             }
         }
 
+        @Codec
         static Request read(JsonReader in) throws IOException {
             String topic = null;
             List<NewRecord> records = null;
@@ -96,44 +94,14 @@ public final class ProduceBatch {
 
         private static List<NewRecord> readRecords(String field, JsonReader in) throws IOException {
             return switch (field) {
-                case "values" ->
-                        in.list(each -> new NewRecord(null, each.bytesOrNull(), List.of()));
-                case "texts" -> in.list(each -> NewRecord.of(each.string()));
-                default -> in.list(NewRecord::read);
+                case "values" -> in.list(() -> new NewRecord(null, in.bytesOrNull(), List.of()));
+                case "texts" -> in.list(() -> NewRecord.of(in.string()));
+                default -> in.list(() -> NewRecord.read(in));
             };
         }
     }
 
     /** The records were stored at {@code baseOffset} to {@code lastOffset}, in the given order. */
-    public record Response(int partition, long baseOffset, long lastOffset) implements RpcResponse {
-        @Override
-        public String type() {
-            return "ProduceBatchResponse";
-        }
-
-        @Override
-        public void writeFields(JsonWriter out) throws IOException {
-            out.number("partition", partition);
-            out.number("baseOffset", baseOffset);
-            out.number("lastOffset", lastOffset);
-        }
-
-        static Response read(JsonReader in) throws IOException {
-            int partition = 0;
-            Long baseOffset = null;
-            Long lastOffset = null;
-            for (String field = in.nextField(); field != null; field = in.nextField()) {
-                switch (field) {
-                    case "partition" -> partition = in.int32(0, Integer.MAX_VALUE);
-                    case "baseOffset" -> baseOffset = in.int64();
-                    case "lastOffset" -> lastOffset = in.int64();
-                    default -> in.skip();
-                }
-            }
-            return new Response(
-                    partition,
-                    in.required("baseOffset", baseOffset),
-                    in.required("lastOffset", lastOffset));
-        }
-    }
+    public record Response(@Default int partition, long baseOffset, long lastOffset)
+            implements RpcResponse {}
 }

@@ -25,11 +25,6 @@ public final class ReassignPartitions {
         }
 
         @Override
-        public String type() {
-            return "ReassignPartitions";
-        }
-
-        @Override
         public Class<Response> responseType() {
             return Response.class;
         }
@@ -38,13 +33,17 @@ public final class ReassignPartitions {
         public void writeFields(JsonWriter out) throws IOException {
             out.string("topic", topic);
             out.optional("partition", partition);
-            switch (target) {
-                case Target.Nodes(List<String> nodes) -> out.stringList("replicas", nodes);
-                case Target.Count(int count) -> out.number("replicaCount", count);
-                case Target.Cancel() -> out.bool("cancel", true);
+            if (target instanceof Target.Nodes nodes) {
+                out.field("replicas");
+                out.list(nodes.nodes(), out::value);
+            } else if (target instanceof Target.Count count) {
+                out.number("replicaCount", count.count());
+            } else {
+                out.bool("cancel", true);
             }
         }
 
+        @Codec
         static Request read(JsonReader in) throws IOException {
             String topic = null;
             OptionalInt partition = OptionalInt.empty();
@@ -55,7 +54,7 @@ public final class ReassignPartitions {
                 switch (field) {
                     case "topic" -> topic = in.string();
                     case "partition" -> partition = OptionalInt.of(in.int32(0, Integer.MAX_VALUE));
-                    case "replicas" -> nodes = new Target.Nodes(in.list(JsonReader::string));
+                    case "replicas" -> nodes = new Target.Nodes(in.list(in::string));
                     case "replicaCount" -> count = new Target.Count(in.int32(1, Integer.MAX_VALUE));
                     case "cancel" -> cancel = in.bool() ? new Target.Cancel() : null;
                     default -> in.skip();
@@ -72,7 +71,7 @@ public final class ReassignPartitions {
                     given.size() == 1,
                     "exactly one of 'replicas', 'replicaCount' and 'cancel' is required, but %d are set"
                             .formatted(given.size()));
-            return new Request(in.required("topic", topic), partition, given.getFirst());
+            return new Request(in.required("topic", topic), partition, given.get(0));
         }
     }
 
@@ -110,30 +109,6 @@ public final class ReassignPartitions {
         public Response {
             partitions = List.copyOf(partitions);
         }
-
-        @Override
-        public String type() {
-            return "ReassignPartitionsResponse";
-        }
-
-        @Override
-        public void writeFields(JsonWriter out) throws IOException {
-            out.string("topic", topic);
-            out.list("partitions", partitions, Moved::write);
-        }
-
-        static Response read(JsonReader in) throws IOException {
-            String topic = null;
-            List<Moved> partitions = null;
-            for (String field = in.nextField(); field != null; field = in.nextField()) {
-                switch (field) {
-                    case "topic" -> topic = in.string();
-                    case "partitions" -> partitions = in.list(Moved::read);
-                    default -> in.skip();
-                }
-            }
-            return new Response(in.required("topic", topic), in.required("partitions", partitions));
-        }
     }
 
     /**
@@ -146,10 +121,10 @@ public final class ReassignPartitions {
      */
     public record Moved(
             int partition,
-            List<String> replicas,
-            List<String> adding,
-            List<String> removing,
-            Optional<Refusal> error) {
+            @Default List<String> replicas,
+            @Default List<String> adding,
+            @Default List<String> removing,
+            @RejectNull Optional<Refusal> error) {
         public Moved {
             replicas = List.copyOf(replicas);
             adding = List.copyOf(adding);
@@ -159,37 +134,6 @@ public final class ReassignPartitions {
         /** Whether replicas are being added or removed. */
         public boolean underWay() {
             return !adding.isEmpty() || !removing.isEmpty();
-        }
-
-        static Moved read(JsonReader in) throws IOException {
-            in.object();
-            Integer partition = null;
-            List<String> replicas = List.of();
-            List<String> adding = List.of();
-            List<String> removing = List.of();
-            Optional<Refusal> error = Optional.empty();
-            for (String field = in.nextField(); field != null; field = in.nextField()) {
-                switch (field) {
-                    case "partition" -> partition = in.int32(0, Integer.MAX_VALUE);
-                    case "replicas" -> replicas = in.list(JsonReader::string);
-                    case "adding" -> adding = in.list(JsonReader::string);
-                    case "removing" -> removing = in.list(JsonReader::string);
-                    case "error" -> error = Optional.of(Refusal.read(in));
-                    default -> in.skip();
-                }
-            }
-            return new Moved(
-                    in.required("partition", partition), replicas, adding, removing, error);
-        }
-
-        static void write(JsonWriter out, Moved element) throws IOException {
-            out.beginObject();
-            out.number("partition", element.partition);
-            out.stringList("replicas", element.replicas);
-            out.stringList("adding", element.adding);
-            out.stringList("removing", element.removing);
-            Refusal.write(out, element.error);
-            out.endObject();
         }
     }
 }

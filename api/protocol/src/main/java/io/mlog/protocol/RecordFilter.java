@@ -1,6 +1,5 @@
 package io.mlog.protocol;
 
-import java.io.IOException;
 import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.function.Predicate;
@@ -67,40 +66,5 @@ public record RecordFilter(
                 length >= 1 && length <= MAX_CHARS,
                 "'%s' has %d characters, but must have between 1 and %d"
                         .formatted(name, length, MAX_CHARS));
-    }
-
-    static void write(JsonWriter out, RecordFilter element) throws IOException {
-        out.beginObject();
-        if (element.key.isPresent()) {
-            out.bytes("key", element.key.get());
-        }
-        out.optional("contains", element.contains);
-        out.optional("header", element.header);
-        out.optional("field", element.field);
-        out.optional("sinceMs", element.sinceMs);
-        out.optional("beforeMs", element.beforeMs);
-        out.endObject();
-    }
-
-    static RecordFilter read(JsonReader in) throws IOException {
-        Optional<Bytes> key = Optional.empty();
-        Optional<String> contains = Optional.empty();
-        Optional<String> header = Optional.empty();
-        Optional<String> field = Optional.empty();
-        OptionalLong sinceMs = OptionalLong.empty();
-        OptionalLong beforeMs = OptionalLong.empty();
-        in.object();
-        for (String next = in.nextField(); next != null; next = in.nextField()) {
-            switch (next) {
-                case "key" -> key = Optional.ofNullable(in.bytesOrNull());
-                case "contains" -> contains = in.optionalString();
-                case "header" -> header = in.optionalString();
-                case "field" -> field = in.optionalString();
-                case "sinceMs" -> sinceMs = in.optionalInt64();
-                case "beforeMs" -> beforeMs = in.optionalInt64();
-                default -> in.skip();
-            }
-        }
-        return new RecordFilter(key, contains, header, field, sinceMs, beforeMs);
     }
 }

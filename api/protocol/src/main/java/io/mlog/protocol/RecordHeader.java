@@ -11,39 +11,19 @@ import org.jspecify.annotations.Nullable;
  *
  * @param value null when the header has none
  */
-public record RecordHeader(String key, @Nullable Bytes value) {
+public record RecordHeader(String key, @Default @Nullable Bytes value) {
     public RecordHeader {
         Objects.requireNonNull(key);
     }
 
     static List<RecordHeader> readList(JsonReader in) throws IOException {
-        return in.list(RecordHeader::read);
+        return in.list(() -> RecordHeaderJson.readRecordHeader(in));
     }
 
     static void writeList(JsonWriter out, List<RecordHeader> headers) throws IOException {
         if (!headers.isEmpty()) {
-            out.list("headers", headers, RecordHeader::write);
+            out.field("headers");
+            out.list(headers, header -> RecordHeaderJson.writeRecordHeader(out, header));
         }
-    }
-
-    private static RecordHeader read(JsonReader in) throws IOException {
-        String key = null;
-        Bytes value = null;
-        in.object();
-        for (String field = in.nextField(); field != null; field = in.nextField()) {
-            switch (field) {
-                case "key" -> key = in.string();
-                case "value" -> value = in.bytesOrNull();
-                default -> in.skip();
-            }
-        }
-        return new RecordHeader(in.required("key", key), value);
-    }
-
-    private static void write(JsonWriter out, RecordHeader header) throws IOException {
-        out.beginObject();
-        out.string("key", header.key());
-        out.bytes("value", header.value());
-        out.endObject();
     }
 }

@@ -74,7 +74,7 @@ public record RecordLine(OptionalInt partition, NewRecord record) {
                 case "partition" -> partition = OptionalInt.of(in.int32(0, Integer.MAX_VALUE));
                 case "offset" -> in.int64(); // where it was; the log gives it another one
                 case "timestampMs" -> timestampMs = in.timestampMs();
-                case "headers" -> headers = in.list(RecordLine::header);
+                case "headers" -> headers = in.list(() -> header(in));
                 default ->
                         throw unknown(
                                 field,

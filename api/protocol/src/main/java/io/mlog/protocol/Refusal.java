@@ -11,6 +11,7 @@ import java.util.Optional;
  * @param message what happened and what to do
  */
 public record Refusal(ErrorCode code, String message) {
+    @Codec
     static Refusal read(JsonReader in) throws IOException {
         in.object();
         String code = null;
@@ -29,14 +30,11 @@ public record Refusal(ErrorCode code, String message) {
                 known.isPresent() ? message : name + ": " + message);
     }
 
-    /** Leaves the field out when nothing was refused. */
-    static void write(JsonWriter out, Optional<Refusal> refusal) throws IOException {
-        if (refusal.isPresent()) {
-            out.field("error");
-            out.beginObject();
-            out.string("code", refusal.get().code.name());
-            out.string("message", refusal.get().message);
-            out.endObject();
-        }
+    @Codec
+    static void write(JsonWriter out, Refusal refusal) throws IOException {
+        out.beginObject();
+        out.string("code", refusal.code.name());
+        out.string("message", refusal.message);
+        out.endObject();
     }
 }

@@ -1,6 +1,5 @@
 package io.mlog.protocol;
 
-import java.io.IOException;
 import java.util.List;
 
 /** Sets the committed offsets of a group that has no members, in one step. */
@@ -15,7 +14,8 @@ public final class SetOffsets {
      *
      * @param dryRun whether to validate the request without changing any offset
      */
-    public record Request(String group, List<PartitionOffset> offsets, boolean dryRun)
+    public record Request(
+            String group, @Default List<PartitionOffset> offsets, @OmitDefault boolean dryRun)
             implements RpcRequest<Response> {
         public Request {
             offsets = List.copyOf(offsets);
@@ -26,35 +26,8 @@ public final class SetOffsets {
         }
 
         @Override
-        public String type() {
-            return "SetOffsets";
-        }
-
-        @Override
         public Class<Response> responseType() {
             return Response.class;
-        }
-
-        @Override
-        public void writeFields(JsonWriter out) throws IOException {
-            out.string("group", group);
-            out.list("offsets", offsets, PartitionOffset::write);
-            out.flag("dryRun", dryRun);
-        }
-
-        static Request read(JsonReader in) throws IOException {
-            String group = null;
-            List<PartitionOffset> offsets = List.of();
-            boolean dryRun = false;
-            for (String field = in.nextField(); field != null; field = in.nextField()) {
-                switch (field) {
-                    case "group" -> group = in.string();
-                    case "offsets" -> offsets = in.list(PartitionOffset::read);
-                    case "dryRun" -> dryRun = in.bool();
-                    default -> in.skip();
-                }
-            }
-            return new Request(in.required("group", group), offsets, dryRun);
         }
     }
 
@@ -63,30 +36,9 @@ public final class SetOffsets {
      *
      * @param before the group's previously committed offsets for these partitions
      */
-    public record Response(List<PartitionOffset> before) implements RpcResponse {
+    public record Response(@Default List<PartitionOffset> before) implements RpcResponse {
         public Response {
             before = List.copyOf(before);
-        }
-
-        @Override
-        public String type() {
-            return "SetOffsetsResponse";
-        }
-
-        @Override
-        public void writeFields(JsonWriter out) throws IOException {
-            out.list("before", before, PartitionOffset::write);
-        }
-
-        static Response read(JsonReader in) throws IOException {
-            List<PartitionOffset> before = List.of();
-            for (String field = in.nextField(); field != null; field = in.nextField()) {
-                switch (field) {
-                    case "before" -> before = in.list(PartitionOffset::read);
-                    default -> in.skip();
-                }
-            }
-            return new Response(before);
         }
     }
 }
