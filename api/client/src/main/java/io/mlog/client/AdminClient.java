@@ -57,7 +57,6 @@ import java.util.OptionalInt;
 import java.util.OptionalLong;
 import java.util.function.UnaryOperator;
 import java.util.random.RandomGenerator;
-import java.util.stream.Gatherers;
 import java.util.stream.Stream;
 
 /**
@@ -366,8 +365,7 @@ public final class AdminClient implements AutoCloseable {
      */
     public List<PartitionOffset> setOffsets(String group, List<PartitionOffset> offsets) {
         List<PartitionOffset> before = new ArrayList<>();
-        for (List<PartitionOffset> some :
-                offsets.stream().gather(Gatherers.windowFixed(SetOffsets.MAX_OFFSETS)).toList()) {
+        for (List<PartitionOffset> some : Chunks.of(offsets, SetOffsets.MAX_OFFSETS)) {
             before.addAll(
                     caller.await(
                                     caller.coordinator(

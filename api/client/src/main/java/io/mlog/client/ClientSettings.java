@@ -135,7 +135,7 @@ public final class ClientSettings {
      */
     public Optional<String> userWithoutPassword() {
         return find("login")
-                .filter(_ -> SECRETS.stream().noneMatch(values::containsKey))
+                .filter(unused -> SECRETS.stream().noneMatch(values::containsKey))
                 .map(Value::text);
     }
 
@@ -286,7 +286,7 @@ public final class ClientSettings {
         }
         return switch (mechanism.text.toUpperCase(Locale.ROOT)) {
             case "SCRAM-SHA-256" -> Login.scram(user, password);
-            case "SCRAM-SHA-512" -> Login.scram(ScramMechanism.SHA_512, user, _ -> password);
+            case "SCRAM-SHA-512" -> Login.scram(ScramMechanism.SHA_512, user, unused -> password);
             case "PLAIN" -> Login.plain(user, password);
             default ->
                     throw mechanism.refused(

@@ -11,7 +11,6 @@ import io.netty.channel.EventLoop;
 import io.netty.channel.MultiThreadIoEventLoopGroup;
 import io.netty.channel.nio.NioIoHandler;
 import io.netty.util.concurrent.FastThreadLocalThread;
-import java.time.Duration;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Set;
@@ -191,12 +190,13 @@ final class ClusterCaller implements AutoCloseable {
             throw new MlogException(
                     ErrorCode.REQUEST_TIMED_OUT, "interrupted while waiting for a response");
         } catch (ExecutionException e) {
-            switch (MlogException.causeOf(e.getCause() == null ? e : e.getCause())) {
-                case MlogException refusal -> throw refusal;
-                case RuntimeException bug -> throw new IllegalStateException(bug);
-                case Error error -> throw error;
-                case Throwable other -> throw new IllegalStateException(other);
+            Throwable cause = MlogException.causeOf(e.getCause() == null ? e : e.getCause());
+            if (cause instanceof Error error) {
+                throw error;
             }
+            throw cause instanceof MlogException refusal
+                    ? refusal
+                    : new IllegalStateException(cause);
         }
     }
 
@@ -267,7 +267,7 @@ final class ClusterCaller implements AutoCloseable {
 
     private static void join(Thread thread) {
         try {
-            thread.join(Duration.ofSeconds(1));
+            thread.join(1000);
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
         }

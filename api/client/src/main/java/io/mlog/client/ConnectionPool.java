@@ -155,7 +155,7 @@ final class ConnectionPool {
                             ? connection.handshake()
                             : CompletableFuture.completedFuture(true);
             giveOutAfter(
-                    encrypted.thenCompose(_ -> logIn(connection, config.connectTimeout())),
+                    encrypted.thenCompose(unused -> logIn(connection, config.connectTimeout())),
                     connection);
         } else {
             AttemptFailedException failure =
@@ -173,7 +173,7 @@ final class ConnectionPool {
     }
 
     private void giveOutAfter(CompletableFuture<Boolean> prepared, RpcConnection connection) {
-        prepared.whenComplete((_, failure) -> {
+        prepared.whenComplete((unused, failure) -> {
             List<CompletableFuture<RpcConnection>> waiting = takeWaiting(connection.address());
             if (failure == null) {
                 adopt(connection);

@@ -313,30 +313,32 @@ public final class ConsumerClient implements AutoCloseable {
                 }
                 continue;
             }
-            switch (next(untilNanos)) {
-                case null -> {
-                    return List.of();
-                }
-                case ConsumerEvent.Records records -> {
-                    if (isOpen(records.reader())) {
-                        current = records;
-                    }
-                }
-                case ConsumerEvent.PartitionCount(int count) -> add(count);
-                case ConsumerEvent.Trouble(PartitionReader reader, MlogException problem) -> {
-                    if (isOpen(reader)) {
-                        onLoop(reader::resume);
-                        throw problem;
-                    }
-                }
-                case ConsumerEvent.Assignment(List<TopicPartition> partitions) ->
-                        assign(partitions);
-                case ConsumerEvent.MembershipLost() -> lose();
-                case ConsumerEvent.GroupTrouble(MlogException problem) -> throw problem;
-                case ConsumerEvent.Wakeup() -> {
-                    return List.of();
-                }
+            ConsumerEvent event = next(untilNanos);
+            if (event == null || event instanceof ConsumerEvent.Wakeup) {
+                return List.of();
             }
+            handle(event);
+        }
+    }
+
+    private void handle(ConsumerEvent event) {
+        if (event instanceof ConsumerEvent.Records records) {
+            if (isOpen(records.reader())) {
+                current = records;
+            }
+        } else if (event instanceof ConsumerEvent.PartitionCount partitions) {
+            add(partitions.count());
+        } else if (event instanceof ConsumerEvent.Trouble trouble) {
+            if (isOpen(trouble.reader())) {
+                onLoop(trouble.reader()::resume);
+                throw trouble.problem();
+            }
+        } else if (event instanceof ConsumerEvent.Assignment assignment) {
+            assign(assignment.partitions());
+        } else if (event instanceof ConsumerEvent.MembershipLost) {
+            lose();
+        } else {
+            throw ((ConsumerEvent.GroupTrouble) event).problem();
         }
     }
 
@@ -363,7 +365,7 @@ public final class ConsumerClient implements AutoCloseable {
         }
         usedOfCurrent = end;
         if (end < entries.size()) {
-            positions.put(partition, records.getLast().offset() + 1);
+            positions.put(partition, records.get(records.size() - 1).offset() + 1);
         } else {
             positions.put(partition, event.response().nextOffset());
             current = null;

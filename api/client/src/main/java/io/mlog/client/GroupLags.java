@@ -19,7 +19,6 @@ import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.stream.Collectors;
-import java.util.stream.Gatherers;
 import java.util.stream.Stream;
 
 /** Asks coordinators where groups stand, and leaders what waits there. Blocks; one use. */
@@ -42,7 +41,7 @@ final class GroupLags {
                                         group,
                                         new DescribeGroup.Request(group),
                                         caller.requestDeadline()))))
-                .getFirst();
+                .get(0);
     }
 
     /** The furthest behind first; without groups that vanish or move meanwhile. */
@@ -73,8 +72,7 @@ final class GroupLags {
     private List<DescribeGroup.Response> describe(
             DescribeCluster.Node node, List<ListGroups.Group> groups) {
         List<DescribeGroup.Response> found = new ArrayList<>();
-        for (List<ListGroups.Group> some :
-                groups.stream().gather(Gatherers.windowFixed(GROUPS_AT_ONCE)).toList()) {
+        for (List<ListGroups.Group> some : Chunks.of(groups, GROUPS_AT_ONCE)) {
             for (var asked :
                     some.stream()
                             .map(each -> nodes.send(node, new DescribeGroup.Request(each.group())))
@@ -97,11 +95,9 @@ final class GroupLags {
     private List<GroupLag> lags(Collection<DescribeGroup.Response> groups) {
         Map<PartitionOffset, DescribeLag.Lag> known = new HashMap<>();
         for (List<PartitionOffset> some :
-                groups.stream()
-                        .flatMap(GroupLags::offsets)
-                        .distinct()
-                        .gather(Gatherers.windowFixed(DescribeLag.MAX_OFFSETS))
-                        .toList()) {
+                Chunks.of(
+                        groups.stream().flatMap(GroupLags::offsets).distinct().toList(),
+                        DescribeLag.MAX_OFFSETS)) {
             nodes.ask(new DescribeLag.Request(some))
                     .values()
                     .forEach(answer -> answer.lags().forEach(lag -> known.put(lag.at(), lag)));

@@ -45,17 +45,15 @@ final class LoginExchange {
     }
 
     private CompletableFuture<Authenticate.Response> prove(Login.Proof proof) {
-        return switch (proof) {
-            case Login.Proof.Secret secret ->
-                    step(secret.message().get().getBytes(UTF_8))
-                            // RFC 7628, section 3.2.3: the refusal of a token comes after this
-                            // reply.
-                            .thenCompose(answer ->
-                                    answer.complete()
-                                            ? CompletableFuture.completedFuture(answer)
-                                            : step(new byte[] {1}));
-            case Login.Proof.Scram scram -> scram(scram.exchanges().get());
-        };
+        if (proof instanceof Login.Proof.Secret secret) {
+            // RFC 7628, section 3.2.3: the rejection of a token comes after this reply.
+            return step(secret.message().get().getBytes(UTF_8))
+                    .thenCompose(answer ->
+                            answer.complete()
+                                    ? CompletableFuture.completedFuture(answer)
+                                    : step(new byte[] {1}));
+        }
+        return scram(((Login.Proof.Scram) proof).exchanges().get());
     }
 
     private CompletableFuture<Authenticate.Response> scram(ScramClient scram) {

@@ -113,24 +113,28 @@ final class PartitionSender {
         woken.set(false);
         long nowNanos = caller.clock().getAsLong();
         while (true) {
-            switch (queue.next(nowNanos, recordBuffer::take)) {
-                case PartitionSendQueue.Step.Send(OutgoingBatch batch) -> send(batch);
-                case PartitionSendQueue.Step.Fail fail -> carryOut(fail);
-                case PartitionSendQueue.Step.WaitUntil(long nanos) -> {
-                    runIn(nanos - nowNanos);
-                    return;
-                }
-                case PartitionSendQueue.Step.NeedProducer() -> {
-                    needProducer();
-                    return;
-                }
-                case PartitionSendQueue.Step.Idle() -> {
-                    OptionalLong lingerNanos = recordBuffer.untilNext();
-                    if (lingerNanos.isPresent() && queue.hasRoom()) {
-                        runIn(lingerNanos.getAsLong());
-                    }
-                    return;
-                }
+            PartitionSendQueue.Step step = queue.next(nowNanos, recordBuffer::take);
+            if (step instanceof PartitionSendQueue.Step.Send next) {
+                send(next.batch());
+            } else if (step instanceof PartitionSendQueue.Step.Fail fail) {
+                carryOut(fail);
+            } else {
+                pause(step, nowNanos);
+                return;
+            }
+        }
+    }
+
+    /** Arranges the next run after a step that sends nothing. */
+    private void pause(PartitionSendQueue.Step step, long nowNanos) {
+        if (step instanceof PartitionSendQueue.Step.WaitUntil until) {
+            runIn(until.nanos() - nowNanos);
+        } else if (step instanceof PartitionSendQueue.Step.NeedProducer) {
+            needProducer();
+        } else {
+            OptionalLong lingerNanos = recordBuffer.untilNext();
+            if (lingerNanos.isPresent() && queue.hasRoom()) {
+                runIn(lingerNanos.getAsLong());
             }
         }
     }
@@ -186,20 +190,18 @@ final class PartitionSender {
                             if (batch.done().isDone()) {
                                 return;
                             }
-                            switch (reply) {
-                                case FindTopicLeader.Response found -> {
-                                    caller.nodes().leads(partition, found.leaderAddr());
-                                    sendTo(found.leaderAddr(), batch);
-                                }
-                                case ErrorResponse error -> notSent(batch, error);
-                                case null, default -> {
-                                    caller.nodes().failed(address);
-                                    settle(
-                                            isRefusal(failure)
-                                                    ? queue.refused(batch, problem(failure), now())
-                                                    : queue.postponed(
-                                                            batch, problem(failure), false, now()));
-                                }
+                            if (reply instanceof FindTopicLeader.Response found) {
+                                caller.nodes().leads(partition, found.leaderAddr());
+                                sendTo(found.leaderAddr(), batch);
+                            } else if (reply instanceof ErrorResponse error) {
+                                notSent(batch, error);
+                            } else {
+                                caller.nodes().failed(address);
+                                settle(
+                                        isRefusal(failure)
+                                                ? queue.refused(batch, problem(failure), now())
+                                                : queue.postponed(
+                                                        batch, problem(failure), false, now()));
                             }
                         }));
     }
@@ -250,10 +252,12 @@ final class PartitionSender {
         if (batch.done().isDone()) {
             return;
         }
-        switch (reply) {
-            case ProduceBatch.Response stored -> acknowledged(batch, stored.baseOffset());
-            case ErrorResponse error -> refused(address, batch, error);
-            case null, default -> failed(address, batch, failure);
+        if (reply instanceof ProduceBatch.Response stored) {
+            acknowledged(batch, stored.baseOffset());
+        } else if (reply instanceof ErrorResponse error) {
+            refused(address, batch, error);
+        } else {
+            failed(address, batch, failure);
         }
     }
 
@@ -302,12 +306,10 @@ final class PartitionSender {
     }
 
     private void settle(PartitionSendQueue.Step step) {
-        switch (step) {
-            case PartitionSendQueue.Step.Fail fail -> carryOut(fail);
-            case PartitionSendQueue.Step.Idle() -> {}
-            default ->
-                    throw new IllegalStateException(
-                            "unexpected step for a completed batch: " + step);
+        if (step instanceof PartitionSendQueue.Step.Fail fail) {
+            carryOut(fail);
+        } else if (!(step instanceof PartitionSendQueue.Step.Idle)) {
+            throw new IllegalStateException("unexpected step for a completed batch: " + step);
         }
         if (queue.isRecovering() && !troubled) {
             troubled = true;
@@ -342,8 +344,8 @@ final class PartitionSender {
     }
 
     private long attemptMs(OutgoingBatch batch) {
-        return Math.clamp(
-                batch.deadline().remainingMs(), 1, config.connection().requestTimeout().toMillis());
+        long limitMs = config.connection().requestTimeout().toMillis();
+        return Math.max(1, Math.min(batch.deadline().remainingMs(), limitMs));
     }
 
     /** Of TLS, the login or an ACL: another attempt would meet the same. */
@@ -365,17 +367,17 @@ final class PartitionSender {
     }
 
     private static MlogException problem(@Nullable Throwable failure) {
-        return switch (failure == null ? null : MlogException.causeOf(failure)) {
-            case MlogException refusal -> refusal;
-            case null ->
-                    new MlogException(
-                            ErrorCode.UNKNOWN_SERVER_ERROR,
-                            "the broker sent an unexpected type of response");
-            case AttemptFailedException attempt ->
-                    new MlogException(
-                            ErrorCode.REQUEST_TIMED_OUT, String.valueOf(attempt.getMessage()));
-            case Throwable other ->
-                    new MlogException(ErrorCode.UNKNOWN_SERVER_ERROR, String.valueOf(other));
-        };
+        if (failure == null) {
+            return new MlogException(
+                    ErrorCode.UNKNOWN_SERVER_ERROR,
+                    "the broker sent an unexpected type of response");
+        }
+        Throwable cause = MlogException.causeOf(failure);
+        if (cause instanceof MlogException refusal) {
+            return refusal;
+        }
+        return cause instanceof AttemptFailedException
+                ? new MlogException(ErrorCode.REQUEST_TIMED_OUT, String.valueOf(cause.getMessage()))
+                : new MlogException(ErrorCode.UNKNOWN_SERVER_ERROR, String.valueOf(cause));
     }
 }

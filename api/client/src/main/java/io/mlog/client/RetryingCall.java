@@ -66,12 +66,7 @@ final class RetryingCall<R extends RpcResponse> {
         this.caller = caller;
         this.request = request;
         this.route = route;
-        this.partition =
-                switch (route) {
-                    case Route.Any(), Route.Coordinator(_) -> Optional.empty();
-                    case Route.Leader(TopicPartition of) -> Optional.of(of);
-                    case Route.Replica(TopicPartition of) -> Optional.of(of);
-                };
+        this.partition = partitionOf(route);
         this.retryPolicy = retryPolicy;
         this.deadline = deadline;
     }
@@ -106,12 +101,24 @@ final class RetryingCall<R extends RpcResponse> {
     }
 
     private Optional<HostPort> knownAddress() {
-        return switch (route) {
-            case Route.Any() -> Optional.empty();
-            case Route.Leader(TopicPartition of) -> caller.nodes().leader(of);
-            case Route.Replica(TopicPartition of) -> caller.nodes().replica(of);
-            case Route.Coordinator(String group) -> caller.nodes().coordinator(group);
-        };
+        if (route instanceof Route.Leader leader) {
+            return caller.nodes().leader(leader.partition());
+        }
+        if (route instanceof Route.Replica replica) {
+            return caller.nodes().replica(replica.partition());
+        }
+        return route instanceof Route.Coordinator coordinator
+                ? caller.nodes().coordinator(coordinator.group())
+                : Optional.empty();
+    }
+
+    private static Optional<TopicPartition> partitionOf(Route route) {
+        if (route instanceof Route.Leader leader) {
+            return Optional.of(leader.partition());
+        }
+        return route instanceof Route.Replica replica
+                ? Optional.of(replica.partition())
+                : Optional.empty();
     }
 
     private long patienceMs() {
@@ -206,9 +213,9 @@ final class RetryingCall<R extends RpcResponse> {
             leaveReplica();
             followLeader(address, error.leader());
         } else if (error.code() == ErrorCode.NOT_COORDINATOR
-                && route instanceof Route.Coordinator(String group)) {
+                && route instanceof Route.Coordinator coordinator) {
             Optional<HostPort> elsewhere = error.leader().filter(other -> !other.equals(address));
-            caller.nodes().coordinatorRefused(group, address, elsewhere);
+            caller.nodes().coordinatorRefused(coordinator.group(), address, elsewhere);
             follow(elsewhere);
         } else if (error.code() == ErrorCode.NOT_COORDINATOR && route instanceof Route.Any) {
             follow(error.leader().filter(other -> !other.equals(address)));
@@ -231,8 +238,8 @@ final class RetryingCall<R extends RpcResponse> {
     }
 
     private void leaveReplica() {
-        if (route instanceof Route.Replica(TopicPartition of)) {
-            caller.nodes().replicaFailed(of);
+        if (route instanceof Route.Replica replica) {
+            caller.nodes().replicaFailed(replica.partition());
         }
     }
 

@@ -90,8 +90,11 @@ public record SearchProgress(
                 missed.put(each, NO_LEADER);
                 continue;
             }
-            long from = filter.sinceMs().isPresent() ? log.offsets().getFirst() : log.start();
-            long to = filter.beforeMs().isPresent() ? log.offsets().getLast() : log.end();
+            long from = filter.sinceMs().isPresent() ? log.offsets().get(0) : log.start();
+            long to =
+                    filter.beforeMs().isPresent()
+                            ? log.offsets().get(log.offsets().size() - 1)
+                            : log.end();
             spans.add(new Search.Span(each, from, to, OptionalLong.empty()));
             late.add(new Search.Span(each, to, log.end(), OptionalLong.empty()));
         }

@@ -127,28 +127,28 @@ public record SeekPlan(String group, List<Move> moves) {
     private static long target(AdminClient admin, TopicPartition partition, StartAt where) {
         long start = offset(admin, partition, new ListOffsets.At.Earliest()).orElse(0);
         long end = offset(admin, partition, new ListOffsets.At.Latest()).orElse(start);
-        return switch (where) {
-            case StartAt.Beginning() -> start;
-            case StartAt.End() -> end;
-            case StartAt.Time(long ms) ->
-                    offset(admin, partition, new ListOffsets.At.AtOrAfter(ms)).orElse(end);
-            case StartAt.Offset(long offset) -> {
-                long last =
-                        admin.listOffset(partition, new ListOffsets.At.Latest(), true)
-                                .offset()
-                                .orElse(end);
-                if (offset < start || offset > last) {
-                    throw new MlogException(
-                            ErrorCode.OFFSET_OUT_OF_RANGE,
-                            "the valid offsets of %s are %d to %d, so %d is out of range; no offsets were changed"
-                                    .formatted(partition, start, last, offset));
-                }
-                yield offset;
-            }
-            case StartAt.Committed(), StartAt.Last(long _) ->
-                    throw new IllegalArgumentException(
-                            "a group's offsets cannot be reset to " + where);
-        };
+        if (where instanceof StartAt.Beginning) {
+            return start;
+        }
+        if (where instanceof StartAt.End) {
+            return end;
+        }
+        if (where instanceof StartAt.Time time) {
+            return offset(admin, partition, new ListOffsets.At.AtOrAfter(time.timestampMs()))
+                    .orElse(end);
+        }
+        if (!(where instanceof StartAt.Offset wanted)) {
+            throw new IllegalArgumentException("a group's offsets cannot be reset to " + where);
+        }
+        long last =
+                admin.listOffset(partition, new ListOffsets.At.Latest(), true).offset().orElse(end);
+        if (wanted.offset() < start || wanted.offset() > last) {
+            throw new MlogException(
+                    ErrorCode.OFFSET_OUT_OF_RANGE,
+                    "the valid offsets of %s are %d to %d, so %d is out of range; no offsets were changed"
+                            .formatted(partition, start, last, wanted.offset()));
+        }
+        return wanted.offset();
     }
 
     private static OptionalLong offset(

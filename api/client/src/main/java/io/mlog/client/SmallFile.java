@@ -39,14 +39,14 @@ final class SmallFile {
     /** Its first line, which must not be empty, with a warning if other lines have text. */
     static Secret secret(Path file) {
         List<String> lines = text(file).lines().toList();
-        if (lines.isEmpty() || lines.getFirst().isEmpty()) {
+        if (lines.isEmpty() || lines.get(0).isEmpty()) {
             throw new IllegalArgumentException(
                     "the first line of "
                             + file
                             + " is empty: put the password or token on the first line");
         }
         return new Secret(
-                lines.getFirst(),
+                lines.get(0),
                 lines.stream().skip(1).allMatch(String::isBlank)
                         ? Optional.empty()
                         : Optional.of(

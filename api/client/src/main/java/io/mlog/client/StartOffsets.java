@@ -18,16 +18,24 @@ final class StartOffsets {
     }
 
     CompletableFuture<Long> of(TopicPartition partition) {
-        return switch (config.start()) {
-            case StartAt.Committed() -> committed(partition);
-            case StartAt.Beginning() -> beginning(partition);
-            case StartAt.End() -> end(partition);
-            case StartAt.Offset(long offset) -> CompletableFuture.completedFuture(offset);
-            case StartAt.Last(long count) -> last(partition, count);
-            case StartAt.Time(long timestampMs) ->
-                    find(partition, new ListOffsets.At.AtOrAfter(timestampMs))
-                            .thenCompose(found -> found.isPresent() ? done(found) : end(partition));
-        };
+        StartAt start = config.start();
+        if (start instanceof StartAt.Committed) {
+            return committed(partition);
+        }
+        if (start instanceof StartAt.Beginning) {
+            return beginning(partition);
+        }
+        if (start instanceof StartAt.End) {
+            return end(partition);
+        }
+        if (start instanceof StartAt.Offset at) {
+            return CompletableFuture.completedFuture(at.offset());
+        }
+        if (start instanceof StartAt.Last last) {
+            return last(partition, last.count());
+        }
+        return find(partition, new ListOffsets.At.AtOrAfter(((StartAt.Time) start).timestampMs()))
+                .thenCompose(found -> found.isPresent() ? done(found) : end(partition));
     }
 
     /** For a partition added while the topic was being read: none of its records may be missed. */

@@ -27,7 +27,7 @@ final class TlsFailure {
                 Stream.iterate(failure, Objects::nonNull, Throwable::getCause)
                         .limit(MAX_CAUSES)
                         .toList();
-        String reason = String.valueOf(causes.getLast().getMessage());
+        String reason = String.valueOf(causes.get(causes.size() - 1).getMessage());
         return explained(causes, reason)
                 .map(text ->
                         new MlogException(

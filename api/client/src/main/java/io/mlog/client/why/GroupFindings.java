@@ -60,7 +60,7 @@ final class GroupFindings {
         for (GroupOverview.Place place : places) {
             cause(place)
                     .ifPresent(cause ->
-                            byCause.computeIfAbsent(cause, _ -> new ArrayList<>()).add(place));
+                            byCause.computeIfAbsent(cause, unused -> new ArrayList<>()).add(place));
         }
         return byCause.entrySet().stream()
                 .map(each -> finding(each.getKey(), each.getValue()))
@@ -137,7 +137,7 @@ final class GroupFindings {
     private String reason(Cause cause, List<GroupOverview.Place> felt, String silence) {
         String where =
                 felt.size() == 1
-                        ? felt.getFirst().partition().toString()
+                        ? felt.get(0).partition().toString()
                         : Plural.of(felt.size(), "partition");
         String who =
                 Phrases.some(

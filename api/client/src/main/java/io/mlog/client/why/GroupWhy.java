@@ -165,7 +165,7 @@ final class GroupWhy {
         for (GroupOverview.Place place : places) {
             place.member()
                     .ifPresent(member ->
-                            byMember.computeIfAbsent(member.memberId(), _ -> new ArrayList<>())
+                            byMember.computeIfAbsent(member.memberId(), unused -> new ArrayList<>())
                                     .add(place));
         }
         byMember.values().forEach(this::standstill);
@@ -182,7 +182,7 @@ final class GroupWhy {
                         .map(GroupOverview.Place::committedAtMs)
                         .filter(at -> at >= 0)
                         .max(Comparator.naturalOrder());
-        String who = name(read.getFirst().member().orElseThrow());
+        String who = name(read.get(0).member().orElseThrow());
         if (behind > 0 && lastMs.isPresent() && nowMs - lastMs.get() > STANDSTILL_MS) {
             say(
                     "%s has a lag of %s and has not committed for %s, although it is sending heartbeats. It is not polling, is still processing records, or does not commit offsets."

@@ -116,7 +116,7 @@ final class PartitionWhy {
                 .map(nodes::get)
                 .filter(Objects::nonNull)
                 .forEach(this::problems);
-        partition.log().filter(_ -> partition.leaderNodeId().isPresent()).ifPresent(this::log);
+        partition.log().filter(unused -> partition.leaderNodeId().isPresent()).ifPresent(this::log);
         partition
                 .log()
                 .filter(log -> log.online() && log.isHeldBack())
@@ -241,7 +241,7 @@ final class PartitionWhy {
     }
 
     private String only() {
-        return partition.replicas().getFirst();
+        return partition.replicas().get(0);
     }
 
     private String whyMissing(String node) {

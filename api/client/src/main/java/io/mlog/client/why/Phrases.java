@@ -27,9 +27,11 @@ final class Phrases {
     /** Such as {@code a}, {@code a and b}, {@code a, b and c}. */
     static String list(List<String> names) {
         if (names.size() < 2) {
-            return names.isEmpty() ? "none" : names.getFirst();
+            return names.isEmpty() ? "none" : names.get(0);
         }
-        return String.join(", ", names.subList(0, names.size() - 1)) + " and " + names.getLast();
+        return String.join(", ", names.subList(0, names.size() - 1))
+                + " and "
+                + names.get(names.size() - 1);
     }
 
     /** A time of day in UTC, to the second. */

@@ -100,8 +100,7 @@ public final class Why {
         int untold = ailing.size();
         for (List<DescribeTopic.Partition> alike :
                 byCause.values().stream().limit(MAX_PARTITIONS).toList()) {
-            sentences.addAll(
-                    PartitionWhy.sentences(topic, alike.getFirst(), cluster, holding, nowMs));
+            sentences.addAll(PartitionWhy.sentences(topic, alike.get(0), cluster, holding, nowMs));
             List<String> others =
                     alike.stream()
                             .skip(1)
