@@ -1,5 +1,6 @@
 package io.mlog.client;
 
+import io.mlog.fixtures.ManualClock;
 import static io.mlog.client.Await.await;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;

@@ -1,14 +1,32 @@
 package io.mlog.broker;
 
-import io.mlog.broker.compaction.CompactionLimits;
-import io.mlog.broker.compaction.CompactionMetrics;
-import io.mlog.broker.compaction.Compactor;
+import io.mlog.broker.disk.UnpromisedFlushes;
+import io.mlog.broker.config.TopicDefaultConfigs;
+import io.mlog.broker.config.StoredConfigs;
+import io.mlog.broker.disk.DiskHealth;
+import io.mlog.broker.threads.ScheduledTimer;
+import io.mlog.broker.disk.RestingLogs;
+import io.mlog.broker.replica.Replication;
+import io.mlog.broker.disk.RecoveryProgress;
+import io.mlog.broker.disk.LogMetrics;
+import io.mlog.broker.disk.LogMaintenance;
+import io.mlog.broker.groups.GroupLagMetrics;
+import io.mlog.broker.disk.FlushChoice;
+import io.mlog.broker.disk.FileCacheMetrics;
+import io.mlog.broker.disk.DiskPartitionStore;
+import io.mlog.broker.groups.ConsumerGroups;
+import io.mlog.broker.transactions.BrokerTransactions;
+import io.mlog.broker.threads.BrokerThreads;
+import io.mlog.broker.config.BrokerConfigs;
+import io.mlog.partitions.compaction.CompactionLimits;
+import io.mlog.partitions.compaction.CompactionMetrics;
+import io.mlog.partitions.compaction.Compactor;
 import io.mlog.broker.config.BrokerConfig;
 import io.mlog.broker.config.LiveConfig;
 import io.mlog.broker.config.StorageConfig;
 import io.mlog.broker.config.TopicDefaults;
-import io.mlog.broker.flush.FlushMeter;
-import io.mlog.broker.flush.Flusher;
+import io.mlog.partitions.flush.FlushMeter;
+import io.mlog.partitions.flush.Flusher;
 import io.mlog.broker.http.Readiness;
 import io.mlog.broker.life.ClusterServices;
 import io.mlog.broker.life.FencingRecordService;
@@ -16,16 +34,16 @@ import io.mlog.broker.life.LeadersQuorum;
 import io.mlog.broker.life.MetadataPropagation;
 import io.mlog.broker.life.PeerCalls;
 import io.mlog.broker.life.RemoteCommittedOffsets;
-import io.mlog.broker.metrics.Metrics;
+import io.mlog.metrics.Metrics;
 import io.mlog.broker.net.FileDescriptors;
 import io.mlog.broker.net.PeerSecurity;
 import io.mlog.broker.net.Sockets;
-import io.mlog.broker.partition.HostedPartitions;
-import io.mlog.broker.partition.LocalRecords;
-import io.mlog.broker.partition.Partition;
-import io.mlog.broker.partition.PartitionContext;
-import io.mlog.broker.partition.ProducerBudget;
-import io.mlog.broker.partition.ReplicaMetrics;
+import io.mlog.partitions.HostedPartitions;
+import io.mlog.partitions.LocalRecords;
+import io.mlog.partitions.Partition;
+import io.mlog.partitions.PartitionContext;
+import io.mlog.partitions.ProducerBudget;
+import io.mlog.partitions.ReplicaMetrics;
 import io.mlog.broker.security.Security;
 import io.mlog.broker.security.StoredAccess;
 import io.mlog.broker.topics.ClientTopics;
@@ -401,9 +419,9 @@ final class BrokerStart {
         live.listen(now -> compactor.limit(now.storage().compaction().bytesPerSecond()));
         closing.begun(
                 new LogMaintenance(directory, flushes.writes(), hosted, compactor, storage, fatal));
-        StandBack disk =
+        DiskHealth disk =
                 closing.begun(
-                        new StandBack(
+                        new DiskHealth(
                                 directory,
                                 flushes.writes(),
                                 hosted,

@@ -1,5 +1,7 @@
 package io.mlog.broker;
 
+import io.mlog.broker.config.TopicDefaultConfigs;
+import io.mlog.broker.config.BrokerConfigs;
 import io.mlog.broker.config.BrokerConfig;
 import io.mlog.broker.config.LiveConfig;
 import io.mlog.broker.life.ClusterMembers;

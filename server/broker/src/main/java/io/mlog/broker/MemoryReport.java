@@ -1,7 +1,7 @@
 package io.mlog.broker;
 
-import io.mlog.broker.metrics.MetricSource;
-import io.mlog.broker.metrics.Samples;
+import io.mlog.metrics.MetricSource;
+import io.mlog.metrics.Samples;
 import io.mlog.services.Health;
 import io.mlog.services.MemoryBudget;
 import io.mlog.services.MemoryKind;

@@ -1,5 +1,6 @@
 package io.mlog.broker;
 
+import io.mlog.broker.disk.StorageLostException;
 import io.mlog.core.metadata.quorum.QuorumLeadership;
 import io.mlog.core.metadata.quorum.QuorumListener;
 import io.mlog.model.ErrorCode;

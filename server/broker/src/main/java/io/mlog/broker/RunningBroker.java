@@ -2,13 +2,13 @@ package io.mlog.broker;
 
 import io.mlog.broker.config.BrokerConfig;
 import io.mlog.broker.http.HttpSite;
-import io.mlog.broker.metrics.Metrics;
-import io.mlog.broker.metrics.RequestMetrics;
+import io.mlog.metrics.Metrics;
+import io.mlog.metrics.RequestMetrics;
 import io.mlog.broker.net.KafkaService;
-import io.mlog.broker.rpc.JsonRpc;
-import io.mlog.broker.rpc.RemoteOffsets;
-import io.mlog.broker.rpc.RpcLimits;
-import io.mlog.broker.rpc.RpcServices;
+import io.mlog.rpc.JsonRpc;
+import io.mlog.services.RemoteOffsets;
+import io.mlog.rpc.RpcLimits;
+import io.mlog.services.Services;
 import io.mlog.broker.topics.MetadataPlacement;
 import io.mlog.kafka.KafkaApi;
 import io.mlog.kafka.api.KafkaConnection;
@@ -88,7 +88,7 @@ final class RunningBroker implements AutoCloseable {
     JsonRpc json(RequestMetrics requests) {
         RpcLimits defaults = RpcLimits.DEFAULTS;
         return new JsonRpc(
-                new RpcServices(
+                new Services(
                         records,
                         topics,
                         placement,

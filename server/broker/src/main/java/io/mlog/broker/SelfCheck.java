@@ -2,12 +2,12 @@ package io.mlog.broker;
 
 import io.mlog.broker.life.FencingRecordService;
 import io.mlog.broker.life.FencingRecordService.From;
-import io.mlog.broker.metrics.MetricSource;
-import io.mlog.broker.metrics.Samples;
-import io.mlog.broker.partition.HostedPartitions;
-import io.mlog.broker.partition.Partition;
-import io.mlog.broker.partition.UnopenedReplica;
-import io.mlog.broker.topics.FromImage;
+import io.mlog.metrics.MetricSource;
+import io.mlog.metrics.Samples;
+import io.mlog.partitions.HostedPartitions;
+import io.mlog.partitions.Partition;
+import io.mlog.partitions.UnopenedReplica;
+import io.mlog.core.metadata.image.FromImage;
 import io.mlog.core.membership.OtherCluster;
 import io.mlog.core.metadata.image.MetadataImage;
 import io.mlog.core.metadata.image.PartitionImage;

@@ -1,5 +1,6 @@
 package io.mlog.broker;
 
+import io.mlog.broker.disk.StorageLostException;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.mlog.core.metadata.quorum.QuorumLeadership;

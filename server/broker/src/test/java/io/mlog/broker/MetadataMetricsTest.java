@@ -3,7 +3,7 @@ package io.mlog.broker;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.mlog.broker.metrics.Metrics;
+import io.mlog.metrics.Metrics;
 import io.mlog.core.access.AccessImage;
 import io.mlog.core.metadata.image.MetadataImage;
 import io.mlog.core.metadata.image.PartitionImage;

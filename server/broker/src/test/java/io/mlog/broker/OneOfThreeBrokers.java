@@ -1,10 +1,11 @@
 package io.mlog.broker;
 
-import io.mlog.broker.partition.HostedPartitions;
-import io.mlog.broker.partition.ManualTimer;
-import io.mlog.broker.partition.Partition;
-import io.mlog.broker.partition.PartitionContext;
-import io.mlog.broker.partition.ProducerBudget;
+import io.mlog.broker.disk.DiskPartitionStore;
+import io.mlog.partitions.HostedPartitions;
+import io.mlog.fixtures.ManualTimer;
+import io.mlog.partitions.Partition;
+import io.mlog.partitions.PartitionContext;
+import io.mlog.partitions.ProducerBudget;
 import io.mlog.broker.topics.InMemoryMetadataLog;
 import io.mlog.broker.topics.LogReports;
 import io.mlog.broker.topics.Reconciler;

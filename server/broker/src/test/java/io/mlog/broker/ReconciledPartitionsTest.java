@@ -2,7 +2,7 @@ package io.mlog.broker;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.mlog.broker.partition.Partition;
+import io.mlog.partitions.Partition;
 import io.mlog.core.metadata.command.MetadataCommand;
 import io.mlog.core.replication.IsrMember;
 import io.mlog.core.replication.IsrProposal;

@@ -1,9 +1,11 @@
 package io.mlog.broker;
 
+import io.mlog.broker.disk.UnpromisedFlushes;
+import io.mlog.broker.disk.RestingLogs;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.mlog.broker.flush.FlushTarget;
-import io.mlog.broker.partition.Partition;
+import io.mlog.partitions.flush.FlushTarget;
+import io.mlog.partitions.Partition;
 import io.mlog.model.TopicId;
 import io.mlog.storage.segment.LogConfig;
 import java.util.ArrayList;

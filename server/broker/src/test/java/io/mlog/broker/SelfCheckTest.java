@@ -5,11 +5,11 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.mlog.broker.life.FencingRecordService;
 import io.mlog.broker.life.FencingRecordService.From;
-import io.mlog.broker.metrics.Metrics;
-import io.mlog.broker.partition.HostedPartitions;
-import io.mlog.broker.partition.LocalRecords;
-import io.mlog.broker.partition.ManualTimer;
-import io.mlog.broker.partition.UnopenedReplica;
+import io.mlog.metrics.Metrics;
+import io.mlog.partitions.HostedPartitions;
+import io.mlog.partitions.LocalRecords;
+import io.mlog.fixtures.ManualTimer;
+import io.mlog.partitions.UnopenedReplica;
 import io.mlog.core.access.AccessImage;
 import io.mlog.core.metadata.image.MetadataImage;
 import io.mlog.core.metadata.image.PartitionImage;

@@ -1,5 +1,6 @@
 package io.mlog.groups;
 
+import io.mlog.services.CoordinatorLog;
 import java.util.Optional;
 
 /** The partitions of {@code __consumer_offsets} that this broker hosts. Any thread. */

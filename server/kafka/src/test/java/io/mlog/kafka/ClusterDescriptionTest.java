@@ -1,5 +1,6 @@
 package io.mlog.kafka;
 
+import io.mlog.fixtures.FakeBroker;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.mlog.kafka.api.TopicIds;

@@ -1,5 +1,6 @@
 package io.mlog.kafka;
 
+import io.mlog.fixtures.FakeSecurity;
 import io.mlog.kafka.api.KafkaConnection;
 import io.mlog.model.HostPort;
 import io.mlog.services.Login;

@@ -1,5 +1,7 @@
 package io.mlog.kafka;
 
+import io.mlog.fixtures.FakeSecurity;
+import io.mlog.fixtures.FakeBroker;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.sun.management.ThreadMXBean;

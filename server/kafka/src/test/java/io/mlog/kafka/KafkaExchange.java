@@ -1,5 +1,14 @@
 package io.mlog.kafka;
 
+import io.mlog.fixtures.FakeTransactions;
+import io.mlog.fixtures.FakeTopics;
+import io.mlog.fixtures.FakeSecurity;
+import io.mlog.fixtures.FakeReplicas;
+import io.mlog.fixtures.FakeRecords;
+import io.mlog.fixtures.FakePlacement;
+import io.mlog.fixtures.FakeGroups;
+import io.mlog.fixtures.FakeConfigs;
+import io.mlog.fixtures.FakeBroker;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.mlog.kafka.api.KafkaLimits;

@@ -1,5 +1,6 @@
 package io.mlog.kafka;
 
+import io.mlog.fixtures.FakeBroker;
 import static java.nio.charset.StandardCharsets.US_ASCII;
 import static org.assertj.core.api.Assertions.assertThat;
 

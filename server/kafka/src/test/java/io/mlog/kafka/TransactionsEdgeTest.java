@@ -1,5 +1,6 @@
 package io.mlog.kafka;
 
+import io.mlog.fixtures.FakeRecords;
 import static io.mlog.kafka.TransactionRequests.PRODUCER;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;

@@ -1,15 +1,15 @@
 package io.mlog.simulation;
 
-import io.mlog.broker.DiskPartitionStore;
+import io.mlog.broker.disk.DiskPartitionStore;
 import io.mlog.broker.life.BrokerSession;
 import io.mlog.broker.life.Controller;
 import io.mlog.broker.life.FencingRecordService;
-import io.mlog.broker.partition.HostedPartitions;
-import io.mlog.broker.partition.LocalRecords;
-import io.mlog.broker.partition.Partition;
-import io.mlog.broker.partition.PartitionContext;
-import io.mlog.broker.partition.ProducerBudget;
-import io.mlog.broker.partition.ReplicaSessions;
+import io.mlog.partitions.HostedPartitions;
+import io.mlog.partitions.LocalRecords;
+import io.mlog.partitions.Partition;
+import io.mlog.partitions.PartitionContext;
+import io.mlog.partitions.ProducerBudget;
+import io.mlog.partitions.ReplicaSessions;
 import io.mlog.broker.replica.FetcherLimits;
 import io.mlog.broker.replica.FollowerContext;
 import io.mlog.broker.replica.ReplicaFetchers;

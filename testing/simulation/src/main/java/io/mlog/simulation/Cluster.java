@@ -1,6 +1,6 @@
 package io.mlog.simulation;
 
-import io.mlog.broker.partition.Partition;
+import io.mlog.partitions.Partition;
 import io.mlog.core.metadata.command.CommandResult;
 import io.mlog.core.metadata.command.MetadataCommand;
 import io.mlog.core.metadata.image.PartitionImage;

@@ -1,6 +1,6 @@
 package io.mlog.simulation;
 
-import io.mlog.broker.partition.Timer;
+import io.mlog.services.Timer;
 import java.util.ArrayDeque;
 import java.util.Optional;
 

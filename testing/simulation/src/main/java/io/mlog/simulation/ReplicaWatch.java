@@ -1,7 +1,7 @@
 package io.mlog.simulation;
 
-import io.mlog.broker.partition.LeaderStatus;
-import io.mlog.broker.partition.Partition;
+import io.mlog.partitions.LeaderStatus;
+import io.mlog.partitions.Partition;
 import io.mlog.records.RecordsSlice;
 import io.mlog.storage.log.PartitionLog;
 import java.io.IOException;

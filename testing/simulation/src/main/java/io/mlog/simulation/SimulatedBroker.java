@@ -1,6 +1,6 @@
 package io.mlog.simulation;
 
-import io.mlog.broker.partition.Partition;
+import io.mlog.partitions.Partition;
 import io.mlog.model.HostPort;
 import io.mlog.storage.memory.MemoryFileStore.Crash;
 import java.io.IOException;

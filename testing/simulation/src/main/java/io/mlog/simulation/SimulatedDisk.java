@@ -1,7 +1,7 @@
 package io.mlog.simulation;
 
-import io.mlog.broker.flush.FlushTarget;
-import io.mlog.broker.flush.Flusher;
+import io.mlog.partitions.flush.FlushTarget;
+import io.mlog.partitions.flush.Flusher;
 import io.mlog.records.BatchHeader;
 import io.mlog.storage.file.FileStore;
 import io.mlog.storage.file.StoreFile;

@@ -1,7 +1,7 @@
 package io.mlog.simulation;
 
-import io.mlog.broker.partition.LeaderStatus;
-import io.mlog.broker.partition.Partition;
+import io.mlog.partitions.LeaderStatus;
+import io.mlog.partitions.Partition;
 import io.mlog.core.metadata.command.CommandResult;
 import io.mlog.core.metadata.command.MetadataCommand;
 import io.mlog.core.metadata.image.MetadataImage;

@@ -1,7 +1,7 @@
 package io.mlog.simulation;
 
-import io.mlog.broker.partition.Partition;
-import io.mlog.broker.partition.PartitionWriter;
+import io.mlog.partitions.Partition;
+import io.mlog.partitions.PartitionWriter;
 import io.mlog.broker.transactions.TransactionCoordinator;
 import io.mlog.core.metadata.image.MetadataImage;
 import io.mlog.core.transaction.Transaction;

@@ -1,5 +1,6 @@
 package io.mlog.broker.config;
 
+import io.mlog.services.text.ClosestName;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;

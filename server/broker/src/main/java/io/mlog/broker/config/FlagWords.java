@@ -1,5 +1,6 @@
 package io.mlog.broker.config;
 
+import io.mlog.services.text.ClosestName;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;

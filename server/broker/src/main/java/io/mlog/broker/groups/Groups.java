@@ -1,6 +1,6 @@
 package io.mlog.broker.groups;
 
-import io.mlog.broker.partition.Timer;
+import io.mlog.services.Timer;
 import io.mlog.broker.topics.InternalTopicCreation;
 import io.mlog.core.metadata.image.PartitionImage;
 import io.mlog.core.metadata.image.TopicImage;

@@ -1,8 +1,8 @@
 package io.mlog.broker.groups;
 
-import io.mlog.broker.partition.HostedPartitions;
-import io.mlog.broker.partition.Partition;
-import io.mlog.groups.CoordinatorLog;
+import io.mlog.partitions.HostedPartitions;
+import io.mlog.partitions.Partition;
+import io.mlog.services.CoordinatorLog;
 import io.mlog.groups.CoordinatorLogs;
 import io.mlog.model.InternalTopics;
 import io.mlog.model.TopicPartition;

@@ -3,7 +3,7 @@ package io.mlog.broker.groups;
 import io.mlog.core.metadata.image.ConfigOwner;
 import io.mlog.core.metadata.image.MetadataImage;
 import io.mlog.core.metadata.image.TopicImage;
-import io.mlog.groups.CoordinatorLog;
+import io.mlog.services.CoordinatorLog;
 import io.mlog.groups.CoordinatorLogs;
 import io.mlog.groups.GroupCoordination;
 import io.mlog.groups.GroupUsage;

@@ -1,6 +1,6 @@
 package io.mlog.broker.groups;
 
-import io.mlog.broker.partition.Timer;
+import io.mlog.services.Timer;
 import io.mlog.services.TopicService;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Supplier;

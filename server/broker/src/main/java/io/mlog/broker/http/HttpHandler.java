@@ -1,7 +1,7 @@
 package io.mlog.broker.http;
 
-import io.mlog.broker.metrics.RequestMetrics;
-import io.mlog.broker.metrics.RequestStats;
+import io.mlog.metrics.RequestMetrics;
+import io.mlog.metrics.RequestStats;
 import io.mlog.broker.net.Peers;
 import io.mlog.model.MlogException;
 import io.netty.buffer.ByteBufUtil;

@@ -1,7 +1,7 @@
 package io.mlog.broker.life;
 
 import io.mlog.broker.life.FencingRecordService.From;
-import io.mlog.broker.partition.Timer;
+import io.mlog.services.Timer;
 import io.mlog.core.metadata.command.CommandResult;
 import io.mlog.core.metadata.command.MetadataCommand;
 import io.mlog.core.metadata.command.MetadataLog;

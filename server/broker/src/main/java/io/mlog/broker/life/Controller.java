@@ -1,6 +1,6 @@
 package io.mlog.broker.life;
 
-import io.mlog.broker.partition.Timer;
+import io.mlog.services.Timer;
 import io.mlog.core.controller.BrokerWatch;
 import io.mlog.core.controller.WatchStep;
 import io.mlog.core.controller.WatchTimes;

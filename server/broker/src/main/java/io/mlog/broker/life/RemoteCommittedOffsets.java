@@ -1,6 +1,6 @@
 package io.mlog.broker.life;
 
-import io.mlog.broker.rpc.RemoteOffsets;
+import io.mlog.services.RemoteOffsets;
 import io.mlog.core.metadata.command.MetadataLog;
 import io.mlog.core.metadata.image.BrokerImage;
 import io.mlog.model.ErrorCode;

@@ -1,6 +1,6 @@
 package io.mlog.broker.life;
 
-import io.mlog.broker.topics.FromImage;
+import io.mlog.core.metadata.image.FromImage;
 import io.mlog.core.controller.ElectionWait;
 import io.mlog.core.controller.MissingCopies;
 import io.mlog.core.metadata.command.CommandResult;

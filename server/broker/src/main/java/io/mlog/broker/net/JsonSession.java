@@ -1,5 +1,6 @@
 package io.mlog.broker.net;
 
+import io.mlog.rpc.JsonExchange;
 import io.mlog.model.ErrorCode;
 import io.mlog.model.HostPort;
 import io.mlog.model.MlogException;

@@ -1,7 +1,8 @@
 package io.mlog.broker.net;
 
-import io.mlog.broker.metrics.Metrics;
-import io.mlog.broker.metrics.RequestMetrics;
+import io.mlog.rpc.JsonService;
+import io.mlog.metrics.Metrics;
+import io.mlog.metrics.RequestMetrics;
 import io.mlog.broker.security.Security;
 import io.mlog.services.MemoryBudget;
 import java.util.Optional;

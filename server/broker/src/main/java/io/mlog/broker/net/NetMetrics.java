@@ -2,8 +2,8 @@ package io.mlog.broker.net;
 
 import static java.util.Objects.requireNonNull;
 
-import io.mlog.broker.metrics.MetricSource;
-import io.mlog.broker.metrics.Samples;
+import io.mlog.metrics.MetricSource;
+import io.mlog.metrics.Samples;
 import java.util.EnumMap;
 import java.util.Map;
 import java.util.concurrent.atomic.LongAdder;

@@ -1,7 +1,7 @@
 package io.mlog.broker.net;
 
-import io.mlog.broker.metrics.MetricSource;
-import io.mlog.broker.metrics.Samples;
+import io.mlog.metrics.MetricSource;
+import io.mlog.metrics.Samples;
 import io.mlog.model.HostPort;
 import io.netty.bootstrap.Bootstrap;
 import io.netty.channel.ChannelOption;

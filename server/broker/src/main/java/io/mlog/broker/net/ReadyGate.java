@@ -1,5 +1,6 @@
 package io.mlog.broker.net;
 
+import io.mlog.rpc.JsonService;
 import java.util.Optional;
 
 /**

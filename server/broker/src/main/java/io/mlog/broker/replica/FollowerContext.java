@@ -1,6 +1,6 @@
 package io.mlog.broker.replica;
 
-import io.mlog.broker.partition.Timer;
+import io.mlog.services.Timer;
 import io.mlog.services.ReplicaIdentity;
 import java.util.function.Consumer;
 import java.util.random.RandomGenerator;

@@ -1,7 +1,7 @@
 package io.mlog.broker.replica;
 
-import io.mlog.broker.partition.FetchPosition;
-import io.mlog.broker.partition.FetchTarget;
+import io.mlog.partitions.FetchPosition;
+import io.mlog.partitions.FetchTarget;
 import io.mlog.model.TopicIdPartition;
 import org.jspecify.annotations.Nullable;
 

@@ -1,9 +1,9 @@
 package io.mlog.broker.replica;
 
-import io.mlog.broker.partition.FetchPosition;
-import io.mlog.broker.partition.FetchTarget;
-import io.mlog.broker.partition.FollowerListener;
-import io.mlog.broker.partition.ReplicaData;
+import io.mlog.partitions.FetchPosition;
+import io.mlog.partitions.FetchTarget;
+import io.mlog.partitions.FollowerListener;
+import io.mlog.partitions.ReplicaData;
 import io.mlog.model.ErrorCode;
 import io.mlog.services.LeaderAnswer;
 import io.mlog.services.ReplicaFetchCommand;

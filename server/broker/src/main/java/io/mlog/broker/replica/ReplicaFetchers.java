@@ -1,8 +1,8 @@
 package io.mlog.broker.replica;
 
-import io.mlog.broker.partition.FetchPosition;
-import io.mlog.broker.partition.FetchTarget;
-import io.mlog.broker.partition.FollowerListener;
+import io.mlog.partitions.FetchPosition;
+import io.mlog.partitions.FetchTarget;
+import io.mlog.partitions.FollowerListener;
 import io.mlog.core.metadata.image.MetadataImage;
 import io.mlog.core.metadata.image.PartitionImage;
 import io.mlog.core.metadata.image.TopicImage;

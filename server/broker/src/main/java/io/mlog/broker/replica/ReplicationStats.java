@@ -1,7 +1,7 @@
 package io.mlog.broker.replica;
 
-import io.mlog.broker.metrics.MetricSource;
-import io.mlog.broker.metrics.Samples;
+import io.mlog.metrics.MetricSource;
+import io.mlog.metrics.Samples;
 import io.mlog.model.ErrorCode;
 import java.util.Locale;
 import java.util.Map;

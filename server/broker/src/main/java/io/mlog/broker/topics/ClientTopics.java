@@ -1,5 +1,6 @@
 package io.mlog.broker.topics;
 
+import io.mlog.services.ConfigNames;
 import io.mlog.core.metadata.image.MetadataImage;
 import io.mlog.core.metadata.image.TopicConfigs;
 import io.mlog.core.metadata.image.TopicImage;

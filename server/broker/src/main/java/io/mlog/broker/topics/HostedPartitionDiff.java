@@ -1,8 +1,8 @@
 package io.mlog.broker.topics;
 
-import io.mlog.broker.partition.HostedPartitions;
-import io.mlog.broker.partition.Partition;
-import io.mlog.broker.partition.UnopenedReplica;
+import io.mlog.partitions.HostedPartitions;
+import io.mlog.partitions.Partition;
+import io.mlog.partitions.UnopenedReplica;
 import io.mlog.core.metadata.image.ImageDelta;
 import io.mlog.core.metadata.image.MetadataImage;
 import io.mlog.core.metadata.image.PartitionImage;

@@ -1,7 +1,7 @@
 package io.mlog.broker.topics;
 
-import io.mlog.broker.partition.IsrProposals;
-import io.mlog.broker.partition.Timer;
+import io.mlog.partitions.IsrProposals;
+import io.mlog.services.Timer;
 import io.mlog.core.metadata.command.CommandResult;
 import io.mlog.core.metadata.command.CommandResult.PartitionResult;
 import io.mlog.core.metadata.command.MetadataCommand.ChangePartitions;

@@ -1,8 +1,8 @@
 package io.mlog.broker.topics;
 
-import io.mlog.broker.partition.HostedPartitions;
-import io.mlog.broker.partition.Partition;
-import io.mlog.broker.partition.Timer;
+import io.mlog.partitions.HostedPartitions;
+import io.mlog.partitions.Partition;
+import io.mlog.services.Timer;
 import io.mlog.core.metadata.command.CommandResult;
 import io.mlog.core.metadata.command.MetadataCommand.LogReport;
 import io.mlog.core.metadata.command.MetadataCommand.ReportLogs;

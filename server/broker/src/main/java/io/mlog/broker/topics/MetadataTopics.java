@@ -1,7 +1,7 @@
 package io.mlog.broker.topics;
 
-import io.mlog.broker.partition.HostedPartitions;
-import io.mlog.broker.partition.UnopenedReplica;
+import io.mlog.partitions.HostedPartitions;
+import io.mlog.partitions.UnopenedReplica;
 import io.mlog.core.metadata.MetadataMachine;
 import io.mlog.core.metadata.command.CommandResult;
 import io.mlog.core.metadata.command.MetadataCommand;

@@ -1,5 +1,6 @@
 package io.mlog.broker.topics;
 
+import io.mlog.core.metadata.image.FromImage;
 import io.mlog.core.metadata.image.MetadataImage;
 import io.mlog.services.MemoryBudget;
 import io.mlog.services.MemoryKind;

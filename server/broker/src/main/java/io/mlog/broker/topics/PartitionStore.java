@@ -1,6 +1,6 @@
 package io.mlog.broker.topics;
 
-import io.mlog.broker.partition.Partition;
+import io.mlog.partitions.Partition;
 import io.mlog.core.metadata.image.MetadataImage;
 import io.mlog.core.metadata.image.TopicImage;
 import io.mlog.core.metadata.image.TopicSettings;

@@ -1,6 +1,6 @@
 package io.mlog.broker.topics;
 
-import io.mlog.broker.partition.HostedPartitions;
+import io.mlog.partitions.HostedPartitions;
 import io.mlog.core.metadata.image.MetadataImage;
 import io.mlog.core.replication.IsrMember;
 import io.mlog.model.ErrorCode;

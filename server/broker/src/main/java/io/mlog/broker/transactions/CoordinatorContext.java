@@ -1,6 +1,6 @@
 package io.mlog.broker.transactions;
 
-import io.mlog.broker.partition.Timer;
+import io.mlog.services.Timer;
 import io.mlog.core.transaction.TransactionLimits;
 import io.mlog.services.MemoryBudget;
 import io.mlog.services.ProducerIdentity;

@@ -1,6 +1,6 @@
 package io.mlog.broker.transactions;
 
-import io.mlog.broker.partition.Enlister;
+import io.mlog.partitions.Enlister;
 import io.mlog.core.metadata.image.BrokerImage;
 import io.mlog.core.metadata.image.MetadataImage;
 import io.mlog.model.ErrorCode;

@@ -1,7 +1,7 @@
 package io.mlog.broker.transactions;
 
-import io.mlog.broker.partition.HostedPartitions;
-import io.mlog.broker.partition.Partition;
+import io.mlog.partitions.HostedPartitions;
+import io.mlog.partitions.Partition;
 import io.mlog.model.ErrorCode;
 import io.mlog.model.InternalTopics;
 import io.mlog.model.MlogException;

@@ -1,6 +1,6 @@
 package io.mlog.broker.transactions;
 
-import io.mlog.broker.partition.Timer;
+import io.mlog.services.Timer;
 import io.mlog.core.transaction.Step;
 import io.mlog.model.ErrorCode;
 import io.mlog.model.MlogException;

@@ -4,7 +4,7 @@ import io.mlog.core.transaction.Step;
 import io.mlog.core.transaction.Transaction;
 import io.mlog.core.transaction.TransactionMachine;
 import io.mlog.core.transaction.TransactionRecords;
-import io.mlog.groups.CoordinatorLog;
+import io.mlog.services.CoordinatorLog;
 import io.mlog.records.BatchHeader;
 import io.mlog.records.Codec;
 import io.mlog.records.LogRecord;

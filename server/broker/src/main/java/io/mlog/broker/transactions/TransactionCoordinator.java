@@ -1,9 +1,9 @@
 package io.mlog.broker.transactions;
 
-import io.mlog.broker.metrics.MetricSource;
-import io.mlog.broker.partition.HostedPartitions;
-import io.mlog.broker.partition.Partition;
-import io.mlog.broker.partition.PartitionWriter;
+import io.mlog.metrics.MetricSource;
+import io.mlog.partitions.HostedPartitions;
+import io.mlog.partitions.Partition;
+import io.mlog.partitions.PartitionWriter;
 import io.mlog.core.metadata.image.MetadataImage;
 import io.mlog.core.metadata.image.PartitionImage;
 import io.mlog.core.transaction.Transaction;

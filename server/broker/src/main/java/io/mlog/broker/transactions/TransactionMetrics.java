@@ -1,7 +1,7 @@
 package io.mlog.broker.transactions;
 
-import io.mlog.broker.metrics.MetricSource;
-import io.mlog.broker.metrics.Samples;
+import io.mlog.metrics.MetricSource;
+import io.mlog.metrics.Samples;
 import io.mlog.core.transaction.Transaction;
 import io.mlog.core.transaction.TransactionState;
 import java.util.List;

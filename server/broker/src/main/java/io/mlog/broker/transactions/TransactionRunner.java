@@ -1,6 +1,6 @@
 package io.mlog.broker.transactions;
 
-import io.mlog.broker.partition.Timer;
+import io.mlog.services.Timer;
 import io.mlog.broker.transactions.OpenRequests.Request;
 import io.mlog.core.metadata.image.MetadataImage;
 import io.mlog.core.transaction.Step;

@@ -1,7 +1,7 @@
 package io.mlog.broker.groups;
 
-import io.mlog.groups.CoordinatorLog;
-import io.mlog.groups.CoordinatorLog.Registration;
+import io.mlog.services.CoordinatorLog;
+import io.mlog.services.CoordinatorLog.Registration;
 import io.mlog.groups.CoordinatorLogs;
 import io.mlog.services.ProduceCommand;
 import java.nio.ByteBuffer;

@@ -2,7 +2,7 @@ package io.mlog.broker.groups;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.mlog.broker.partition.ManualTimer;
+import io.mlog.fixtures.ManualTimer;
 import io.mlog.groups.OffsetsTopic;
 import io.mlog.model.ErrorCode;
 import io.mlog.model.InternalTopics;

@@ -3,8 +3,8 @@ package io.mlog.broker.http;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.mlog.broker.config.BrokerConfig;
-import io.mlog.broker.metrics.Metrics;
-import io.mlog.broker.metrics.RequestMetrics;
+import io.mlog.metrics.Metrics;
+import io.mlog.metrics.RequestMetrics;
 import io.mlog.broker.net.ConnectionLimits;
 import io.mlog.broker.net.Leaks;
 import io.mlog.broker.net.ListenAddress;

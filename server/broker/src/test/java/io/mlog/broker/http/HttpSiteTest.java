@@ -4,8 +4,8 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.mlog.broker.config.BrokerConfig;
-import io.mlog.broker.metrics.Metrics;
-import io.mlog.broker.metrics.RequestMetrics;
+import io.mlog.metrics.Metrics;
+import io.mlog.metrics.RequestMetrics;
 import io.mlog.broker.rpc.FakeBroker;
 import io.mlog.broker.security.Peer;
 import io.mlog.broker.security.Security;

@@ -2,9 +2,9 @@ package io.mlog.broker.life;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.mlog.broker.partition.HostedPartitions;
-import io.mlog.broker.partition.LocalRecords;
-import io.mlog.broker.partition.ManualTimer;
+import io.mlog.partitions.HostedPartitions;
+import io.mlog.partitions.LocalRecords;
+import io.mlog.fixtures.ManualTimer;
 import io.mlog.broker.topics.InMemoryMetadataLog;
 import io.mlog.core.metadata.command.CommandResult;
 import io.mlog.core.metadata.command.MetadataCommand;

@@ -1,5 +1,6 @@
 package io.mlog.broker.net;
 
+import io.mlog.rpc.JsonExchange;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static java.util.Objects.requireNonNull;
 

@@ -2,8 +2,8 @@ package io.mlog.broker.replica;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.mlog.broker.partition.FetchTarget;
-import io.mlog.broker.partition.ManualTimer;
+import io.mlog.partitions.FetchTarget;
+import io.mlog.fixtures.ManualTimer;
 import io.mlog.model.HostPort;
 import io.mlog.services.ReplicaIdentity;
 import java.util.ArrayList;

@@ -1,6 +1,6 @@
 package io.mlog.broker.replica;
 
-import io.mlog.broker.partition.Timer;
+import io.mlog.services.Timer;
 import java.util.List;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.ScheduledFuture;

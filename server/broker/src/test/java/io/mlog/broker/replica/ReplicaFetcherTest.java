@@ -2,7 +2,7 @@ package io.mlog.broker.replica;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.mlog.broker.partition.FetchPosition;
+import io.mlog.partitions.FetchPosition;
 import io.mlog.model.ErrorCode;
 import io.mlog.services.LeaderAnswer;
 import io.mlog.services.ReplicaFetchCommand;

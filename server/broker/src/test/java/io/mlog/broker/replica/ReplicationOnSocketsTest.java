@@ -3,11 +3,11 @@ package io.mlog.broker.replica;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.mlog.broker.metrics.Metrics;
+import io.mlog.metrics.Metrics;
 import io.mlog.broker.net.Eventually;
 import io.mlog.broker.net.Leaks;
-import io.mlog.broker.partition.Partition;
-import io.mlog.broker.partition.ReplicaMetrics;
+import io.mlog.partitions.Partition;
+import io.mlog.partitions.ReplicaMetrics;
 import io.mlog.core.metadata.image.PartitionImage;
 import io.mlog.core.replication.HighWatermark.Durability;
 import io.mlog.model.Acks;

@@ -4,8 +4,8 @@ import static java.util.Objects.requireNonNull;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.mlog.broker.net.Eventually;
-import io.mlog.broker.partition.ManualTimer;
-import io.mlog.broker.partition.Partition;
+import io.mlog.fixtures.ManualTimer;
+import io.mlog.partitions.Partition;
 import io.mlog.core.access.AccessImage;
 import io.mlog.core.metadata.image.BrokerImage;
 import io.mlog.core.metadata.image.MetadataImage;

@@ -1,6 +1,7 @@
 package io.mlog.broker.rpc;
 
-import io.mlog.broker.Unused;
+import io.mlog.services.Services;
+import io.mlog.fixtures.Unused;
 import io.mlog.core.access.AccessImage;
 import io.mlog.core.metadata.MetadataMachine;
 import io.mlog.core.metadata.ReplicaMoves;
@@ -99,8 +100,8 @@ public final class FakeBroker
         topics.put(ELSEWHERE, topic(ELSEWHERE, 1, 2, Map.of()));
     }
 
-    RpcServices services() {
-        return new RpcServices(
+    Services services() {
+        return new Services(
                 this,
                 this,
                 this,

@@ -1,5 +1,6 @@
 package io.mlog.broker.rpc;
 
+import io.mlog.services.RemoteOffsets;
 import io.mlog.model.ErrorCode;
 import io.mlog.model.MlogException;
 import io.mlog.model.TopicPartition;

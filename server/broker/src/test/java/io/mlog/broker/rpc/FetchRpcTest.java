@@ -1,5 +1,6 @@
 package io.mlog.broker.rpc;
 
+import io.mlog.inspection.BatchIterator;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.mlog.broker.net.Eventually;

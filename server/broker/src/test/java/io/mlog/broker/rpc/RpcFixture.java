@@ -1,11 +1,14 @@
 package io.mlog.broker.rpc;
 
+import io.mlog.rpc.RpcLimits;
+import io.mlog.rpc.NotReadyRpc;
+import io.mlog.rpc.JsonRpc;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.mlog.broker.config.BrokerConfig;
-import io.mlog.broker.metrics.Metrics;
-import io.mlog.broker.metrics.RequestMetrics;
+import io.mlog.metrics.Metrics;
+import io.mlog.metrics.RequestMetrics;
 import io.mlog.broker.net.ConnectionLimits;
 import io.mlog.broker.net.ListenAddress;
 import io.mlog.broker.net.Listener;

@@ -1,5 +1,6 @@
 package io.mlog.broker.rpc;
 
+import io.mlog.rpc.TransactionHandler;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.mlog.core.transaction.Transaction;

@@ -1,5 +1,6 @@
 package io.mlog.broker.security;
 
+import io.mlog.fixtures.LogLines;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 

@@ -2,14 +2,14 @@ package io.mlog.broker.security;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.mlog.broker.Unused;
+import io.mlog.fixtures.Unused;
 import io.mlog.broker.config.BrokerConfig;
-import io.mlog.broker.metrics.Metrics;
-import io.mlog.broker.metrics.RequestMetrics;
+import io.mlog.metrics.Metrics;
+import io.mlog.metrics.RequestMetrics;
 import io.mlog.broker.net.Certificates;
 import io.mlog.broker.net.ConnectionLimits;
 import io.mlog.broker.net.HttpProtocol;
-import io.mlog.broker.net.JsonService;
+import io.mlog.rpc.JsonService;
 import io.mlog.broker.net.ListenAddress;
 import io.mlog.broker.net.Listener;
 import io.mlog.broker.net.ListenerServices;

@@ -2,7 +2,7 @@ package io.mlog.broker.topics;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.mlog.broker.partition.ManualTimer;
+import io.mlog.fixtures.ManualTimer;
 import io.mlog.core.metadata.command.CommandResult;
 import io.mlog.core.metadata.command.MetadataCommand;
 import io.mlog.core.metadata.command.MetadataCommand.ChangePartitions;

@@ -2,9 +2,9 @@ package io.mlog.broker.topics;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.mlog.broker.partition.HostedPartitions;
-import io.mlog.broker.partition.ManualTimer;
-import io.mlog.broker.partition.Partition;
+import io.mlog.partitions.HostedPartitions;
+import io.mlog.fixtures.ManualTimer;
+import io.mlog.partitions.Partition;
 import io.mlog.core.metadata.command.MetadataCommand;
 import io.mlog.core.metadata.image.MetadataImage;
 import io.mlog.core.metadata.image.TopicImage;

@@ -1,11 +1,11 @@
 package io.mlog.broker.transactions;
 
-import io.mlog.broker.partition.HostedPartitions;
-import io.mlog.broker.partition.ManualTimer;
-import io.mlog.broker.partition.Partition;
-import io.mlog.broker.partition.PartitionContext;
-import io.mlog.broker.partition.ReplayedProducers;
-import io.mlog.broker.partition.TestSettings;
+import io.mlog.partitions.HostedPartitions;
+import io.mlog.fixtures.ManualTimer;
+import io.mlog.partitions.Partition;
+import io.mlog.partitions.PartitionContext;
+import io.mlog.partitions.ReplayedProducers;
+import io.mlog.partitions.TestSettings;
 import io.mlog.core.access.AccessImage;
 import io.mlog.core.metadata.image.BrokerImage;
 import io.mlog.core.metadata.image.MetadataImage;

@@ -1,6 +1,6 @@
 package io.mlog.groups.embed;
 
-import io.mlog.groups.CoordinatorLog;
+import io.mlog.services.CoordinatorLog;
 import io.mlog.groups.embed.LoadEpochs.Tenure;
 import io.mlog.groups.memory.PartitionLedger;
 import io.mlog.model.Plural;

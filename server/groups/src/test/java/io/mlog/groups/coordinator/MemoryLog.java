@@ -1,7 +1,7 @@
 package io.mlog.groups.coordinator;
 
-import io.mlog.groups.CoordinatorLog;
-import io.mlog.groups.CoordinatorLog.Registration;
+import io.mlog.services.CoordinatorLog;
+import io.mlog.services.CoordinatorLog.Registration;
 import io.mlog.model.ErrorCode;
 import io.mlog.model.MlogException;
 import io.mlog.services.ProduceCommand;

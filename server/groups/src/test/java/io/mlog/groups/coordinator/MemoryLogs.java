@@ -1,6 +1,6 @@
 package io.mlog.groups.coordinator;
 
-import io.mlog.groups.CoordinatorLog;
+import io.mlog.services.CoordinatorLog;
 import io.mlog.groups.CoordinatorLogs;
 import io.mlog.groups.OffsetsTopic;
 import java.util.Optional;

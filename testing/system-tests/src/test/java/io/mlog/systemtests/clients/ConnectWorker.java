@@ -1,6 +1,6 @@
 package io.mlog.systemtests.clients;
 
-import io.mlog.systemtests.harness.Await;
+import io.mlog.fixtures.Await;
 import io.mlog.systemtests.harness.Child;
 import io.mlog.systemtests.harness.Ports;
 import java.io.IOException;

@@ -3,7 +3,7 @@ package io.mlog.systemtests.clients;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import io.mlog.systemtests.harness.Await;
+import io.mlog.fixtures.Await;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collections;

@@ -1,6 +1,6 @@
 package io.mlog.systemtests.clients;
 
-import io.mlog.systemtests.harness.Await;
+import io.mlog.fixtures.Await;
 import java.io.PrintWriter;
 import java.io.StringWriter;
 import java.time.Duration;

@@ -2,7 +2,7 @@ package io.mlog.systemtests.clients;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.mlog.systemtests.harness.Await;
+import io.mlog.fixtures.Await;
 import io.mlog.systemtests.harness.Child;
 import java.util.List;
 

@@ -17,7 +17,7 @@ import io.mlog.protocol.NewRecord;
 import io.mlog.protocol.PartitionOffset;
 import io.mlog.protocol.RecordFilter;
 import io.mlog.protocol.RecordHeader;
-import io.mlog.systemtests.harness.Await;
+import io.mlog.fixtures.Await;
 import io.mlog.systemtests.harness.BrokerProcess;
 import io.mlog.systemtests.harness.Checkout;
 import io.mlog.systemtests.harness.Commands;

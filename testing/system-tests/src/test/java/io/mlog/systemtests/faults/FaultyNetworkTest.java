@@ -4,7 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.mlog.systemtests.faults.FaultyNetwork.Port;
-import io.mlog.systemtests.harness.Await;
+import io.mlog.fixtures.Await;
 import io.mlog.systemtests.harness.Ports;
 import io.mlog.systemtests.harness.RawConnection;
 import java.io.IOException;

@@ -3,7 +3,7 @@ package io.mlog.systemtests.groups;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.mlog.systemtests.faults.FaultyCluster;
-import io.mlog.systemtests.harness.Await;
+import io.mlog.fixtures.Await;
 import io.mlog.systemtests.harness.JsonRpc;
 import java.nio.file.Path;
 import java.time.Duration;

@@ -1,5 +1,6 @@
 package io.mlog.systemtests.harness;
 
+import io.mlog.fixtures.Await;
 import io.mlog.systemtests.disk.DiskServer;
 import java.io.EOFException;
 import java.io.IOException;

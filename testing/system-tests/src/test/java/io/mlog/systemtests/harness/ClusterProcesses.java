@@ -1,5 +1,6 @@
 package io.mlog.systemtests.harness;
 
+import io.mlog.fixtures.Await;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;

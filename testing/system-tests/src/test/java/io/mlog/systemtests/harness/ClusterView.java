@@ -1,5 +1,6 @@
 package io.mlog.systemtests.harness;
 
+import io.mlog.fixtures.Await;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
 import java.time.Duration;

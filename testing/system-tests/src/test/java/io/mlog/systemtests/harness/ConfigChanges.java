@@ -1,5 +1,6 @@
 package io.mlog.systemtests.harness;
 
+import io.mlog.fixtures.Await;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;

@@ -1,5 +1,6 @@
 package io.mlog.systemtests.harness;
 
+import io.mlog.fixtures.Await;
 import io.mlog.systemtests.history.History;
 import io.mlog.systemtests.history.RecordId;
 import java.time.Duration;

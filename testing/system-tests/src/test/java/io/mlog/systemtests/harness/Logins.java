@@ -1,5 +1,6 @@
 package io.mlog.systemtests.harness;
 
+import io.mlog.fixtures.Await;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
 import io.mlog.broker.pki.Identity;

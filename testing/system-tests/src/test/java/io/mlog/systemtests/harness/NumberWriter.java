@@ -1,5 +1,6 @@
 package io.mlog.systemtests.harness;
 
+import io.mlog.fixtures.Await;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.util.List;

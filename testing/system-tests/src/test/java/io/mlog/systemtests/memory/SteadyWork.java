@@ -1,6 +1,6 @@
 package io.mlog.systemtests.memory;
 
-import io.mlog.systemtests.harness.Await;
+import io.mlog.fixtures.Await;
 import io.mlog.systemtests.harness.KafkaClients;
 import java.time.Duration;
 import java.util.List;

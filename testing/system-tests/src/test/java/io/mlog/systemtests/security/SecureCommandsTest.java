@@ -19,7 +19,7 @@ import io.mlog.model.ErrorCode;
 import io.mlog.model.QuotaEntity;
 import io.mlog.model.QuotaKey;
 import io.mlog.protocol.NewRecord;
-import io.mlog.systemtests.harness.Await;
+import io.mlog.fixtures.Await;
 import io.mlog.systemtests.harness.BrokerProcess;
 import io.mlog.systemtests.harness.Commands;
 import io.mlog.systemtests.harness.Launch;

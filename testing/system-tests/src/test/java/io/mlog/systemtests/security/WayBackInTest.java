@@ -8,7 +8,7 @@ import io.mlog.broker.pki.Validity;
 import io.mlog.client.AdminClient;
 import io.mlog.client.Tls;
 import io.mlog.model.ErrorCode;
-import io.mlog.systemtests.harness.Await;
+import io.mlog.fixtures.Await;
 import io.mlog.systemtests.harness.BrokerProcess;
 import io.mlog.systemtests.harness.Commands;
 import io.mlog.systemtests.harness.Launch;

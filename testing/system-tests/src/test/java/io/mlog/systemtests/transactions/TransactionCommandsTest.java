@@ -9,7 +9,7 @@ import io.mlog.client.TransactionList;
 import io.mlog.model.TopicPartition;
 import io.mlog.protocol.ListOffsets;
 import io.mlog.protocol.TransactionStatus;
-import io.mlog.systemtests.harness.Await;
+import io.mlog.fixtures.Await;
 import io.mlog.systemtests.harness.BrokerProcess;
 import io.mlog.systemtests.harness.ClusterProcesses;
 import io.mlog.systemtests.harness.Commands;

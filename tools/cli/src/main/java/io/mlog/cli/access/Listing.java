@@ -1,6 +1,6 @@
 package io.mlog.cli.access;
 
-import io.mlog.cli.terminal.JsonText;
+import io.mlog.services.text.JsonText;
 import io.mlog.cli.terminal.OutputOption;
 import io.mlog.cli.terminal.Table;
 import java.io.PrintWriter;

@@ -1,6 +1,6 @@
 package io.mlog.cli.cluster;
 
-import io.mlog.cli.terminal.JsonText;
+import io.mlog.services.text.JsonText;
 import io.mlog.protocol.DescribeCluster;
 import java.util.LinkedHashMap;
 import java.util.Map;

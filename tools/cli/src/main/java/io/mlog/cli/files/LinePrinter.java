@@ -1,6 +1,6 @@
 package io.mlog.cli.files;
 
-import io.mlog.cli.terminal.JsonText;
+import io.mlog.services.text.JsonText;
 import io.mlog.cli.terminal.Output;
 import io.mlog.cli.terminal.Printable;
 import io.mlog.storage.inspect.DumpLine;

@@ -1,6 +1,6 @@
 package io.mlog.cli.group;
 
-import io.mlog.cli.terminal.JsonText;
+import io.mlog.services.text.JsonText;
 import io.mlog.client.why.GroupOverview;
 import io.mlog.protocol.DescribeGroup;
 import io.mlog.protocol.ListGroups;

@@ -1,7 +1,7 @@
 package io.mlog.cli.group;
 
 import io.mlog.cli.terminal.ConnectOptions;
-import io.mlog.cli.terminal.JsonText;
+import io.mlog.services.text.JsonText;
 import io.mlog.cli.terminal.Output;
 import io.mlog.cli.terminal.PointInTime;
 import io.mlog.cli.terminal.Printable;

@@ -1,6 +1,6 @@
 package io.mlog.cli.records;
 
-import io.mlog.cli.terminal.JsonText;
+import io.mlog.services.text.JsonText;
 import io.mlog.client.ConsumedRecord;
 import io.mlog.protocol.Bytes;
 import io.mlog.protocol.RecordHeader;

@@ -1,5 +1,6 @@
 package io.mlog.cli.terminal;
 
+import io.mlog.services.text.JsonText;
 import java.io.PrintWriter;
 import java.util.LinkedHashMap;
 import java.util.Map;

@@ -1,6 +1,6 @@
 package io.mlog.cli.topic;
 
-import io.mlog.cli.terminal.JsonText;
+import io.mlog.services.text.JsonText;
 import io.mlog.protocol.CreateTopic;
 import io.mlog.protocol.DescribeTopic;
 import io.mlog.protocol.ListReassignments;

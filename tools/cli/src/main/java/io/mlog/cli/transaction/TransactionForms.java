@@ -1,6 +1,6 @@
 package io.mlog.cli.transaction;
 
-import io.mlog.cli.terminal.JsonText;
+import io.mlog.services.text.JsonText;
 import io.mlog.cli.terminal.Printable;
 import io.mlog.cli.terminal.Table;
 import io.mlog.protocol.TransactionStatus;

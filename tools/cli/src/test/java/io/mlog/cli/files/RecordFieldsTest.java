@@ -2,7 +2,7 @@ package io.mlog.cli.files;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.mlog.cli.terminal.JsonText;
+import io.mlog.services.text.JsonText;
 import io.mlog.core.metadata.command.MetadataCommand.SetTopicConfigs;
 import io.mlog.core.metadata.image.ConfigEdit;
 import io.mlog.core.metadata.image.MetadataRecord.ConfigChanged;

@@ -2,7 +2,7 @@ package io.mlog.cli.files;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.mlog.broker.partition.ReplayedProducers;
+import io.mlog.partitions.ReplayedProducers;
 import io.mlog.cli.Mlog;
 import io.mlog.core.producer.ProducerStates;
 import io.mlog.core.transaction.Transaction;

@@ -16,7 +16,7 @@ import org.junit.jupiter.api.Test;
 final class RepeatedMessagesTest {
     private final LoggerContext context = new LoggerContext();
     private final Logger kafkas = context.getLogger("org.apache.kafka.coordinator.Runtime");
-    private final Logger ours = context.getLogger("io.mlog.broker.LogMaintenance");
+    private final Logger ours = context.getLogger("io.mlog.broker.disk.LogMaintenance");
     private final RepeatedMessages filter = new RepeatedMessages();
     private final List<String> told = new ArrayList<>();
     private long nowMs;

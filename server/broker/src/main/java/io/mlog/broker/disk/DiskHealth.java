@@ -1,0 +1,156 @@
+package io.mlog.broker.disk;
+
+import io.mlog.broker.threads.ScheduledTimer;
+import io.mlog.broker.replica.Replication;
+import io.mlog.partitions.flush.RunningWrites;
+import io.mlog.broker.life.FencingRecordService;
+import io.mlog.broker.life.FencingRecordService.From;
+import io.mlog.broker.life.MetadataHeir;
+import io.mlog.partitions.HostedPartitions;
+import io.mlog.partitions.IsrProposals;
+import io.mlog.partitions.Partition;
+import io.mlog.broker.topics.IsrProposalSender;
+import io.mlog.core.metadata.command.MetadataLog;
+import io.mlog.core.metadata.quorum.MetadataQuorum;
+import io.mlog.core.replication.DiskTrust;
+import io.mlog.core.replication.DiskTrust.Verdict;
+import io.mlog.core.replication.IsrMember;
+import io.mlog.model.TopicPartition;
+import io.mlog.storage.DataDirectory;
+import java.util.concurrent.CompletableFuture;
+import java.util.function.Consumer;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Prevents that a bad disk of this broker delays other brokers: while the disk takes no writes,
+ * they take over its leaderships where they can, and commit without this broker where enough
+ * replicas are left. It returns by itself when the disk recovers.
+ *
+ * <p>Checks the disk every half second, on its own thread. That thread neither takes a partition's
+ * lock nor touches the disk, since it might then have to wait for the disk too.
+ */
+final class DiskHealth implements AutoCloseable {
+    private static final Logger LOG = LoggerFactory.getLogger(DiskHealth.class);
+    private static final long LOOK_MS = 500;
+
+    private final DataDirectory directory;
+    private final RunningWrites writes;
+    private final HostedPartitions hosted;
+    private final Replication replication;
+    private final FencingRecordService records;
+    private final MetadataLog log;
+    private final MetadataQuorum quorum;
+    private final ScheduledTimer timer;
+    private final IsrProposals proposals;
+    private final DiskTrust trust;
+    private CompletableFuture<?> transfer = CompletableFuture.completedFuture(null);
+    private volatile Verdict verdict = Verdict.SOUND;
+
+    /**
+     * Starts the checks.
+     *
+     * @param writes running writes to the disk
+     * @param fatal called with an internal error; the broker then stops
+     */
+    DiskHealth(
+            DataDirectory directory,
+            RunningWrites writes,
+            HostedPartitions hosted,
+            Replication replication,
+            FencingRecordService records,
+            IsrMember self,
+            MetadataLog log,
+            MetadataQuorum quorum,
+            Consumer<Throwable> fatal) {
+        this.directory = directory;
+        this.writes = writes;
+        this.hosted = hosted;
+        this.replication = replication;
+        this.records = records;
+        this.log = log;
+        this.quorum = quorum;
+        this.timer = new ScheduledTimer("mlog-stand-back", fatal);
+        this.proposals = new IsrProposalSender(self, log, timer);
+        this.trust = new DiskTrust(timer.nowMs());
+        timer.every(LOOK_MS, this::look);
+    }
+
+    /** The state of the disk. Any thread. */
+    Verdict verdict() {
+        return verdict;
+    }
+
+    private void look() {
+        Verdict now = trust.look(writes.oldest(), directory.diskSpace().full(), timer.nowMs());
+        boolean news = now != verdict;
+        verdict = now;
+        if (news || now != Verdict.SOUND) {
+            hosted.all().forEach(partition -> partition.disk(now, proposals));
+        }
+        if (news) {
+            changed(now);
+        } else if (now == Verdict.STALLED && !records.isCutOff(From.DISK)) {
+            // Other brokers lead by now: clients that wait here are to go there.
+            records.cutOff(From.DISK, this::mayBeLedElsewhere, waitsForNothing());
+        }
+        if (now == Verdict.STALLED) {
+            leaveMetadata();
+        }
+    }
+
+    private void changed(Verdict now) {
+        tell(now);
+        if (now != Verdict.SOUND) {
+            replication.askAnew();
+        }
+        if (now != Verdict.STALLED) {
+            records.rejoined(From.DISK);
+        }
+    }
+
+    private boolean mayBeLedElsewhere(TopicPartition name) {
+        Partition partition = hosted.find(name);
+        return partition == null || partition.mayBeLedElsewhere();
+    }
+
+    private static String waitsForNothing() {
+        return "a disk write on this broker has been stalled for more than %d ms, so the leader may have changed: refresh the metadata from another broker"
+                .formatted(DiskTrust.PATIENCE_MS);
+    }
+
+    private void tell(Verdict now) {
+        switch (now) {
+            case SOUND ->
+                    LOG.info(
+                            "the disk of {} accepts writes again: this broker is returning to service",
+                            directory.root());
+            case FULL ->
+                    LOG.warn(
+                            "the disk of {} has been full for {} ms: leadership moves to other brokers where enough replicas are in sync",
+                            directory.root(),
+                            DiskTrust.PATIENCE_MS);
+            case STALLED ->
+                    LOG.error(
+                            "a write to the disk of {} has been stalled for {} ms: leadership moves to other brokers where possible",
+                            directory.root(),
+                            DiskTrust.PATIENCE_MS);
+        }
+    }
+
+    /** A metadata leader commits only entries that its own disk has taken, so it hands over. */
+    private void leaveMetadata() {
+        if (transfer.isDone() && quorum.quorumLeadership().leading()) {
+            MetadataHeir.find(log, quorum)
+                    .ifPresent(heir -> {
+                        LOG.warn("transferring the controller role to {}", heir.nodeId());
+                        transfer = quorum.transferLeadership(heir);
+                    });
+        }
+    }
+
+    @Override
+    public void close() {
+        timer.close();
+    }
+}

@@ -1,0 +1,302 @@
+package io.mlog.broker.disk;
+
+import io.mlog.partitions.Partition;
+import io.mlog.partitions.PartitionContext;
+import io.mlog.partitions.PartitionSettings;
+import io.mlog.partitions.ProducerBudget;
+import io.mlog.partitions.ReplayedProducers;
+import io.mlog.broker.topics.PartitionStore;
+import io.mlog.core.metadata.image.MetadataImage;
+import io.mlog.core.metadata.image.PartitionImage;
+import io.mlog.core.metadata.image.TopicImage;
+import io.mlog.core.metadata.image.TopicSettings;
+import io.mlog.core.producer.ProducerStates;
+import io.mlog.model.MlogException;
+import io.mlog.model.TopicId;
+import io.mlog.model.TopicIdPartition;
+import io.mlog.model.TopicPartition;
+import io.mlog.storage.DataDirectory;
+import io.mlog.storage.FoundPartition;
+import io.mlog.storage.LogToOpen;
+import io.mlog.storage.OpenProgress;
+import io.mlog.storage.OpenedLog;
+import io.mlog.storage.log.PartitionLog;
+import io.mlog.storage.segment.LogConfig;
+import java.io.IOException;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.TreeMap;
+import java.util.concurrent.Executor;
+import java.util.function.Supplier;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/** Opens partitions from a data directory. Owned by the reconciler's thread. */
+public final class DiskPartitionStore implements PartitionStore {
+    private static final Logger LOG = LoggerFactory.getLogger(DiskPartitionStore.class);
+
+    private static final int SNAPSHOT_INTERVAL_BYTES = 64 << 20;
+
+    private final DataDirectory directory;
+    private final Tuning tuning;
+    private final PartitionContext context;
+    private final Executor recovery;
+    private final OpenProgress progress;
+    private final Map<TopicPartition, Recovered> recovered = new HashMap<>();
+    private final Map<TopicPartition, FailedLog> failed = new HashMap<>();
+
+    /**
+     * The broker's configuration of logs.
+     *
+     * @param producers creates the producer state of each partition
+     * @param topicDefaults values for what topics do not set
+     */
+    public record Tuning(ProducerBudget producers, Supplier<Map<String, String>> topicDefaults) {}
+
+    private record Recovered(PartitionLog log, ProducerStates producers) {}
+
+    /**
+     * Opens nothing yet.
+     *
+     * @param context shared services of the partitions
+     * @param recovery runs the opening of logs, in parallel if possible
+     * @param progress called for each opened log
+     */
+    public DiskPartitionStore(
+            DataDirectory directory,
+            Tuning tuning,
+            PartitionContext context,
+            Executor recovery,
+            OpenProgress progress) {
+        this.directory = directory;
+        this.tuning = tuning;
+        this.context = context;
+        this.recovery = recovery;
+        this.progress = progress;
+    }
+
+    @Override
+    public List<TopicIdPartition> recover(MetadataImage image) throws IOException {
+        List<LogToOpen> wanted = new ArrayList<>();
+        List<ProducerStates> states = new ArrayList<>();
+        Map<TopicId, LogConfig> configs = new HashMap<>();
+        for (FoundPartition found : directory.found(recovery)) {
+            TopicImage topic = image.topic(found.topicId()).orElse(null);
+            if (topic == null
+                    || !topic.name().equals(found.topicPartition().topic())
+                    || found.topicPartition().partition() >= topic.partitions().size()) {
+                setAside(found);
+                continue;
+            }
+            ProducerStates producers = tuning.producers.open(found.topicPartition());
+            states.add(producers);
+            wanted.add(
+                    new LogToOpen(
+                            found,
+                            configs.computeIfAbsent(topic.id(), id -> logConfig(settings(topic))),
+                            new ReplayedProducers(producers, context.clock())));
+        }
+        List<OpenedLog> opened =
+                directory.openLogs(wanted, recovery, progress, context.flusher().wholeDisk());
+        for (int i = 0; i < opened.size(); i++) {
+            keep(opened.get(i), states.get(i));
+        }
+        deleteMoved(image);
+        return suspects(image);
+    }
+
+    private void keep(OpenedLog opened, ProducerStates producers) {
+        TopicPartition name = opened.partition().topicPartition();
+        switch (opened) {
+            case OpenedLog.Ready ready ->
+                    recovered.put(name, new Recovered(ready.log(), producers));
+            case OpenedLog.Failed not -> {
+                producers.account().close();
+                failed.put(
+                        name,
+                        new FailedLog(not.partition(), not.reason(), context.timer().nowMs()));
+            }
+        }
+    }
+
+    private void setAside(FoundPartition unknown) {
+        if (!unknown.isInPlace()) {
+            return; // Somebody's copy of a partition that is deleted.
+        }
+        try {
+            Path aside = directory.setAside(unknown);
+            LOG.warn(
+                    "topic ID {} of {} is not in the metadata: the directory was moved to {}",
+                    unknown.topicId(),
+                    unknown.topicPartition(),
+                    aside);
+        } catch (IOException e) {
+            LOG.warn(
+                    "topic ID {} of {} is not in the metadata, and the directory cannot be moved away: {}",
+                    unknown.topicId(),
+                    unknown.topicPartition(),
+                    e.toString());
+        }
+    }
+
+    /** Deletes replicas that a reassignment moved away while this broker was down. */
+    private void deleteMoved(MetadataImage image) {
+        Map<TopicPartition, PartitionLog> moved = new TreeMap<>();
+        recovered.forEach((name, found) -> {
+            boolean mine =
+                    image.partition(name)
+                            .filter(known -> known.replicas().contains(context.self().brokerId()))
+                            .isPresent();
+            if (!mine) {
+                found.producers.account().close();
+                moved.put(name, found.log);
+            }
+        });
+        moved.keySet().forEach(recovered::remove);
+        moved.forEach(this::deleteMoved);
+    }
+
+    private void deleteMoved(TopicPartition name, PartitionLog log) {
+        try {
+            directory.deleteLog(log);
+            LOG.info("{} was reassigned to other brokers; the local replica is deleted", name);
+        } catch (IOException e) {
+            LOG.warn(
+                    "{} was reassigned to other brokers, but the local replica cannot be deleted: {}",
+                    name,
+                    e.toString());
+        }
+    }
+
+    private List<TopicIdPartition> suspects(MetadataImage image) {
+        List<TopicIdPartition> suspects = new ArrayList<>();
+        for (TopicImage topic : new TreeMap<>(image.topicsByName()).values()) {
+            for (PartitionImage partition : topic.partitions()) {
+                TopicPartition name = new TopicPartition(topic.name(), partition.partition());
+                if (partition.replicas().contains(context.self().brokerId())
+                        && hasLost(name, topic.id())) {
+                    suspects.add(new TopicIdPartition(topic.id(), partition.partition()));
+                }
+            }
+        }
+        return suspects;
+    }
+
+    private boolean hasLost(TopicPartition name, TopicId id) {
+        if (failed.containsKey(name)) {
+            return true;
+        }
+        Recovered found = recovered.get(name);
+        long promised = directory.promisedOffset(name, id);
+        long end = found == null ? 0 : found.log.logEndOffset();
+        if (end < promised) {
+            LOG.warn(
+                    "the log of {} ends at offset {}, but previously held all records below offset {}: this replica does not count as in sync",
+                    name,
+                    end,
+                    promised);
+        }
+        return end < promised;
+    }
+
+    @Override
+    public Partition open(TopicImage topic, int index, TopicSettings settings) throws IOException {
+        TopicPartition name = new TopicPartition(topic.name(), index);
+        tryAgain(name, topic, settings);
+        Recovered found = recovered.remove(name);
+        if (found != null) {
+            return partition(name, topic.id(), settings, found.log, found.producers);
+        }
+        ProducerStates producers = tuning.producers.open(name);
+        PartitionLog created =
+                directory.createLog(
+                        name,
+                        topic.id(),
+                        logConfig(settings),
+                        new ReplayedProducers(producers, context.clock()));
+        return partition(name, topic.id(), settings, created, producers);
+    }
+
+    /** Opens a log that could not be opened at the start; one of an earlier topic is put aside. */
+    private void tryAgain(TopicPartition name, TopicImage topic, TopicSettings settings)
+            throws IOException {
+        FailedLog late = failed.get(name);
+        if (late == null) {
+            return;
+        }
+        if (!late.partition().topicId().equals(topic.id())) {
+            directory.setAside(late.partition());
+        } else if (late.isDue(context.timer().nowMs())) {
+            ProducerStates producers = tuning.producers.open(name);
+            OpenedLog opened =
+                    directory.openAgain(
+                            new LogToOpen(
+                                    late.partition(),
+                                    logConfig(settings),
+                                    new ReplayedProducers(producers, context.clock())));
+            if (opened instanceof OpenedLog.Failed still) {
+                producers.account().close();
+                late.failedAgain(still.reason(), context.timer().nowMs());
+                throw new IOException(late.reason());
+            }
+            keep(opened, producers);
+        } else {
+            throw new IOException(late.reason());
+        }
+        failed.remove(name);
+    }
+
+    private Partition partition(
+            TopicPartition name,
+            TopicId topicId,
+            TopicSettings settings,
+            PartitionLog log,
+            ProducerStates producers) {
+        return new Partition(
+                name,
+                topicId,
+                log,
+                producers,
+                new PartitionSettings(settings),
+                directory.highWatermark(log),
+                context);
+    }
+
+    @Override
+    public void update(Partition hosted, TopicSettings settings) {
+        hosted.update(new PartitionSettings(settings), logConfig(settings));
+    }
+
+    @Override
+    public void delete(Partition partition) throws IOException {
+        partition.maintenance().releaseProducers();
+        try {
+            directory.deleteLog(partition.log());
+        } catch (MlogException failure) {
+            throw new IOException(failure.reason(), failure);
+        }
+    }
+
+    @Override
+    public Map<String, String> topicDefaults() {
+        return tuning.topicDefaults.get();
+    }
+
+    @Override
+    public TopicSettings settings(TopicImage topic) {
+        return TopicSettings.of(topic, topicDefaults());
+    }
+
+    private static LogConfig logConfig(TopicSettings settings) {
+        TopicSettings.Segments segments = settings.segments();
+        return new LogConfig(
+                segments.bytes(),
+                segments.ms(),
+                segments.jitterMs(),
+                Math.max(1, segments.indexIntervalBytes()),
+                SNAPSHOT_INTERVAL_BYTES);
+    }
+}

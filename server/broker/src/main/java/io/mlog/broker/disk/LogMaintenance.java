@@ -1,0 +1,212 @@
+package io.mlog.broker.disk;
+
+import io.mlog.partitions.compaction.Compactor;
+import io.mlog.broker.config.StorageConfig;
+import io.mlog.partitions.flush.RunningWrites;
+import io.mlog.partitions.HostedPartitions;
+import io.mlog.partitions.Partition;
+import io.mlog.model.MlogException;
+import io.mlog.model.Plural;
+import io.mlog.model.TopicPartition;
+import io.mlog.storage.DataDirectory;
+import java.io.IOException;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.Iterator;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.TimeUnit;
+import java.util.function.Consumer;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * The periodic work on the disk: checkpoints, retention, checks of free space and old checksums,
+ * and the start of compactions. Runs on its own thread; no acknowledgement waits for this work.
+ */
+final class LogMaintenance implements AutoCloseable {
+    private static final Logger LOG = LoggerFactory.getLogger(LogMaintenance.class);
+    private static final long LOOK_MS = 1000;
+
+    /** Most partitions named in a line of the log. */
+    private static final int NAMED = 5;
+
+    /** Bytes of closed segments whose checksums are checked each second. */
+    private static final int SCRUB_BYTES = 4 << 20;
+
+    private final DataDirectory directory;
+    private final DiskWatch disk;
+    private final HostedPartitions hosted;
+    private final Compactor compactor;
+    private final Recurring looks;
+    private final Recurring retention;
+    private final Recurring compaction;
+    private final Thread thread;
+    private final RestingLogs resting;
+    private final CheckpointedMarks marks = new CheckpointedMarks();
+    private Iterator<Partition> scrubbed = List.<Partition>of().iterator();
+    private boolean diskFull;
+    private boolean closed; // guarded by this
+
+    LogMaintenance(
+            DataDirectory directory,
+            RunningWrites writes,
+            HostedPartitions hosted,
+            Compactor compactor,
+            StorageConfig storage,
+            Consumer<Throwable> fatal) {
+        this.directory = directory;
+        this.disk = new DiskWatch(directory, writes, fatal);
+        this.hosted = hosted;
+        this.resting = new RestingLogs(directory, hosted);
+        this.compactor = compactor;
+        long now = System.nanoTime();
+        this.looks = new Recurring(LOOK_MS, now);
+        this.retention = new Recurring(storage.retentionCheckIntervalMs(), now);
+        this.compaction = new Recurring(storage.compaction().checkIntervalMs(), now);
+        this.thread =
+                Thread.ofPlatform()
+                        .daemon()
+                        .name("mlog-housekeeper")
+                        .start(() -> {
+                            try {
+                                run();
+                            } catch (RuntimeException | Error bug) {
+                                fatal.accept(bug);
+                            }
+                        });
+    }
+
+    private void run() {
+        while (awaitSomethingDue()) {
+            long now = System.nanoTime();
+            boolean look = looks.take(now);
+            if (look) {
+                disk.look();
+                lookAtSpace();
+                checkpoint();
+            }
+            if (retention.take(now) || (look && diskFull)) {
+                clean();
+            }
+            if (compaction.take(now)) {
+                compactor.look();
+            }
+            if (look) {
+                scrub();
+            }
+        }
+    }
+
+    private synchronized boolean awaitSomethingDue() {
+        try {
+            for (long left = waitNanos(); !closed && left > 0; left = waitNanos()) {
+                TimeUnit.NANOSECONDS.timedWait(this, left);
+            }
+        } catch (InterruptedException stopping) {
+            Thread.currentThread().interrupt();
+            return false;
+        }
+        return !closed;
+    }
+
+    private long waitNanos() {
+        long now = System.nanoTime();
+        return Math.min(
+                looks.waitNanos(now),
+                Math.min(retention.waitNanos(now), compaction.waitNanos(now)));
+    }
+
+    /** When the clock is days ahead retention deletes everything: so deletions are logged. */
+    private void clean() {
+        int segments = 0;
+        List<TopicPartition> concerned = new ArrayList<>();
+        for (Partition partition : hosted.all()) {
+            int dropped = partition.maintenance().clean();
+            if (dropped > 0) {
+                segments += dropped;
+                concerned.add(partition.name());
+            }
+        }
+        if (segments > 0) {
+            LOG.info(
+                    "retention deleted {} from {}: {}",
+                    Plural.of(segments, "segment"),
+                    Plural.of(concerned.size(), "partition"),
+                    concerned.stream().sorted().limit(NAMED).toList());
+        }
+    }
+
+    private void lookAtSpace() {
+        try {
+            directory.diskSpace().measure();
+        } catch (IOException failure) {
+            LOG.error(
+                    "cannot read the free disk space of {}: {}",
+                    directory.root(),
+                    failure.toString());
+        }
+        boolean full = directory.diskSpace().full();
+        if (full != diskFull) {
+            diskFull = full;
+            if (full) {
+                LOG.error(
+                        "the disk of {} is full: produce requests are rejected; other requests are still served",
+                        directory.root());
+            } else {
+                LOG.info(
+                        "the disk of {} has free space again: produce requests are accepted",
+                        directory.root());
+            }
+        }
+    }
+
+    private void checkpoint() {
+        // On a full disk the marks stay: what has moved is written once there is space.
+        if (diskFull || !resting.mayHaveMoved() || !marks.haveMoved(hosted.all())) {
+            return;
+        }
+        Map<TopicPartition, Long> highWatermarks = new HashMap<>();
+        for (Partition partition : hosted.all()) {
+            highWatermarks.put(partition.name(), partition.highWatermark());
+        }
+        try {
+            directory.writeCheckpoints(highWatermarks);
+        } catch (IOException | MlogException failure) {
+            resting.forget();
+            marks.forget();
+            LOG.error(
+                    "checkpoints of {} cannot be written: {}",
+                    directory.root(),
+                    failure.getMessage());
+            disk.suspect(failure);
+        }
+    }
+
+    private void scrub() {
+        if (!scrubbed.hasNext()) {
+            scrubbed = List.copyOf(hosted.all()).iterator();
+        }
+        if (scrubbed.hasNext()) {
+            try {
+                scrubbed.next().log().scrub(SCRUB_BYTES);
+            } catch (MlogException offline) {
+                LOG.debug("scrubbing skipped: {}", offline.reason());
+            }
+        }
+    }
+
+    /** Ends the thread after its present task. */
+    @Override
+    public void close() {
+        synchronized (this) {
+            closed = true;
+            notifyAll();
+        }
+        try {
+            thread.join();
+        } catch (InterruptedException e) {
+            Thread.currentThread().interrupt();
+        }
+    }
+}

@@ -1,0 +1,27 @@
+package io.mlog.broker.disk;
+
+import io.mlog.partitions.flush.Flusher;
+import io.mlog.partitions.HostedPartitions;
+import io.mlog.partitions.Partition;
+import io.mlog.core.replication.HighWatermark.Durability;
+
+/**
+ * Schedules the flushes of partitions with {@code flush=os}, for which no acknowledgement waits.
+ * Has its own timer, since a slow disk may delay the maintenance thread. One thread; does not
+ * block.
+ */
+record UnpromisedFlushes(HostedPartitions hosted, RestingLogs resting, Flusher flusher)
+        implements Runnable {
+    @Override
+    public void run() {
+        if (!resting.mayHaveMoved()) {
+            return;
+        }
+        for (Partition partition : hosted.all()) {
+            if (partition.settings().topic().flush() == Durability.OS
+                    && partition.log().flushedOffset() < partition.log().logEndOffset()) {
+                flusher.schedule(partition.maintenance());
+            }
+        }
+    }
+}

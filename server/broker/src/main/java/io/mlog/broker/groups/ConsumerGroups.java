@@ -1,0 +1,195 @@
+package io.mlog.broker.groups;
+
+import io.mlog.broker.config.BrokerConfig;
+import io.mlog.broker.config.GroupConfig;
+import io.mlog.metrics.MetricSource;
+import io.mlog.metrics.Samples;
+import io.mlog.partitions.HostedPartitions;
+import io.mlog.services.Timer;
+import io.mlog.core.metadata.image.MetadataImage;
+import io.mlog.core.metadata.image.TopicImage;
+import io.mlog.groups.GroupUsage;
+import io.mlog.groups.GroupsConfig;
+import io.mlog.groups.OffsetsTopic;
+import io.mlog.groups.api.NoGroups;
+import io.mlog.groups.coordinator.KafkaGroups;
+import io.mlog.groups.embed.GroupConfigTable;
+import io.mlog.services.GroupCaller;
+import io.mlog.services.GroupService;
+import io.mlog.services.MarkerCommand;
+import io.mlog.services.MemoryBudget;
+import io.mlog.services.NewTopic;
+import io.mlog.services.TopicService;
+import java.util.List;
+import java.util.concurrent.ArrayBlockingQueue;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ExecutorService;
+import java.util.concurrent.ThreadPoolExecutor;
+import java.util.concurrent.TimeUnit;
+import java.util.function.Consumer;
+import java.util.function.Supplier;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Consumer groups on this broker: its coordinator, once it has one, and the service that finds the
+ * coordinators of other brokers.
+ */
+final class ConsumerGroups implements MetricSource, AutoCloseable {
+    private static final Logger LOG = LoggerFactory.getLogger(ConsumerGroups.class);
+
+    private static final int IDLE_SECONDS = 10;
+
+    private final LocalCoordinator coordinator;
+    private final GroupsConfig config;
+    private final int offsetsReplicas;
+
+    /** Completes before the first client is served. */
+    private final CompletableFuture<TopicService> clientTopics = new CompletableFuture<>();
+
+    /**
+     * Starts nothing yet.
+     *
+     * @param fatal called with an internal error; the broker then stops
+     */
+    ConsumerGroups(
+            BrokerConfig config,
+            HostedPartitions hosted,
+            MemoryBudget memory,
+            Consumer<Throwable> fatal) {
+        this.config = groupsConfig(config.groups());
+        offsetsReplicas = config.groups().offsetsReplicas();
+        coordinator =
+                new LocalCoordinator(
+                        new HostedLogs(hosted),
+                        logs -> KafkaGroups.start(this.config, logs, this::create, memory),
+                        turns(),
+                        fatal);
+    }
+
+    private static GroupsConfig groupsConfig(GroupConfig config) {
+        GroupsConfig defaults = GroupsConfig.DEFAULTS;
+        return new GroupsConfig(
+                config.minSessionTimeoutMs(),
+                config.maxSessionTimeoutMs(),
+                config.initialRebalanceDelayMs(),
+                defaults.streamsInitialRebalanceDelayMs(),
+                defaults.consumerSessionTimeoutMs(),
+                config.consumerHeartbeatIntervalMs(),
+                defaults.maxGroupSize(),
+                defaults.offsetMetadataMaxBytes(),
+                config.offsetsRetentionMinutes() == GroupConfig.KEEP
+                        ? GroupsConfig.KEEP_OFFSETS
+                        : config.offsetsRetentionMinutes(),
+                defaults.writeTimeoutMs(),
+                defaults.threads());
+    }
+
+    /** What groups can be configured with. */
+    GroupConfigTable configTable() {
+        return new GroupConfigTable(config);
+    }
+
+    private CompletableFuture<TopicImage> create(GroupCaller client, NewTopic topic) {
+        return clientTopics
+                .thenCompose(topics -> topics.by(client.access()).create(topic, false))
+                .thenApply(created -> {
+                    LOG.info(
+                            "created topic {} for the Kafka Streams application of {} at {}",
+                            created.name(),
+                            client.clientId(),
+                            client.host());
+                    return created;
+                });
+    }
+
+    /** Whether this broker has started a coordinator. */
+    boolean coordinates() {
+        return coordinator.isPresent();
+    }
+
+    /** The partitions have acted on the image; called by the reconciler. */
+    void acted(MetadataImage image) {
+        coordinator.acted(image);
+    }
+
+    /** Ends the offsets of a transaction. */
+    CompletableFuture<Void> complete(MarkerCommand marker) {
+        return coordinator.complete(marker);
+    }
+
+    /**
+     * The service that answers clients.
+     *
+     * @param topics that may create the brokers' internal topics
+     * @param forClients the same for clients: they may not
+     * @param barrier catches up with the metadata, or fails
+     */
+    GroupService service(
+            int brokerId,
+            TopicService topics,
+            TopicService forClients,
+            Supplier<CompletableFuture<Long>> barrier,
+            Timer timer) {
+        clientTopics.complete(forClients);
+        return new Groups(
+                brokerId,
+                topics,
+                new NewTopic(
+                        OffsetsTopic.NAME,
+                        OffsetsTopic.PARTITIONS,
+                        offsetsReplicas,
+                        List.of(),
+                        OffsetsTopic.configs()),
+                coordinator,
+                NoGroups::handle,
+                NoGroups::whileLoading,
+                barrier,
+                timer);
+    }
+
+    /** The number of groups, and how close they are to the memory limit. */
+    GroupUsage usage() {
+        return coordinator.usage();
+    }
+
+    @Override
+    public void collect(Samples samples) {
+        GroupUsage usage = usage();
+        samples.gauge(
+                "mlog_group_coordinator",
+                "1 if this broker has started a group coordinator.",
+                coordinator.isPresent() ? 1 : 0);
+        samples.gauge(
+                "mlog_groups", "Consumer groups that this broker coordinates.", usage.groups());
+        samples.gauge(
+                "mlog_groups_unloaded",
+                "Consumer groups that did not fit into memory and are only on disk.",
+                usage.unloadedGroups());
+        samples.gauge(
+                "mlog_group_memory_ratio",
+                "Memory usage of the fullest __consumer_offsets partition that this broker leads, as a fraction of the level at which new groups are rejected.",
+                usage.fullness());
+    }
+
+    /** A thread that exists only while there is work; at most one turn waits. */
+    private static ExecutorService turns() {
+        ThreadPoolExecutor turns =
+                new ThreadPoolExecutor(
+                        1,
+                        1,
+                        IDLE_SECONDS,
+                        TimeUnit.SECONDS,
+                        new ArrayBlockingQueue<>(1),
+                        Thread.ofPlatform().daemon().name("mlog-groups").factory(),
+                        new ThreadPoolExecutor.DiscardPolicy());
+        turns.allowCoreThreadTimeOut(true);
+        return turns;
+    }
+
+    /** Ends the coordinator: waiting clients are told to look for another one. */
+    @Override
+    public void close() {
+        coordinator.close();
+    }
+}

@@ -1,0 +1,70 @@
+package io.mlog.broker.threads;
+
+import io.mlog.services.Timer;
+import java.util.concurrent.ScheduledFuture;
+import java.util.concurrent.ScheduledThreadPoolExecutor;
+import java.util.concurrent.TimeUnit;
+import java.util.function.Consumer;
+
+/**
+ * One thread that runs scheduled tasks, one after the other. Its queue is bounded by the number of
+ * waiting requests.
+ */
+final class ScheduledTimer implements Timer, AutoCloseable {
+    private final ScheduledThreadPoolExecutor executor;
+    private final Consumer<Throwable> fatal;
+
+    /**
+     * Starts the thread.
+     *
+     * @param name of the thread
+     * @param fatal called with an exception that a task throws
+     */
+    ScheduledTimer(String name, Consumer<Throwable> fatal) {
+        this.fatal = fatal;
+        executor =
+                new ScheduledThreadPoolExecutor(
+                        1, Thread.ofPlatform().daemon().name(name).factory());
+        executor.setRemoveOnCancelPolicy(true);
+        executor.setExecuteExistingDelayedTasksAfterShutdownPolicy(false);
+        executor.setRejectedExecutionHandler((task, stopping) -> {}); // no caller waits then
+    }
+
+    @Override
+    public Cancellable after(long delayMs, Runnable task) {
+        ScheduledFuture<?> scheduled =
+                executor.schedule(() -> run(task), delayMs, TimeUnit.MILLISECONDS);
+        return () -> scheduled.cancel(false);
+    }
+
+    @Override
+    public long nowMs() {
+        return System.nanoTime() / 1_000_000;
+    }
+
+    /** Runs {@code task} repeatedly, {@code periodMs} after the end of each run. */
+    void every(long periodMs, Runnable task) {
+        executor.scheduleWithFixedDelay(() -> run(task), periodMs, periodMs, TimeUnit.MILLISECONDS);
+    }
+
+    private void run(Runnable task) {
+        try {
+            task.run();
+        } catch (RuntimeException | Error bug) {
+            fatal.accept(bug);
+        }
+    }
+
+    /**
+     * Ends after the tasks that are due, without the interrupt that would close a file which one of
+     * them uses.
+     */
+    void finish() {
+        executor.shutdown();
+    }
+
+    @Override
+    public void close() {
+        executor.shutdownNow();
+    }
+}

@@ -1,0 +1,126 @@
+package io.mlog.inspection;
+
+import io.mlog.model.MlogException;
+import io.mlog.protocol.DescribeLag;
+import io.mlog.protocol.PartitionOffset;
+import io.mlog.records.LogRecord;
+import io.mlog.services.Caller;
+import io.mlog.services.Isolation;
+import io.mlog.services.MemoryBudget;
+import io.mlog.services.OffsetWanted;
+import io.mlog.services.PartitionStatus;
+import java.util.ArrayList;
+import java.util.Iterator;
+import java.util.List;
+import java.util.Optional;
+import java.util.OptionalLong;
+import java.util.concurrent.TimeUnit;
+
+/**
+ * One DescribeLag: reads the next record of each reader that is behind. After {@value #READ_MS} ms
+ * the rest is answered in records only. One use; blocks.
+ */
+final class LagLookup {
+    private static final long READ_MS = 2000;
+    private static final int PIECE_BYTES = 1024;
+
+    /** Most batches without a record for the reader that are passed. */
+    private static final int MAX_SKIPS = 1000;
+
+    private final LedLogs logs;
+    private final BatchWalker walker;
+    private final long endNanos = System.nanoTime() + TimeUnit.MILLISECONDS.toNanos(READ_MS);
+
+    LagLookup(LedLogs logs, MemoryBudget memory) {
+        this.logs = logs;
+        this.walker = new BatchWalker(logs, memory);
+    }
+
+    DescribeLag.Response run(DescribeLag.Request request, Caller caller) {
+        List<DescribeLag.Lag> lags = new ArrayList<>();
+        for (PartitionOffset at : request.offsets()) {
+            if (caller.sees(at.topic())) {
+                logs.status(at.topicPartition())
+                        .filter(PartitionStatus::online)
+                        .flatMap(log -> lag(at, log))
+                        .ifPresent(lags::add);
+            }
+        }
+        return new DescribeLag.Response(lags);
+    }
+
+    private Optional<DescribeLag.Lag> lag(PartitionOffset at, PartitionStatus log) {
+        long from = Math.max(at.offset(), log.logStartOffset());
+        long end = log.highWatermark();
+        long stable = log.lastStableOffset();
+        try {
+            if (from > end) {
+                // Refuses on a new leader, which does not know its end yet.
+                logs.find(log.partition(), new OffsetWanted.Latest());
+            }
+            // Whoever stands beyond the last stable offset reads uncommitted records.
+            Next next =
+                    next(
+                            log,
+                            from,
+                            from > stable ? Isolation.READ_UNCOMMITTED : Isolation.READ_COMMITTED);
+            boolean heldBack = !next.mayExist && from <= stable && stable < end;
+            long nextMs =
+                    heldBack
+                            ? next(log, stable, Isolation.READ_UNCOMMITTED).timestampMs
+                            : next.timestampMs;
+            return Optional.of(
+                    new DescribeLag.Lag(
+                            at,
+                            log.logStartOffset(),
+                            end,
+                            next.mayExist || heldBack ? end - from : 0,
+                            nextMs < 0 ? OptionalLong.empty() : OptionalLong.of(nextMs),
+                            heldBack));
+        } catch (MlogException unreadable) {
+            return Optional.empty(); // the caller misses it, and ListFindings says why
+        }
+    }
+
+    private Next next(PartitionStatus log, long from, Isolation isolation) {
+        Next next = new Next(from);
+        if (from < log.highWatermark()) {
+            next.mayExist = isLate();
+            if (!next.mayExist) {
+                walker.read(log.partition(), from, isolation, PIECE_BYTES, next);
+            }
+        }
+        return next;
+    }
+
+    private boolean isLate() {
+        return System.nanoTime() - endNanos > 0;
+    }
+
+    /** The first record at or after an offset. */
+    private final class Next implements BatchWalker.Visitor {
+        private final long from;
+        private int skips;
+        boolean mayExist;
+        long timestampMs = -1;
+
+        Next(long from) {
+            this.from = from;
+        }
+
+        @Override
+        public boolean visit(
+                long baseOffset, long endOffset, int sizeBytes, Iterator<LogRecord> records) {
+            while (records.hasNext()) {
+                LogRecord record = records.next();
+                if (record.offset() >= from) {
+                    timestampMs = record.timestampMs();
+                    mayExist = true;
+                    return false;
+                }
+            }
+            mayExist = ++skips >= MAX_SKIPS || isLate();
+            return !mayExist;
+        }
+    }
+}

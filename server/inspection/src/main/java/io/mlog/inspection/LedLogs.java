@@ -1,0 +1,115 @@
+package io.mlog.inspection;
+
+import io.mlog.services.Services;
+import io.mlog.core.metadata.image.TopicImage;
+import io.mlog.model.ErrorCode;
+import io.mlog.model.MlogException;
+import io.mlog.model.TopicPartition;
+import io.mlog.services.FetchCommand;
+import io.mlog.services.Isolation;
+import io.mlog.services.LogSummary;
+import io.mlog.services.OffsetFound;
+import io.mlog.services.OffsetWanted;
+import io.mlog.services.PartitionFetched;
+import io.mlog.services.PartitionStatus;
+import java.util.List;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ExecutionException;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.TimeoutException;
+
+/**
+ * The logs that this broker leads, for threads that may wait for the disk. Failures are {@link
+ * MlogException}s. No state.
+ */
+final class LedLogs {
+    private static final long PATIENCE_SECONDS = 5;
+
+    private final Services services;
+
+    LedLogs(Services services) {
+        this.services = services;
+    }
+
+    TopicImage topic(String name) {
+        return services.topics()
+                .metadata()
+                .topic(name)
+                .or(() -> await(services.topics().caughtUp()).topic(name))
+                .orElseThrow(() ->
+                        new MlogException(
+                                ErrorCode.UNKNOWN_TOPIC_OR_PARTITION,
+                                "there is no topic '%s'".formatted(name)));
+    }
+
+    /** Empty unless this broker leads the partition. */
+    Optional<PartitionStatus> status(TopicPartition name) {
+        return services.topics()
+                .metadata()
+                .topic(name.topic())
+                .flatMap(topic -> status(topic, name.partition()));
+    }
+
+    Optional<PartitionStatus> status(TopicImage topic, int partition) {
+        return leads(topic, partition)
+                ? services.records().status(new TopicPartition(topic.name(), partition))
+                : Optional.empty();
+    }
+
+    Optional<LogSummary> summary(TopicImage topic, int partition) {
+        return leads(topic, partition)
+                ? services.records().summary(new TopicPartition(topic.name(), partition))
+                : Optional.empty();
+    }
+
+    private boolean leads(TopicImage topic, int partition) {
+        return partition < topic.partitions().size()
+                && topic.partitions().get(partition).leader() == services.broker().brokerId();
+    }
+
+    OffsetFound find(TopicPartition partition, OffsetWanted wanted) {
+        return await(services.records().findOffset(partition, new OffsetWanted.Stable(wanted)));
+    }
+
+    /** The caller releases the records. */
+    PartitionFetched fetch(TopicPartition partition, long offset, Isolation isolation, int bytes) {
+        CompletableFuture<PartitionFetched> piece = new CompletableFuture<>();
+        services.records()
+                .fetch(
+                        new FetchCommand(
+                                isolation,
+                                false,
+                                0,
+                                1,
+                                bytes,
+                                List.of(
+                                        FetchCommand.PartitionFetch.ofConsumer(
+                                                partition, offset, bytes, FetchCommand.NO_EPOCH))),
+                        fetched -> piece.complete(fetched.getFirst()));
+        try {
+            return await(piece);
+        } catch (MlogException late) {
+            piece.thenAccept(unwanted -> unwanted.records().release());
+            throw late;
+        }
+    }
+
+    private static <T> T await(CompletableFuture<T> result) {
+        try {
+            return result.get(PATIENCE_SECONDS, TimeUnit.SECONDS);
+        } catch (ExecutionException e) {
+            if (e.getCause() instanceof MlogException refusal) {
+                throw refusal;
+            }
+            throw new IllegalStateException(e);
+        } catch (TimeoutException e) {
+            throw new MlogException(
+                    ErrorCode.REQUEST_TIMED_OUT,
+                    "the log was not read within " + PATIENCE_SECONDS + " s");
+        } catch (InterruptedException e) {
+            Thread.currentThread().interrupt();
+            throw new MlogException(ErrorCode.NOT_READY, "the broker is stopping");
+        }
+    }
+}

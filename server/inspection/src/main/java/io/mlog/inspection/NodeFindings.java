@@ -1,0 +1,256 @@
+package io.mlog.inspection;
+
+import io.mlog.services.Services;
+import io.mlog.broker.http.SafeToStop;
+import io.mlog.core.metadata.image.BrokerImage;
+import io.mlog.core.metadata.image.MetadataImage;
+import io.mlog.core.metadata.image.PartitionImage;
+import io.mlog.core.metadata.image.TopicImage;
+import io.mlog.core.producer.SavedProducer;
+import io.mlog.model.Operation;
+import io.mlog.model.Plural;
+import io.mlog.model.ResourceType;
+import io.mlog.protocol.Finding;
+import io.mlog.protocol.ListFindings;
+import io.mlog.services.Caller;
+import io.mlog.services.Health;
+import io.mlog.services.PartitionStatus;
+import java.util.ArrayList;
+import java.util.Collection;
+import java.util.List;
+import java.util.Map;
+import java.util.StringJoiner;
+import java.util.TreeMap;
+
+/**
+ * One ListFindings. What partitions lack is put down to the broker that causes it, and told once
+ * for that broker. One use.
+ */
+final class NodeFindings {
+    /** A transaction that is open for longer is a warning. */
+    private static final long LONG_OPEN_MS = 60_000;
+
+    private final Services services;
+    private final ListFindings.Request request;
+    private final long nowMs;
+    private final MetadataImage image;
+    private final LedLogs logs;
+    private final Map<Integer, Effects> byBroker = new TreeMap<>();
+    private final List<Finding> findings = new ArrayList<>();
+
+    /** What a broker's state does to the partitions that are asked about. */
+    private static final class Effects {
+        boolean away;
+        int replicas;
+        int lacking;
+        int leaderless;
+        int refusing;
+    }
+
+    NodeFindings(Services services, ListFindings.Request request, long nowMs) {
+        this.services = services;
+        this.request = request;
+        this.nowMs = nowMs;
+        this.image = services.topics().metadata();
+        this.logs = new LedLogs(services);
+    }
+
+    ListFindings.Response run(Caller caller) {
+        for (BrokerImage broker : image.brokers().values()) {
+            effects(broker.id()).away =
+                    !broker.active() || !services.broker().isThere(broker.nodeId());
+        }
+        Collection<TopicImage> topics =
+                request.topic().isPresent()
+                        ? List.of(logs.topic(request.topic().get()))
+                        : image.topicsByName().values();
+        topics.stream().filter(topic -> caller.sees(topic.name())).forEach(this::topic);
+        image.brokers().values().stream()
+                .filter(each -> request.topic().isEmpty() || effects(each.id()).replicas > 0)
+                .forEach(each -> broker(each, caller));
+        if (services.broker().raftLeaderNodeId().isEmpty()) {
+            findings.add(
+                    new Finding(
+                            Finding.PROBLEM,
+                            "NO_CONTROLLER",
+                            "cluster",
+                            services.broker().clusterId(),
+                            0,
+                            "The cluster has no controller: topic changes and leader elections are unavailable until a majority of the voters can reach each other."));
+        }
+        return new ListFindings.Response(
+                findings,
+                request.stop() ? SafeToStop.missing(image, services.broker()) : List.of());
+    }
+
+    private Effects effects(int broker) {
+        return byBroker.computeIfAbsent(broker, _ -> new Effects());
+    }
+
+    private void topic(TopicImage topic) {
+        int leaderless = 0;
+        int tooFew = 0;
+        List<PartitionStatus> led = new ArrayList<>();
+        for (PartitionImage partition : topic.partitions()) {
+            if (request.partition().orElse(partition.partition()) != partition.partition()) {
+                continue;
+            }
+            int minIsr = topic.minInsyncReplicas(partition.replicationFactor());
+            boolean explained = blame(partition, minIsr);
+            leaderless += !partition.hasLeader() && !explained ? 1 : 0;
+            tooFew += partition.replicas().size() < minIsr ? 1 : 0;
+            if (logs.summary(topic, partition.partition())
+                    .filter(log -> !log.unremarkable())
+                    .isPresent()) {
+                logs.status(topic, partition.partition())
+                        .filter(PartitionStatus::online)
+                        .ifPresent(led::add);
+            }
+        }
+        if (leaderless > 0) {
+            add(
+                    Finding.PROBLEM,
+                    "NO_LEADER",
+                    topic,
+                    leaderless,
+                    "No leader for %s of %s, although the brokers with the replicas are online: run mlog why topic %2$s."
+                            .formatted(Plural.of(leaderless, "partition"), topic.name()));
+        }
+        if (tooFew > 0) {
+            add(
+                    Finding.PROBLEM,
+                    "TOO_FEW_REPLICAS",
+                    topic,
+                    tooFew,
+                    "The replication factor of %s is lower than its min.insync.replicas, so acks=all is rejected."
+                            .formatted(topic.name()));
+        }
+        logs(topic, led);
+    }
+
+    /** Counts the partition for the brokers that it lacks; true when one of them is away. */
+    private boolean blame(PartitionImage partition, int minIsr) {
+        boolean away = false;
+        for (int broker : partition.replicas()) {
+            Effects effects = effects(broker);
+            effects.replicas++;
+            away |= effects.away;
+            if (!partition.hasLeader()) {
+                effects.leaderless += effects.away ? 1 : 0;
+            } else if (effects.away
+                    || !(partition.isr().contains(broker)
+                            || partition.addingReplicas().contains(broker))) {
+                effects.lacking++;
+                effects.refusing += partition.isr().size() < minIsr ? 1 : 0;
+            }
+        }
+        return away;
+    }
+
+    private void logs(TopicImage topic, List<PartitionStatus> led) {
+        List<PartitionStatus> damaged = new ArrayList<>();
+        int held = 0;
+        long sinceMs = nowMs;
+        for (PartitionStatus log : led) {
+            if (!log.problem().isEmpty()) {
+                damaged.add(log);
+            }
+            List<SavedProducer> open =
+                    log.stability().map(PartitionStatus.Stability::open).orElse(List.of());
+            if (!open.isEmpty()) {
+                held++;
+                sinceMs = Math.min(sinceMs, open.getFirst().transaction().orElseThrow().sinceMs());
+            }
+        }
+        if (!damaged.isEmpty()) {
+            add(
+                    Finding.PROBLEM,
+                    "DAMAGED_LOG",
+                    topic,
+                    damaged.size(),
+                    "%s: %s."
+                            .formatted(
+                                    damaged.getFirst().partition(), damaged.getFirst().problem()));
+        }
+        if (held > 0) {
+            add(
+                    nowMs - sinceMs > LONG_OPEN_MS ? Finding.WARNING : Finding.NOTE,
+                    "OPEN_TRANSACTION",
+                    topic,
+                    held,
+                    "A transaction has been open in %s for %d s and is blocking read_committed consumers: run mlog why topic %1$s to identify it."
+                            .formatted(topic.name(), (nowMs - sinceMs) / 1000));
+        }
+    }
+
+    private void broker(BrokerImage broker, Caller caller) {
+        Effects effects = effects(broker.id());
+        String node = broker.nodeId();
+        if (effects.away || effects.lacking > 0) {
+            findings.add(
+                    new Finding(
+                            effects.leaderless + effects.refusing > 0
+                                    ? Finding.PROBLEM
+                                    : Finding.WARNING,
+                            effects.away ? "BROKER_AWAY" : "BROKER_BEHIND",
+                            "broker",
+                            node,
+                            effects.lacking + effects.leaderless,
+                            "%s %s%s.".formatted(node, state(broker), consequences(effects))));
+        }
+        if (broker.id() == services.broker().brokerId()) {
+            // The sentences name topics and directories.
+            boolean inFull =
+                    caller.may(Operation.DESCRIBE, ResourceType.CLUSTER, ResourceType.CLUSTER_NAME);
+            for (Health.Problem problem : services.broker().health().problems()) {
+                if (problem.kind() != Health.Kind.LEADERLESS_PARTITIONS
+                        && problem.kind() != Health.Kind.TOO_FEW_IN_SYNC) {
+                    findings.add(
+                            new Finding(
+                                    problem.kind() == Health.Kind.MEMORY_LIMIT
+                                                    || (problem.kind() == Health.Kind.OTHER_CLUSTER
+                                                            && services.broker().health().serves())
+                                            ? Finding.WARNING
+                                            : Finding.PROBLEM,
+                                    problem.kind().name(),
+                                    "broker",
+                                    node,
+                                    0,
+                                    "%s reports: %s."
+                                            .formatted(
+                                                    node,
+                                                    inFull ? problem.sentence() : problem.kind())));
+                }
+            }
+        }
+    }
+
+    private String state(BrokerImage broker) {
+        if (!services.broker().isThere(broker.nodeId())) {
+            return "has failed or was stopped";
+        }
+        if (broker.fenced()) {
+            return "is fenced";
+        }
+        return broker.shuttingDown() ? "is stopping" : "has not caught up";
+    }
+
+    private static String consequences(Effects effects) {
+        StringJoiner text = new StringJoiner("; ", ": ", "").setEmptyValue("");
+        if (effects.leaderless > 0) {
+            text.add(Plural.of(effects.leaderless, "partition") + " cannot be read or written");
+        }
+        if (effects.lacking > 0) {
+            text.add("a replica is out of sync in " + Plural.of(effects.lacking, "partition"));
+        }
+        if (effects.refusing > 0) {
+            text.add("acks=all is rejected in " + Plural.of(effects.refusing, "partition"));
+        }
+        return text.toString();
+    }
+
+    private void add(
+            String level, String cause, TopicImage topic, int partitions, String sentence) {
+        findings.add(new Finding(level, cause, "topic", topic.name(), partitions, sentence));
+    }
+}

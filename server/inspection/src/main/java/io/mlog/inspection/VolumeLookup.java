@@ -1,0 +1,89 @@
+package io.mlog.inspection;
+
+import io.mlog.core.metadata.image.TopicImage;
+import io.mlog.model.MlogException;
+import io.mlog.model.TopicPartition;
+import io.mlog.protocol.DescribeVolume;
+import io.mlog.services.OffsetFound;
+import io.mlog.services.OffsetWanted;
+import io.mlog.services.PartitionStatus;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import java.util.OptionalInt;
+import java.util.OptionalLong;
+import java.util.concurrent.TimeUnit;
+
+/**
+ * One DescribeVolume, from the time indexes. Begins no partition after {@value #STEP_MS} ms. One
+ * use; blocks.
+ */
+final class VolumeLookup {
+    private static final long STEP_MS = 250;
+
+    private final LedLogs logs;
+    private final DescribeVolume.Request request;
+
+    VolumeLookup(LedLogs logs, DescribeVolume.Request request) {
+        this.logs = logs;
+        this.request = request;
+    }
+
+    DescribeVolume.Response run() {
+        TopicImage topic = logs.topic(request.topic());
+        long endNanos = System.nanoTime() + TimeUnit.MILLISECONDS.toNanos(STEP_MS);
+        int partitions = topic.partitions().size();
+        List<DescribeVolume.Log> found = new ArrayList<>();
+        for (int next = request.fromPartition(); next < partitions; next++) {
+            if (next > request.fromPartition() && System.nanoTime() - endNanos > 0) {
+                return new DescribeVolume.Response(partitions, found, OptionalInt.of(next));
+            }
+            logs.status(topic, next).flatMap(this::describe).ifPresent(found::add);
+        }
+        return new DescribeVolume.Response(partitions, found, OptionalInt.empty());
+    }
+
+    private Optional<DescribeVolume.Log> describe(PartitionStatus log) {
+        TopicPartition name = log.partition();
+        try {
+            long start = log.logStartOffset();
+            long end = Math.max(start, logs.find(name, new OffsetWanted.Latest()).offset());
+            boolean stamps = request.stamps() && start < end;
+            return Optional.of(
+                    new DescribeVolume.Log(
+                            name.partition(),
+                            start,
+                            end,
+                            offsets(name, start, end),
+                            stamps
+                                    ? stamp(name, new OffsetWanted.AtOrAfter(0))
+                                    : OptionalLong.empty(),
+                            stamps
+                                    ? stamp(name, new OffsetWanted.MaxTimestamp())
+                                    : OptionalLong.empty()));
+        } catch (MlogException unreadable) {
+            return Optional.empty(); // the caller misses it, and ListFindings says why
+        }
+    }
+
+    /** A record that was found for one time also answers for the times up to its own. */
+    private List<Long> offsets(TopicPartition name, long start, long end) {
+        List<Long> offsets = new ArrayList<>();
+        long offset = start;
+        long foundMs = -1;
+        for (long timeMs : request.timesMs()) {
+            if (offset < end && timeMs > foundMs) {
+                OffsetFound found = logs.find(name, new OffsetWanted.AtOrAfter(timeMs));
+                offset = found.offset() < 0 ? end : Math.min(end, found.offset());
+                foundMs = found.timestampMs();
+            }
+            offsets.add(offset);
+        }
+        return offsets;
+    }
+
+    private OptionalLong stamp(TopicPartition name, OffsetWanted wanted) {
+        long ms = logs.find(name, wanted).timestampMs();
+        return ms < 0 ? OptionalLong.empty() : OptionalLong.of(ms);
+    }
+}

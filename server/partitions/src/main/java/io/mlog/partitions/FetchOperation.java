@@ -1,0 +1,239 @@
+package io.mlog.partitions;
+
+import io.mlog.services.Timer;
+import io.mlog.services.FetchCommand;
+import io.mlog.services.FetchCommand.PartitionFetch;
+import io.mlog.services.Isolation;
+import io.mlog.services.MemoryBudget;
+import io.mlog.services.MemoryKind;
+import io.mlog.services.PartitionFetched;
+import io.mlog.services.WaitingFetch;
+import java.io.IOException;
+import java.util.ArrayList;
+import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.Set;
+import java.util.function.Consumer;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * One fetch over several partitions: reads them, and when that yields too little waits until any of
+ * them advances (Kafka: the fetch purgatory). Guarded by its own monitor, which is held while it
+ * calls partitions; partitions never call it under their locks. The answer is delivered outside the
+ * monitor.
+ */
+final class FetchOperation implements WaitingFetch, AdvanceListener {
+    private static final Logger LOG = LoggerFactory.getLogger(FetchOperation.class);
+
+    /**
+     * Most partitions with records to read for which the check of {@link #isAtHand} asks the log.
+     */
+    private static final int MOST_ASKED = 64;
+
+    /** A fetch of more partitions counts against the budget while it waits. */
+    private static final int UNCOUNTED_PARTITIONS = 16;
+
+    /** The heap of one partition in the request, the command and the sets of watchers. */
+    private static final int WAITING_PARTITION_BYTES = 200;
+
+    private final HostedPartitions partitions;
+    private final MemoryBudget memory;
+    private final FetchCommand command;
+    private final Consumer<List<PartitionFetched>> answer;
+    private final Set<ReplicaReader> watched = new LinkedHashSet<>();
+
+    /** The change number of each partition before it was read. */
+    private final long[] seen;
+
+    private Timer.@Nullable Cancellable timeout;
+    private boolean finished;
+    private long countedBytes;
+
+    FetchOperation(
+            HostedPartitions partitions,
+            MemoryBudget memory,
+            FetchCommand command,
+            Consumer<List<PartitionFetched>> answer) {
+        this.partitions = partitions;
+        this.memory = memory;
+        this.command = command;
+        this.answer = answer;
+        this.seen = new long[command.partitions().size()];
+    }
+
+    /**
+     * Whether the read would probably not wait for the disk. Does not block; a very large fetch
+     * counts as not at hand, since the check would take long, too.
+     */
+    boolean isAtHand() {
+        int asked = 0;
+        for (PartitionFetch wanted : command.partitions()) {
+            Partition partition = partitions.find(wanted.partition());
+            if (partition != null && lacksTransactions(partition, wanted)) {
+                return false;
+            }
+            if (partition == null || wanted.offset() >= partition.log().logEndOffset()) {
+                continue;
+            }
+            int maxBytes = Math.min(command.maxBytes(), wanted.maxBytes());
+            if (++asked > MOST_ASKED || !partition.log().isAtHand(wanted.offset(), maxBytes)) {
+                return false;
+            }
+        }
+        return true;
+    }
+
+    /**
+     * Also at the log's end: the thread that wakes this fetch must not wait for the disk either.
+     */
+    private boolean lacksTransactions(Partition partition, PartitionFetch wanted) {
+        return command.isolation() == Isolation.READ_COMMITTED
+                && !partition.reader().areTransactionsAtHand(wanted.offset());
+    }
+
+    void start(Timer timer) {
+        start(timer, false);
+    }
+
+    /** Like {@link #start}, but loads the found records into memory before it answers. Blocks. */
+    void startLoading(Timer timer) {
+        for (PartitionFetch wanted : command.partitions()) {
+            Partition partition = partitions.find(wanted.partition());
+            if (partition != null && lacksTransactions(partition, wanted)) {
+                partition.reader().loadTransactions(wanted.offset());
+            }
+        }
+        start(timer, true);
+    }
+
+    private void start(Timer timer, boolean loading) {
+        attempt(command.maxWaitMs() <= 0, loading);
+        synchronized (this) {
+            if (!finished) {
+                timeout = timer.after(command.maxWaitMs(), () -> attempt(true, false));
+            }
+        }
+    }
+
+    @Override
+    public void advanced() {
+        attempt(false, false);
+    }
+
+    @Override
+    public synchronized void cancel() {
+        if (!finished) {
+            finish();
+        }
+    }
+
+    private void attempt(boolean last, boolean loading) {
+        List<PartitionFetched> found;
+        synchronized (this) {
+            do {
+                if (finished) {
+                    return;
+                }
+                found = read();
+                if (last || satisfies(found) || !hasMemoryToWait()) {
+                    finish();
+                    break;
+                }
+            } while (!watchAll(found));
+            if (!finished) {
+                return;
+            }
+        }
+        if (loading) {
+            found.forEach(FetchOperation::load);
+        }
+        answer.accept(found);
+    }
+
+    private static void load(PartitionFetched found) {
+        try {
+            found.records().load();
+        } catch (IOException e) {
+            // The thread that reads or sends the slice gets the same error and can report it to the
+            // client.
+            LOG.warn("records of {} cannot be loaded", found.partition(), e);
+        }
+    }
+
+    private List<PartitionFetched> read() {
+        List<PartitionFetched> found = new ArrayList<>(command.partitions().size());
+        int left = command.maxBytes();
+        boolean first = true;
+        for (PartitionFetch wanted : command.partitions()) {
+            Partition partition = partitions.find(wanted.partition());
+            seen[found.size()] = partition == null ? 0 : partition.reader().changes();
+            PartitionFetched next =
+                    partition == null
+                            ? partitions.absent(wanted.partition())
+                            : partition
+                                    .reader()
+                                    .read(
+                                            wanted,
+                                            command,
+                                            Math.min(left, wanted.maxBytes()),
+                                            first);
+            int bytes = next.records().sizeBytes();
+            first = first && bytes == 0;
+            left = Math.max(0, left - bytes);
+            found.add(next);
+        }
+        return found;
+    }
+
+    private boolean satisfies(List<PartitionFetched> found) {
+        long bytes = 0;
+        for (PartitionFetched each : found) {
+            if (each.message() != null) {
+                return true; // an error is answered at once
+            }
+            bytes += each.records().sizeBytes();
+        }
+        return bytes >= Math.max(1, command.minBytes());
+    }
+
+    /**
+     * An incremental fetch request of a few bytes can watch thousands of partitions, so the size of
+     * a request does not bound its memory.
+     */
+    private boolean hasMemoryToWait() {
+        if (seen.length <= UNCOUNTED_PARTITIONS || countedBytes > 0) {
+            return true;
+        }
+        long bytes = (long) WAITING_PARTITION_BYTES * seen.length;
+        countedBytes = memory.addWithinShare(MemoryKind.WAITING_REQUESTS, bytes) ? bytes : 0;
+        return countedBytes > 0;
+    }
+
+    /** Whether the operation now waits; false when a partition has advanced meanwhile. */
+    private boolean watchAll(List<PartitionFetched> found) {
+        found.forEach(each -> each.records().release());
+        boolean waiting = true;
+        for (int i = 0; i < seen.length; i++) {
+            Partition partition = partitions.find(command.partitions().get(i).partition());
+            if (partition == null || !partition.reader().watch(this, seen[i])) {
+                waiting = false;
+            } else {
+                watched.add(partition.reader());
+            }
+        }
+        return waiting;
+    }
+
+    private void finish() {
+        finished = true;
+        if (countedBytes > 0) {
+            memory.add(MemoryKind.WAITING_REQUESTS, -countedBytes);
+        }
+        watched.forEach(reader -> reader.unwatch(this));
+        if (timeout != null) {
+            timeout.cancel();
+        }
+    }
+}

@@ -1,0 +1,445 @@
+package io.mlog.partitions;
+
+import io.mlog.core.replication.DiskTrust.Verdict;
+import io.mlog.core.replication.FollowerStatus;
+import io.mlog.core.replication.IsrMember;
+import io.mlog.core.replication.IsrProposal;
+import io.mlog.core.replication.LeaderState;
+import io.mlog.core.replication.LogComparison;
+import io.mlog.core.replication.PartitionView;
+import io.mlog.model.ErrorCode;
+import io.mlog.model.MlogException;
+import io.mlog.model.Plural;
+import io.mlog.records.BatchHeader;
+import io.mlog.records.BatchStamp;
+import io.mlog.services.ReplicaFetchPartition;
+import io.mlog.services.ReplicaIdentity;
+import java.nio.ByteBuffer;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import java.util.function.IntPredicate;
+import java.util.function.LongConsumer;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The role of a replica that leads: appends producers' batches, follows the progress of its
+ * followers, and lets {@link LeaderState} decide which records are committed. It owns the waiting
+ * produce requests, the waiting fetches of followers, and the listeners to the high watermark.
+ * Guarded by the partition's lock.
+ */
+final class LeaderReplica implements Role {
+    private final ReplicaState replica;
+    private final LeaderState leadership;
+    private final ProducerAdmission admission;
+    private final ProduceWaiters produces;
+    private final FetchWaiters followerFetches;
+    private final HighWatermarkListeners listeners;
+
+    /** The present view of the leadership, for threads that cannot wait for the lock. */
+    private volatile PartitionView seen;
+
+    /** The DeleteRecords requests that wait for the low watermark; null before the first one. */
+    private @Nullable ProduceWaiters deletions;
+
+    /**
+     * Begins the leadership that {@code view} gives to this broker, at the log's end.
+     *
+     * @param former this broker's leadership until now, in a lower leader epoch; null when it did
+     *     not lead. Its waiting producers move to this object, and so do waiting fetches of
+     *     followers, until these are answered with the change of the leader epoch.
+     */
+    LeaderReplica(ReplicaState replica, PartitionView view, @Nullable LeaderReplica former) {
+        this.replica = replica;
+        this.seen = view;
+        this.admission = new ProducerAdmission(replica);
+        this.listeners = new HighWatermarkListeners(replica.actions());
+        if (former == null) {
+            this.produces =
+                    new ProduceWaiters(replica, () -> replica.locked(() -> expire(replica)));
+            this.followerFetches = new FetchWaiters(replica.actions());
+        } else {
+            this.produces = former.produces;
+            this.deletions = former.deletions;
+            this.followerFetches = former.followerFetches;
+            former.listeners.end();
+        }
+        this.leadership =
+                new LeaderState(
+                        replica.context().self(),
+                        view,
+                        replica.log().logEndOffset(),
+                        replica.highWatermark(),
+                        replica.context().isrLimits(),
+                        replica.nowMs());
+        leadership.deletedBefore(replica.log().logStartOffset());
+        replica.flushUnlessSafe();
+        logMoved();
+    }
+
+    @Override
+    public int leaderEpoch() {
+        return leadership.leaderEpoch();
+    }
+
+    @Override
+    public int partitionEpoch() {
+        return leadership.view().partitionEpoch();
+    }
+
+    /** For the log. */
+    @Override
+    public String toString() {
+        return "led here in epoch " + leaderEpoch();
+    }
+
+    /** A newer image of this leadership. */
+    void changed(PartitionView view) {
+        leadership.changed(view, replica.nowMs());
+        seen = leadership.view();
+        decided();
+    }
+
+    /** The log was appended to, or more of it is flushed. */
+    void logMoved() {
+        leadership.local(
+                replica.settings().topic().flush(),
+                replica.log().flushedOffset(),
+                replica.log().logEndOffset());
+        decided();
+    }
+
+    boolean hasFollowers() {
+        return leadership.hasFollowers();
+    }
+
+    LeaderStatus status() {
+        PartitionView view = leadership.view();
+        return new LeaderStatus(
+                view.leaderEpoch(),
+                view.partitionEpoch(),
+                view.replicas().size(),
+                view.isr().size(),
+                view.minIsr(),
+                leadership.followers(replica.nowMs()));
+    }
+
+    void tick() {
+        leadership.tick(replica.nowMs());
+        decided();
+    }
+
+    /**
+     * Proposes another in-sync replica as leader, if there is one, since this log is offline or
+     * damaged and can commit nothing. Call it repeatedly until an image has another leader.
+     */
+    void resign() {
+        leadership.view().resignation().ifPresent(this::propose);
+    }
+
+    /**
+     * Takes a newer image of this leadership while the log is offline; has no further effects here.
+     */
+    void changedOffline(PartitionView view) {
+        leadership.changed(view, replica.nowMs());
+        seen = leadership.view();
+        leadership.proposal();
+    }
+
+    /**
+     * The proposal by which another replica leads while this broker's disk takes no writes. Empty
+     * when no replica can take over. With a full disk producers are refused at once, so the
+     * leadership is given up only when enough replicas are in sync without this one. With a stalled
+     * disk producers get no answer, so it is given up in any case. Any thread; takes no lock, since
+     * its holder may be waiting for the disk.
+     */
+    Optional<IsrProposal> resignation(Verdict disk) {
+        PartitionView view = seen;
+        return disk == Verdict.STALLED || view.canSpare(view.leader())
+                ? view.resignation()
+                : Optional.empty();
+    }
+
+    /** Applies the decisions of {@link LeaderState}. */
+    private void decided() {
+        publish(leadership.settled());
+        if (deletions != null) {
+            deletions.release(leadership.lowWatermark(replica.log().durableLogStartOffset()));
+        }
+        leadership.proposal().ifPresent(this::propose);
+    }
+
+    private void propose(IsrProposal wish) {
+        replica.defer(() ->
+                replica.context().proposals().propose(replica.name(), replica.topicId(), wish));
+    }
+
+    // ---- waiting for the high watermark
+
+    /** Publishes the high watermark and wakes the requests that waited for it. */
+    private void publish(boolean known) {
+        long before = replica.readableEnd();
+        if (replica.publish(known)) {
+            long now = replica.readableEnd();
+            if (now != before) {
+                listeners.moved(now);
+            }
+            produces.release(now);
+            replica.wakeConsumers();
+            wakeFollowers();
+        }
+    }
+
+    /** Wakes the followers that have not seen the present log end or high watermark. */
+    private void wakeFollowers() {
+        followerFetches.wake(replica.log().logEndOffset(), replica.toldHighWatermark());
+    }
+
+    /** The waiting fetches of followers. */
+    FetchWaiters followerFetches() {
+        return followerFetches;
+    }
+
+    /**
+     * Calls {@code listener} with every high watermark of this leadership, beginning with the
+     * present one.
+     *
+     * @return ends the registration; run it with the lock held
+     */
+    Runnable listen(LongConsumer listener) {
+        return listeners.add(listener, replica.highWatermark().value());
+    }
+
+    /** Nothing more is committed here: refuses the waiting producers, and removes the listeners. */
+    void refuseWaiting(ErrorCode error, String message) {
+        listeners.end();
+        produces.refuse(error, message);
+        if (deletions != null) {
+            deletions.refuse(error, message);
+        }
+    }
+
+    /**
+     * A waiting producer has timed out. The present leadership answers it, since the one in which
+     * it began to wait may have ended.
+     */
+    private static void expire(ReplicaState replica) {
+        if (replica.role() instanceof LeaderReplica present) {
+            present.expireProduces();
+        }
+    }
+
+    /** Refuses the producers that have timed out; the message says how far the log is committed. */
+    private void expireProduces() {
+        boolean enough = leadership.enoughReplicas();
+        produces.expire(
+                enough ? ErrorCode.REQUEST_TIMED_OUT : ErrorCode.NOT_ENOUGH_REPLICAS_AFTER_APPEND,
+                "the records of "
+                        + replica.name()
+                        + " were appended but not committed before the timeout: high watermark "
+                        + replica.highWatermark().value()
+                        + ", log end offset "
+                        + replica.log().logEndOffset()
+                        + (enough ? "" : "; " + tooFewReplicas())
+                        + "; they may still be committed");
+    }
+
+    // ---- producers
+
+    /** Appends; {@code whenCommitted}, if given, waits when the records are not committed yet. */
+    AppendOutcome append(
+            ByteBuffer batches,
+            Origin origin,
+            @Nullable CommitWaiter whenCommitted,
+            long timeoutMs,
+            long now) {
+        AppendOutcome outcome =
+                whenCommitted == null
+                        ? append(batches, origin, now)
+                        : appendForAll(batches, origin, now);
+        return whenCommitted != null
+                        && outcome instanceof AppendOutcome.Appended appended
+                        && !appended.committed()
+                ? await(appended, whenCommitted, timeoutMs)
+                : outcome;
+    }
+
+    /** Appends records that need enough replicas to be committed, unless too few are in sync. */
+    AppendOutcome appendForAll(ByteBuffer batches, Origin origin, long now) {
+        return leadership.enoughReplicas()
+                ? append(batches, origin, now)
+                : new AppendOutcome.Refused(ErrorCode.NOT_ENOUGH_REPLICAS, tooFewReplicas());
+    }
+
+    private AppendOutcome append(ByteBuffer batches, Origin origin, long now) {
+        int at = batches.position();
+        boolean idempotent = BatchHeader.producerId(batches, at) != BatchHeader.NO_PRODUCER_ID;
+        if (idempotent) {
+            AppendOutcome known = admission.check(batches, at, origin, now);
+            if (known != null) {
+                return known;
+            }
+        }
+        long stamp = -1;
+        if (replica.settings().stampsOnAppend()) {
+            BatchStamp.logAppendTime(batches, at, now);
+            stamp = now;
+        }
+        long baseOffset = replica.log().append(batches, leadership.leaderEpoch(), now);
+        long endOffset = replica.log().logEndOffset();
+        if (idempotent) {
+            admission.appended(batches, at, origin, now);
+        }
+        wakeFollowers();
+        if (replica.flushesBeforeItCounts()) {
+            replica.flushSoon();
+        } else {
+            logMoved();
+        }
+        return new AppendOutcome.Appended(
+                baseOffset,
+                endOffset - 1,
+                stamp,
+                replica.log().logStartOffset(),
+                replica.highWatermark().value() >= endOffset);
+    }
+
+    ProducerAdmission admission() {
+        return admission;
+    }
+
+    private AppendOutcome await(
+            AppendOutcome.Appended appended, CommitWaiter whenCommitted, long timeoutMs) {
+        if (produces.full()) {
+            return new AppendOutcome.Refused(
+                    ErrorCode.NOT_ENOUGH_REPLICAS_AFTER_APPEND,
+                    ProduceWaiters.LIMIT
+                            + " requests are already waiting for "
+                            + replica.name()
+                            + " to commit; the records were appended, retry later");
+        }
+        produces.add(appended.lastOffset() + 1, timeoutMs, whenCommitted);
+        return appended;
+    }
+
+    private String tooFewReplicas() {
+        PartitionView view = leadership.view();
+        return "%s has %s %s, but acks=all needs %d (min.insync.replicas)"
+                .formatted(
+                        replica.name(),
+                        Plural.of(view.isr().size(), "in-sync replica"),
+                        view.isr(),
+                        view.minIsr());
+    }
+
+    // ---- deleting records
+
+    /**
+     * Raises the log start offset to {@code offset} (-1: to the high watermark). {@code
+     * whenDurable} waits until every replica that may be elected has it on disk (R13).
+     *
+     * @return the new log start offset
+     * @throws MlogException when nothing was deleted; {@code whenDurable} is not called then
+     */
+    long deleteBefore(long offset, long timeoutMs, CommitWaiter whenDurable) {
+        if (deletions == null) {
+            deletions =
+                    new ProduceWaiters(
+                            replica, () -> replica.locked(() -> expireDeletions(replica)));
+        }
+        if (deletions.full()) {
+            throw new MlogException(
+                    ErrorCode.REQUEST_TIMED_OUT,
+                    "%d requests are already waiting to delete records of %s; retry later"
+                            .formatted(ProduceWaiters.LIMIT, replica.name()));
+        }
+        replica.log().advanceLogStart(deletable(offset));
+        long start = replica.log().logStartOffset();
+        leadership.deletedBefore(start);
+        deletions.add(start, timeoutMs, whenDurable);
+        replica.saveLogStartSoon();
+        followerFetches.wakeAll();
+        decided();
+        return start;
+    }
+
+    private long deletable(long offset) {
+        long end = replica.highWatermark().value();
+        boolean mayBeCommitted =
+                offset == -1 || (offset > end && offset <= leadership.epochStart());
+        if (mayBeCommitted && !leadership.settled()) {
+            throw new MlogException(
+                    ErrorCode.OFFSET_NOT_AVAILABLE,
+                    "the high watermark of %s is not known yet in leader epoch %d; retry"
+                            .formatted(replica.name(), leaderEpoch()));
+        }
+        if (offset < -1 || offset > end) {
+            throw new MlogException(
+                    ErrorCode.OFFSET_OUT_OF_RANGE,
+                    "the offset for deleting records of %s must be between 0 and the high watermark %d, but is %d"
+                            .formatted(replica.name(), end, offset));
+        }
+        return offset == -1 ? end : offset;
+    }
+
+    /** As {@link #expire}, for DeleteRecords requests; the message names the missing brokers. */
+    private static void expireDeletions(ReplicaState replica) {
+        if (replica.role() instanceof LeaderReplica present && present.deletions != null) {
+            long start = replica.log().logStartOffset();
+            List<Integer> missing =
+                    new ArrayList<>(present.leadership.followersStartingBelow(start));
+            if (replica.log().durableLogStartOffset() < start) {
+                missing.addFirst(replica.context().self().brokerId());
+            }
+            present.deletions.expire(
+                    ErrorCode.REQUEST_TIMED_OUT,
+                    "log start offset %d of %s is not yet durable on brokers %s, so the deleted records could reappear; repeat the request"
+                            .formatted(start, replica.name(), missing));
+        }
+    }
+
+    // ---- followers
+
+    /** The brokers that have a replica. */
+    List<Integer> replicas() {
+        return leadership.view().replicas();
+    }
+
+    /**
+     * Compares a follower's log with this one, and records its position when they agree. A fetch
+     * from a boot that is not registered may read, but does not count as progress.
+     */
+    LogComparison acknowledge(ReplicaIdentity who, ReplicaFetchPartition ask) {
+        long logEnd = replica.log().logEndOffset();
+        LogComparison agreement =
+                LogComparison.of(
+                        ask.fetchOffset(),
+                        ask.lastFetchedEpoch(),
+                        replica.log().endOffsetOfEpoch(ask.lastFetchedEpoch()),
+                        replica.log().logStartOffset(),
+                        logEnd);
+        if (agreement instanceof LogComparison.Agrees) {
+            IsrMember follower = new IsrMember(who.brokerId(), who.bootEpoch());
+            leadership.reportedLogStart(follower, ask.logStartOffset());
+            leadership.fetched(follower, ask.fetchOffset(), logEnd, replica.nowMs());
+            decided();
+        }
+        return agreement;
+    }
+
+    /**
+     * An in-sync follower from which consumers can read {@code offset}: the follower has that
+     * record, and it is committed.
+     */
+    Optional<Integer> readerOf(long offset, IntPredicate wanted) {
+        if (offset > replica.toldHighWatermark()) {
+            return Optional.empty();
+        }
+        return leadership.followers(replica.nowMs()).stream()
+                .filter(follower -> follower.inSync() && follower.fetchOffset() >= offset)
+                .map(FollowerStatus::brokerId)
+                .filter(id -> leadership.retains(id, offset))
+                .filter(wanted::test)
+                .findFirst();
+    }
+}

@@ -1,0 +1,381 @@
+package io.mlog.partitions;
+
+import io.mlog.services.Timer;
+import io.mlog.core.producer.SavedProducer;
+import io.mlog.model.Acks;
+import io.mlog.model.ErrorCode;
+import io.mlog.model.InternalTopics;
+import io.mlog.model.MlogException;
+import io.mlog.model.OffsetAndEpoch;
+import io.mlog.model.TopicPartition;
+import io.mlog.records.BadRecords;
+import io.mlog.records.BatchCheck;
+import io.mlog.records.BatchHeader;
+import io.mlog.records.BatchLimits;
+import io.mlog.records.Codec;
+import io.mlog.records.Recompression;
+import io.mlog.records.RecordsCheck;
+import io.mlog.records.Room;
+import io.mlog.services.FetchCommand;
+import io.mlog.services.Isolation;
+import io.mlog.services.LogSummary;
+import io.mlog.services.MemoryBudget;
+import io.mlog.services.OffsetFound;
+import io.mlog.services.OffsetWanted;
+import io.mlog.services.PartitionFetched;
+import io.mlog.services.PartitionProduced;
+import io.mlog.services.PartitionStatus;
+import io.mlog.services.ProduceCommand;
+import io.mlog.services.ProduceCommand.PartitionBatches;
+import io.mlog.services.RecordService;
+import io.mlog.services.WaitingFetch;
+import io.mlog.services.WorkMemory;
+import java.io.IOException;
+import java.nio.ByteBuffer;
+import java.time.InstantSource;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.Executor;
+import java.util.concurrent.RejectedExecutionException;
+import java.util.function.Consumer;
+import java.util.function.IntPredicate;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Reads and writes the partitions of this broker. Appends and reads from memory run on the caller's
+ * thread; lookups that may scan the disk and reads from the disk run on {@code scans}.
+ */
+public final class LocalRecords implements RecordService {
+    /** A produce request runs on an event loop, so it waits only briefly for memory. */
+    private static final long PRODUCE_WAIT_MS = 200;
+
+    private static final long LOOKUP_WAIT_MS = 20_000;
+
+    private final MemoryBudget memory;
+    private final HostedPartitions partitions;
+    private final Timer timer;
+    private final Executor scans;
+    private final InstantSource clock;
+    private final HeldBatches held;
+
+    /**
+     * Serves {@code partitions}.
+     *
+     * @param scans runs the work that may wait for the disk; bounded, rejecting when full
+     */
+    public LocalRecords(
+            HostedPartitions partitions,
+            Timer timer,
+            Executor scans,
+            InstantSource clock,
+            MemoryBudget memory) {
+        this.memory = memory;
+        this.held = new HeldBatches(memory);
+        this.partitions = partitions;
+        this.timer = timer;
+        this.scans = scans;
+        this.clock = clock;
+    }
+
+    @Override
+    public void produce(ProduceCommand command, Consumer<List<PartitionProduced>> done) {
+        List<PartitionBatches> parts = command.partitions();
+        ProduceOperation operation = new ProduceOperation(parts.size(), done);
+        for (int i = 0; i < parts.size(); i++) {
+            append(command, parts.get(i), i, operation);
+        }
+    }
+
+    private void append(
+            ProduceCommand command, PartitionBatches part, int index, ProduceOperation operation) {
+        try (WorkMemory room = new WorkMemory(memory, PRODUCE_WAIT_MS)) {
+            InternalTopics.refuse(part.partition().topic(), "records cannot be written to it");
+            Partition partition = hosted(part.partition());
+            Optional<AppendOutcome.Refused> refusal = partition.writer().refusal();
+            if (refusal.isPresent()) {
+                refuse(refusal.get(), part.partition(), index, operation);
+                return;
+            }
+            Optional<BadRecords> bad = check(part, partition.settings(), room);
+            if (bad.isPresent()) {
+                operation.settle(index, PartitionProduced.refused(part.partition(), bad.get()));
+            } else {
+                ByteBuffer batches = compressed(part.batches(), partition.settings(), room);
+                append(command, part.partition(), batches, index, operation, partition);
+            }
+        } catch (MlogException refusal) {
+            // Every client sends a batch again after NOT_ENOUGH_REPLICAS, and knows it is not
+            // stored.
+            ErrorCode code =
+                    WorkMemory.isBusy(refusal) ? ErrorCode.NOT_ENOUGH_REPLICAS : refusal.code();
+            operation.refuse(index, part.partition(), code, refusal.reason());
+        }
+    }
+
+    private Optional<BadRecords> check(
+            PartitionBatches part, PartitionSettings settings, Room room) {
+        BatchLimits limits = settings.limits(part.maxBatches());
+        BatchCheck.produced(part.batches(), limits);
+        return RecordsCheck.produced(
+                part.batches(), limits, settings.topic().compact(), clock.millis(), room);
+    }
+
+    /** As the topic wants them, which may make them too large. */
+    private static ByteBuffer compressed(
+            ByteBuffer batches, PartitionSettings settings, Room room) {
+        Optional<Codec> codec = settings.codec();
+        if (codec.isEmpty()) {
+            return batches;
+        }
+        ByteBuffer result = Recompression.to(codec.get(), batches, room);
+        BatchCheck.sizes(result, settings.limits(Integer.MAX_VALUE));
+        return result;
+    }
+
+    private void append(
+            ProduceCommand command,
+            TopicPartition name,
+            ByteBuffer batches,
+            int index,
+            ProduceOperation operation,
+            Partition partition) {
+        ProduceOperation.Uncommitted waiting =
+                command.acks() == Acks.ALL ? operation.new Uncommitted(index, name) : null;
+        ProduceCommand.InTransaction transaction = command.transaction();
+        if (BatchHeader.transactional(batches, batches.position())) {
+            if (transaction == null) {
+                operation.refuse(
+                        index,
+                        name,
+                        ErrorCode.INVALID_RECORD,
+                        "a transactional batch for "
+                                + name
+                                + " was sent without a transactional id");
+                return;
+            }
+            held.append(
+                    partition.writer(),
+                    new HeldBatches.Write(
+                            batches,
+                            transaction,
+                            waiting,
+                            command.timeoutMs(),
+                            result -> settle(result, name, index, operation, waiting)));
+        } else {
+            AppendOutcome result =
+                    partition
+                            .writer()
+                            .append(batches, Origin.PRODUCER, waiting, command.timeoutMs());
+            settle(result, name, index, operation, waiting);
+        }
+    }
+
+    private static void settle(
+            AppendOutcome result,
+            TopicPartition name,
+            int index,
+            ProduceOperation operation,
+            ProduceOperation.@Nullable Uncommitted waiting) {
+        switch (result) {
+            case AppendOutcome.Unconfirmed _ ->
+                    throw new IllegalStateException(
+                            "a batch for "
+                                    + name
+                                    + " was not verified with its transaction coordinator");
+            case AppendOutcome.Refused refused -> refuse(refused, name, index, operation);
+            case AppendOutcome.Appended appended -> {
+                PartitionProduced outcome = produced(name, appended);
+                if (waiting == null || appended.committed()) {
+                    operation.settle(index, outcome);
+                } else {
+                    waiting.appended(outcome);
+                }
+            }
+        }
+    }
+
+    private static void refuse(
+            AppendOutcome.Refused refusal,
+            TopicPartition partition,
+            int index,
+            ProduceOperation operation) {
+        operation.refuse(index, partition, refusal.error(), refusal.message());
+    }
+
+    private static PartitionProduced produced(
+            TopicPartition partition, AppendOutcome.Appended appended) {
+        return new PartitionProduced(
+                partition,
+                ErrorCode.NONE,
+                null,
+                appended.baseOffset(),
+                appended.lastOffset(),
+                appended.appendTimeMs(),
+                appended.logStartOffset(),
+                List.of());
+    }
+
+    @Override
+    public WaitingFetch fetch(FetchCommand command, Consumer<List<PartitionFetched>> done) {
+        FetchOperation operation = new FetchOperation(partitions, memory, command, done);
+        if (operation.isAtHand()) {
+            operation.start(timer);
+        } else {
+            elsewhere(() -> operation.startLoading(timer));
+        }
+        return operation;
+    }
+
+    /**
+     * Runs the read on {@code scans}, or on the caller's thread when that is full: this slows down
+     * the client that requests more.
+     */
+    private void elsewhere(Runnable read) {
+        try {
+            scans.execute(read);
+        } catch (RejectedExecutionException full) {
+            read.run();
+        }
+    }
+
+    @Override
+    public CompletableFuture<OffsetFound> findOffset(TopicPartition name, OffsetWanted wanted) {
+        Partition partition = partitions.find(name);
+        if (partition == null) {
+            return CompletableFuture.failedFuture(partitions.refusal(name));
+        }
+        return CommittedEnd.reached(partition, timer)
+                .thenCompose(committed -> find(partition, wanted, Isolation.READ_UNCOMMITTED));
+    }
+
+    private CompletableFuture<OffsetFound> find(
+            Partition partition, OffsetWanted wanted, Isolation isolation) {
+        return switch (wanted) {
+            case OffsetWanted.Stable(OffsetWanted stable) ->
+                    find(partition, stable, Isolation.READ_COMMITTED);
+            case OffsetWanted.Earliest() ->
+                    CompletableFuture.completedFuture(
+                            new OffsetFound(
+                                    partition.log().logStartOffset(), -1, partition.leaderEpoch()));
+            case OffsetWanted.Latest() -> latest(partition, isolation);
+            case OffsetWanted.MaxTimestamp() ->
+                    scan(() -> lookup(partition, isolation).maxTimestamp());
+            case OffsetWanted.AtOrAfter(long timestampMs) ->
+                    scan(() -> lookup(partition, isolation).atOrAfter(timestampMs));
+        };
+    }
+
+    private TimeLookup lookup(Partition partition, Isolation isolation) {
+        return TimeLookup.onLeader(partition, isolation, new WorkMemory(memory, LOOKUP_WAIT_MS));
+    }
+
+    private static CompletableFuture<OffsetFound> latest(Partition partition, Isolation isolation) {
+        try {
+            return CompletableFuture.completedFuture(
+                    new OffsetFound(
+                            partition.reader().latestOffset(isolation),
+                            -1,
+                            partition.leaderEpoch()));
+        } catch (MlogException refusal) {
+            return CompletableFuture.failedFuture(refusal);
+        }
+    }
+
+    @Override
+    public OffsetAndEpoch endOfEpoch(TopicPartition name, int currentLeaderEpoch, int leaderEpoch) {
+        return hosted(name).reader().endOfEpoch(currentLeaderEpoch, leaderEpoch);
+    }
+
+    @Override
+    public List<SavedProducer> producers(TopicPartition name, int most) {
+        return hosted(name).producers(most);
+    }
+
+    @Override
+    public CompletableFuture<Long> deleteRecords(
+            TopicPartition name, long beforeOffset, long timeoutMs) {
+        Partition partition = partitions.find(name);
+        return partition == null
+                ? CompletableFuture.failedFuture(partitions.refusal(name))
+                : scan(
+                                () -> {
+                                    InternalTopics.refuse(
+                                            name.topic(), "records cannot be deleted from it");
+                                    return partition.writer().deleteBefore(beforeOffset, timeoutMs);
+                                })
+                        .thenCompose(durable -> durable);
+    }
+
+    @Override
+    public Optional<PartitionStatus> status(TopicPartition name) {
+        return partitions.status(name);
+    }
+
+    @Override
+    public Optional<LogSummary> summary(TopicPartition name) {
+        return Optional.ofNullable(partitions.find(name)).map(Partition::summary);
+    }
+
+    @Override
+    public Optional<Integer> readerOf(TopicPartition name, long offset, IntPredicate wanted) {
+        return Optional.ofNullable(partitions.find(name))
+                .flatMap(partition -> partition.readerOf(offset, wanted));
+    }
+
+    @Override
+    public Map<Integer, Long> lags() {
+        Map<Integer, Long> lags = new HashMap<>();
+        for (Partition partition : partitions.all()) {
+            partition
+                    .leading()
+                    .ifPresent(leader -> {
+                        long logEnd = partition.log().logEndOffset();
+                        leader.followers()
+                                .forEach(each ->
+                                        lags.merge(each.brokerId(), each.lag(logEnd), Math::max));
+                    });
+        }
+        return lags;
+    }
+
+    private interface Scan<T> {
+        T run() throws IOException;
+    }
+
+    private <T> CompletableFuture<T> scan(Scan<T> scan) {
+        CompletableFuture<T> result = new CompletableFuture<>();
+        try {
+            scans.execute(() -> complete(result, scan));
+        } catch (RejectedExecutionException full) {
+            result.completeExceptionally(
+                    new MlogException(
+                            ErrorCode.REQUEST_TIMED_OUT,
+                            "too many offset lookups are waiting for the disk; retry later"));
+        }
+        return result;
+    }
+
+    private static <T> void complete(CompletableFuture<T> result, Scan<T> scan) {
+        try {
+            result.complete(scan.run());
+        } catch (IOException failure) {
+            result.completeExceptionally(
+                    new MlogException(
+                            ErrorCode.STORAGE_ERROR,
+                            "the log cannot be read: " + failure.getMessage()));
+        } catch (RuntimeException refusal) {
+            result.completeExceptionally(refusal);
+        }
+    }
+
+    private Partition hosted(TopicPartition name) {
+        Partition partition = partitions.find(name);
+        if (partition == null) {
+            throw partitions.refusal(name);
+        }
+        return partition;
+    }
+}

@@ -1,0 +1,399 @@
+package io.mlog.partitions;
+
+import io.mlog.core.producer.ProducerStates;
+import io.mlog.core.producer.SavedProducer;
+import io.mlog.core.replication.DiskTrust.Verdict;
+import io.mlog.core.replication.PartitionView;
+import io.mlog.model.ErrorCode;
+import io.mlog.model.MlogException;
+import io.mlog.model.TopicId;
+import io.mlog.model.TopicPartition;
+import io.mlog.services.LogSummary;
+import io.mlog.services.PartitionStatus;
+import io.mlog.storage.log.PartitionLog;
+import io.mlog.storage.segment.LogConfig;
+import java.io.IOException;
+import java.util.List;
+import java.util.Optional;
+import java.util.function.IntPredicate;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * One replica that this broker hosts. It takes the role that the metadata gives to it, {@link
+ * LeaderReplica}, {@link FollowerReplica} or {@link LeaderlessReplica}, and runs the periodic work
+ * of that role. Records are written through {@link #writer} and read through {@link #reader}.
+ *
+ * <p>All mutable state is in {@link ReplicaState} or in the role, and guarded by one lock, which is
+ * held for an append to the page cache at most: never while waiting for fsync, network or another
+ * partition. Replies and wake-ups are deferred until it is released. Readers take no lock.
+ *
+ * <p>Invariants: log start ≤ high watermark ≤ log end. The metadata decides which replica leads,
+ * never this class.
+ */
+public final class Partition implements FetchTarget {
+    private static final int TRANSACTIONS_SHOWN = 10;
+
+    private final ReplicaState replica;
+    private final ReplicaReader reader;
+    private final PartitionWriter writer;
+    private final PartitionMaintenance maintenance;
+
+    /**
+     * Takes over a recovered log, with the producer states that its recovery has rebuilt. It does
+     * nothing before {@link #apply} gives it a role.
+     *
+     * @param storedHighWatermark the last recorded one; the log end if that is lower
+     */
+    public Partition(
+            TopicPartition name,
+            TopicId topicId,
+            PartitionLog log,
+            ProducerStates producers,
+            PartitionSettings settings,
+            long storedHighWatermark,
+            PartitionContext context) {
+        this.replica =
+                new ReplicaState(
+                        name,
+                        topicId,
+                        log,
+                        producers,
+                        settings,
+                        storedHighWatermark,
+                        context,
+                        () -> context.flusher().schedule(maintenance()));
+        this.reader = new ReplicaReader(replica);
+        this.writer = new PartitionWriter(replica);
+        this.maintenance = new PartitionMaintenance(replica);
+    }
+
+    @Override
+    public TopicPartition name() {
+        return replica.name();
+    }
+
+    @Override
+    public TopicId topicId() {
+        return replica.topicId();
+    }
+
+    /** The log, for lookups by time and for the store that opened it. */
+    public PartitionLog log() {
+        return replica.log();
+    }
+
+    /** Reads for consumers, and for the followers of this broker. */
+    ReplicaReader reader() {
+        return reader;
+    }
+
+    /** Writes for producers, and for the coordinators on this broker. */
+    public PartitionWriter writer() {
+        return writer;
+    }
+
+    /** Upkeep of the log: for the flusher, retention and compaction. */
+    public PartitionMaintenance maintenance() {
+        return maintenance;
+    }
+
+    // ---- metadata
+
+    /** Applies a changed configuration. Any thread. */
+    public void update(PartitionSettings settings, LogConfig logConfig) {
+        replica.locked(() -> {
+            replica.settings(settings);
+            replica.log().updateConfig(logConfig);
+            replica.flushUnlessSafe();
+            if (replica.role() instanceof LeaderReplica leader) {
+                leader.logMoved();
+            }
+        });
+    }
+
+    /**
+     * Takes the role that the metadata gives to this replica; an image older than the last one
+     * changes nothing. Waits for a truncation of the log in progress. Called by one thread.
+     */
+    public void apply(PartitionView view) {
+        replica.locked(() -> {
+            if (replica.role() instanceof FollowerReplica follower) {
+                follower.awaitCut();
+            }
+            Role before = replica.role();
+            boolean older =
+                    view.leaderEpoch() < before.leaderEpoch()
+                            || view.partitionEpoch() < before.partitionEpoch();
+            if (older) {
+                return;
+            }
+            if (replica.stopped() == null) {
+                take(before, view);
+            } else if (before instanceof LeaderReplica leader) {
+                takeOffline(leader, view);
+            }
+        });
+    }
+
+    /** A leader whose log went offline waits for a new leader. */
+    private void takeOffline(LeaderReplica leader, PartitionView view) {
+        if (!leads(view)) {
+            replica.become(new LeaderlessReplica(view.leaderEpoch(), view.partitionEpoch()));
+        } else if (view.leaderEpoch() == leader.leaderEpoch()) {
+            leader.changedOffline(view);
+        }
+    }
+
+    private void take(Role before, PartitionView view) {
+        replica.allInSync(view.isr().size() == view.replicas().size());
+        replica.countedOn(view.countsOn(replica.context().self().brokerId()));
+        replica.producers().inSync(view.isr().contains(replica.context().self().brokerId()));
+        boolean sameEpoch = view.leaderEpoch() == before.leaderEpoch();
+        LeaderReplica leader = before instanceof LeaderReplica former ? former : null;
+        if (leads(view)) {
+            if (sameEpoch && leader != null) {
+                leader.changed(view);
+            } else {
+                replica.become(new LeaderReplica(replica, view, leader));
+            }
+        } else if (view.leader() == PartitionView.NO_LEADER) {
+            stopLeading(leader, new LeaderlessReplica(view.leaderEpoch(), view.partitionEpoch()));
+        } else if (sameEpoch && before instanceof FollowerReplica follower) {
+            follower.changed(view);
+        } else {
+            FollowerReplica follower = new FollowerReplica(replica, this, view);
+            stopLeading(leader, follower);
+            follower.begin(view);
+        }
+    }
+
+    private boolean leads(PartitionView view) {
+        return view.leader() == replica.context().self().brokerId();
+    }
+
+    private void stopLeading(@Nullable LeaderReplica former, Role next) {
+        replica.become(next);
+        if (former != null) {
+            former.refuseWaiting(ErrorCode.NOT_LEADER, replica.notLeading());
+        }
+        replica.publishToConsumers(replica.everTold());
+    }
+
+    // ---- time and disk
+
+    /**
+     * Runs the periodic work: a leader checks whether its followers keep up, and hands over when
+     * its log is offline or damaged. Any thread.
+     */
+    public void tick() {
+        if (replica.role() instanceof LeaderReplica leader && leader.hasFollowers()) {
+            replica.locked(() -> {
+                if (replica.role() instanceof LeaderReplica present) {
+                    tick(present);
+                }
+            });
+        }
+    }
+
+    private void tick(LeaderReplica leader) {
+        if (replica.stopped() == null) {
+            leader.tick();
+            if (replica.log().isDamaged()) {
+                leader.resign();
+            }
+        } else if (replica.log().offlineReason().isPresent()) {
+            leader.resign();
+        }
+    }
+
+    /**
+     * Takes the present state of the broker's disk; called repeatedly. While the disk takes no
+     * writes a leader hands over and a follower does not fetch, as far as the other replicas can do
+     * without this one. Any thread, one at a time; takes no lock before the disk is sound again,
+     * since its holder may be waiting for the disk.
+     *
+     * @param proposals receives a leader's proposal
+     */
+    public void disk(Verdict verdict, IsrProposals proposals) {
+        boolean news = replica.disk() != verdict;
+        replica.disk(verdict);
+        if (verdict != Verdict.SOUND && replica.role() instanceof LeaderReplica leader) {
+            leader.resignation(verdict)
+                    .ifPresent(wish -> proposals.propose(name(), topicId(), wish));
+        } else if (news && verdict == Verdict.SOUND) {
+            replica.locked(() -> {
+                if (replica.role() instanceof FollowerReplica follower) {
+                    follower.fetchable();
+                }
+            });
+        }
+    }
+
+    /**
+     * Whether another broker leads, or could lead since it is in sync. Any thread; takes no lock,
+     * like {@link #disk}.
+     */
+    public boolean mayBeLedElsewhere() {
+        return !(replica.role() instanceof LeaderReplica leader)
+                || leader.resignation(Verdict.STALLED).isPresent();
+    }
+
+    /** Ends serving: all waiting requests are answered with {@code message}. Idempotent. */
+    public void stop(ErrorCode error, String message) {
+        replica.locked(() -> replica.stop(error, message));
+    }
+
+    // ---- following
+
+    @Override
+    public Optional<FetchPosition> position() {
+        replica.lock();
+        try {
+            return replica.stopped() == null && replica.role() instanceof FollowerReplica follower
+                    ? follower.position()
+                    : Optional.empty();
+        } finally {
+            replica.unlock();
+        }
+    }
+
+    @Override
+    public void received(FetchPosition asked, ReplicaData data) {
+        if (replica.role() instanceof FollowerReplica follower) {
+            follower.received(asked, data);
+        }
+    }
+
+    // ---- state
+
+    /** First offset not known to be committed. Any thread. */
+    public long highWatermark() {
+        return replica.readableEnd();
+    }
+
+    /** First offset that consumers of committed records may not read. Any thread. */
+    public long lastStableOffset() {
+        return replica.stableEnd();
+    }
+
+    /**
+     * The offset behind the markers and aborted batches at {@code offset}. Any thread; blocks on
+     * the disk.
+     */
+    public long skipHidden(long offset) throws IOException {
+        return HiddenBatches.skip(replica, offset);
+    }
+
+    /** The configuration in force. Any thread. */
+    public PartitionSettings settings() {
+        return replica.settings();
+    }
+
+    /** Why the partition is not served here, empty while it is. Any thread; takes no lock. */
+    public Optional<String> offline() {
+        return Optional.ofNullable(replica.stopped()).map(ReplicaState.Stopped::message);
+    }
+
+    /** Whether this broker leads. Any thread; takes no lock. */
+    boolean leadsNow() {
+        return replica.role() instanceof LeaderReplica;
+    }
+
+    /** The leader epoch of the present role. Any thread. */
+    int leaderEpoch() {
+        return replica.role().leaderEpoch();
+    }
+
+    /** The latest idempotent producers of this partition, at most {@code most}. Any thread. */
+    List<SavedProducer> producers(int most) {
+        replica.lock();
+        try {
+            if (replica.isCutting()) {
+                throw new MlogException(ErrorCode.NOT_LEADER, replica.notLeading());
+            }
+            return replica.producers().list(most, replica.nowMs());
+        } finally {
+            replica.unlock();
+        }
+    }
+
+    /**
+     * Number of committed records that were truncated here because their leader lacked them. Any
+     * thread.
+     */
+    long lostRecords() {
+        return replica.lostRecords().get();
+    }
+
+    /** The present state of the replicas, when this broker leads. Any thread. */
+    public Optional<LeaderStatus> leading() {
+        replica.lock();
+        try {
+            return replica.stopped() == null && replica.role() instanceof LeaderReplica leader
+                    ? Optional.of(leader.status())
+                    : Optional.empty();
+        } finally {
+            replica.unlock();
+        }
+    }
+
+    /** An in-sync follower from which consumers can read {@code offset}. Any thread. */
+    Optional<Integer> readerOf(long offset, IntPredicate wanted) {
+        replica.lock();
+        try {
+            return replica.stopped() == null && replica.role() instanceof LeaderReplica leader
+                    ? leader.readerOf(offset, wanted)
+                    : Optional.empty();
+        } finally {
+            replica.unlock();
+        }
+    }
+
+    /** The present state, for display and metrics. Any thread. */
+    public PartitionStatus status() {
+        ReplicaState.Stopped why = replica.stopped();
+        long highWatermark = highWatermark();
+        return new PartitionStatus(
+                name(),
+                log().logStartOffset(),
+                highWatermark,
+                log().logEndOffset(),
+                log().flushedOffset(),
+                log().sizeBytes(),
+                log().segmentCount(),
+                leading().map(LeaderStatus::followers).orElse(List.of()),
+                why == null,
+                why == null ? maintenance.problem() : why.message(),
+                replica.refusals().all(),
+                stability(highWatermark));
+    }
+
+    /** Any thread; does not take the partition's lock. */
+    LogSummary summary() {
+        return new LogSummary(
+                log().logStartOffset(),
+                highWatermark(),
+                log().sizeBytes(),
+                replica.stopped() == null
+                        && replica.firstTransactional() == Long.MAX_VALUE
+                        && maintenance.problem().isEmpty());
+    }
+
+    private Optional<PartitionStatus.Stability> stability(long highWatermark) {
+        if (replica.firstTransactional() == Long.MAX_VALUE) {
+            return Optional.empty();
+        }
+        replica.lock();
+        try {
+            long stable = Math.min(highWatermark, lastStableOffset());
+            return Optional.of(
+                    new PartitionStatus.Stability(
+                            stable,
+                            stable == highWatermark || replica.isCutting()
+                                    ? List.of()
+                                    : replica.producers().inTransaction(TRANSACTIONS_SHOWN)));
+        } finally {
+            replica.unlock();
+        }
+    }
+}

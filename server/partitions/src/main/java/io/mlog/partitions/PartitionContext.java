@@ -1,0 +1,25 @@
+package io.mlog.partitions;
+
+import io.mlog.services.Timer;
+import io.mlog.partitions.flush.Flusher;
+import io.mlog.core.replication.IsrLimits;
+import io.mlog.core.replication.IsrMember;
+import java.time.InstantSource;
+
+/**
+ * The shared services of all partitions of a broker.
+ *
+ * @param self this boot of the broker
+ * @param isrLimits how far behind this broker's followers may be
+ * @param proposals receives the ISR proposals of leaders
+ * @param followers called when a follower may fetch
+ */
+public record PartitionContext(
+        IsrMember self,
+        Flusher flusher,
+        Timer timer,
+        InstantSource clock,
+        IsrLimits isrLimits,
+        IsrProposals proposals,
+        FollowerListener followers,
+        Enlister enlister) {}

@@ -1,0 +1,229 @@
+package io.mlog.partitions;
+
+import io.mlog.partitions.flush.FlushShare;
+import io.mlog.partitions.flush.FlushTarget;
+import io.mlog.partitions.flush.FlushTicket;
+import io.mlog.core.producer.ProducerStates;
+import io.mlog.model.MlogException;
+import io.mlog.storage.compaction.CompactionBacklog;
+import io.mlog.storage.compaction.CompactionConfig;
+import io.mlog.storage.compaction.CompactionRun;
+import io.mlog.storage.file.Damage;
+import io.mlog.storage.log.RetentionLimits;
+import io.mlog.storage.log.SharedFlush;
+import java.util.List;
+import java.util.Optional;
+import java.util.function.Consumer;
+import java.util.function.LongSupplier;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Flushing, retention and compaction of one partition. Any thread; takes the partition's lock, but
+ * not while it flushes or compacts, which waits for the disk.
+ */
+public final class PartitionMaintenance implements FlushTarget {
+    /** Time between a flush that failed for lack of space and the next try. */
+    private static final long FLUSH_AGAIN_MS = 1000;
+
+    private final FlushTicket ticket = new FlushTicket();
+    private final ReplicaState replica;
+
+    PartitionMaintenance(ReplicaState replica) {
+        this.replica = replica;
+    }
+
+    @Override
+    public FlushTicket ticket() {
+        return ticket;
+    }
+
+    /** Forces the log to disk, then continues the requests that wait for that. */
+    @Override
+    public long flush() {
+        return replica.stopped() == null
+                ? flushed(replica.log().flushedOffset(), replica.log()::flush)
+                : 0;
+    }
+
+    /** Ends a flush that began at {@code before}; returns how many records became durable. */
+    private long flushed(long before, LongSupplier flush) {
+        long now;
+        try {
+            now = flush.getAsLong();
+        } catch (MlogException failure) {
+            failed(failure);
+            return 0;
+        }
+        replica.locked(replica::flushed);
+        return Math.max(0, now - before);
+    }
+
+    /** Begins {@link #flush} as a part of a shared sync of the whole disk. */
+    @Override
+    public @Nullable FlushShare share() {
+        if (replica.stopped() != null) {
+            return null;
+        }
+        long before = replica.log().flushedOffset();
+        SharedFlush begun = replica.log().shareFlush();
+        return begun == null ? null : new Share(begun, before);
+    }
+
+    private final class Share implements FlushShare {
+        private final SharedFlush begun;
+        private final long before;
+
+        Share(SharedFlush begun, long before) {
+            this.begun = begun;
+            this.before = before;
+        }
+
+        @Override
+        public boolean needsDisk() {
+            return begun.needsDisk();
+        }
+
+        @Override
+        public boolean endWaits() {
+            return begun.endWaits();
+        }
+
+        @Override
+        public void force() {
+            begun.force();
+        }
+
+        @Override
+        public long end() {
+            return flushed(before, begun::end);
+        }
+    }
+
+    /** A full disk is temporary; a log that is offline stays so. */
+    private void failed(MlogException failure) {
+        if (replica.log().offlineReason().isPresent()) {
+            replica.locked(() -> replica.goneOffline(failure));
+        } else {
+            replica.context().timer().after(FLUSH_AGAIN_MS, replica::flushSoon);
+        }
+    }
+
+    /**
+     * Whether the log may be changed: not after the end of serving, and not while a follower
+     * truncates it. Called with the lock held.
+     */
+    private boolean mayChangeLog() {
+        return replica.stopped() == null && !replica.isCutting();
+    }
+
+    /**
+     * Drops expired segments, and frees dropped segments that have no readers any more.
+     *
+     * @return how many were dropped
+     */
+    public int clean() {
+        int[] dropped = {0};
+        PartitionSettings now = replica.settings();
+        long nowMs = replica.nowMs();
+        replica.locked(() -> {
+            if (mayChangeLog()) {
+                replica.producers().expire(nowMs);
+                dropped[0] =
+                        replica.log()
+                                .deleteExpired(
+                                        new RetentionLimits(
+                                                now.retentionMs(),
+                                                now.retentionBytes(),
+                                                replica.highWatermark().value()),
+                                        nowMs,
+                                        replica.context().timer().nowMs());
+                now.compaction().ifPresent(how -> closeOldSegment(how, nowMs));
+            }
+        });
+        replica.log().reapDeleted();
+        replica.log().unloadIdleSegments();
+        return dropped[0];
+    }
+
+    /** Lets the {@link ProducerBudget} evict producers, and limits the guards and late starts. */
+    void evictProducers(Consumer<ProducerStates> eviction) {
+        replica.locked(() -> {
+            if (mayChangeLog()) {
+                eviction.accept(replica.producers());
+            }
+            if (replica.role() instanceof LeaderReplica leader) {
+                leader.admission().limitStarts();
+            } else {
+                replica.producers().account().holdsStarts(0);
+            }
+        });
+    }
+
+    /** Returns the memory of a deleted partition's producers to the budget. */
+    public void releaseProducers() {
+        replica.producers().account().close();
+    }
+
+    /** Only closed segments are compacted. */
+    private void closeOldSegment(CompactionConfig how, long nowMs) {
+        if (how.maxLagMs() < Long.MAX_VALUE) {
+            replica.log().rollIfOlder(nowMs, how.maxLagMs(), replica.highWatermark().value());
+        }
+    }
+
+    /** How much there is to compact; nothing unless the topic is compacted. Takes no lock. */
+    public CompactionBacklog dirtiness() {
+        Optional<CompactionConfig> how = replica.settings().compaction();
+        return how.isEmpty() || replica.stopped() != null
+                ? CompactionBacklog.NONE
+                : replica.log().dirtiness(how.get(), replica.nowMs(), replica.stableEnd());
+    }
+
+    /** Whether a compaction is due, and the disk has space for it. Takes no lock. */
+    public boolean wantsCompaction() {
+        return replica.log().mayCompact()
+                && replica.settings().compaction().filter(dirtiness()::isDue).isPresent();
+    }
+
+    /**
+     * Plans a compaction, which the caller then runs without the lock; empty when there is nothing
+     * to compact. One thread at a time.
+     *
+     * @throws MlogException when the log is offline
+     */
+    public Optional<CompactionRun> compaction() {
+        Optional<CompactionConfig> how = replica.settings().compaction();
+        replica.lock();
+        try {
+            return how.isPresent() && mayChangeLog()
+                    ? replica.log()
+                            .compaction(
+                                    how.get(),
+                                    replica.nowMs(),
+                                    replica.stableEnd(),
+                                    replica.allInSync())
+                    : Optional.empty();
+        } finally {
+            replica.unlock();
+        }
+    }
+
+    /** The problem of a log that is served all the same; empty when there is none. */
+    String problem() {
+        String notCompacted = notCompacted();
+        List<Damage> damages = replica.log().damages();
+        return damages.isEmpty() || !notCompacted.isEmpty()
+                ? notCompacted
+                : "corrupt, so followers cannot replicate past this point: " + damages.getFirst();
+    }
+
+    /** Why the log is not compacted although it should be; empty when it can be. */
+    private String notCompacted() {
+        return !replica.settings().topic().compact()
+                ? ""
+                : replica.log()
+                        .uncleanable()
+                        .map(damage -> "compaction has stopped: " + damage)
+                        .orElse("");
+    }
+}

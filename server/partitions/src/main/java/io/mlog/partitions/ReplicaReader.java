@@ -1,0 +1,419 @@
+package io.mlog.partitions;
+
+import io.mlog.core.replication.EpochEnd;
+import io.mlog.core.replication.HighWatermark;
+import io.mlog.core.replication.LogComparison;
+import io.mlog.model.ErrorCode;
+import io.mlog.model.MlogException;
+import io.mlog.model.OffsetAndEpoch;
+import io.mlog.model.TopicId;
+import io.mlog.records.AbortedTransaction;
+import io.mlog.records.RecordsSlice;
+import io.mlog.services.FetchCommand;
+import io.mlog.services.FetchCommand.PartitionFetch;
+import io.mlog.services.Isolation;
+import io.mlog.services.PartitionFetched;
+import io.mlog.services.ReplicaFetchPartition;
+import io.mlog.services.ReplicaIdentity;
+import io.mlog.storage.log.StableReader;
+import java.util.List;
+import java.util.Objects;
+import java.util.Optional;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Reads one replica: for consumers up to the high watermark (R8) or the last stable offset, for
+ * followers up to the log end. Both can wait until there is more to read.
+ *
+ * <p>Any thread. Reads of records take no lock: they read the published role once, and then the
+ * log's published segments up to an end taken before. They may block on a page that is not in
+ * memory. All other methods take the partition's lock, unless they say otherwise.
+ */
+final class ReplicaReader implements FetchSource {
+    private final ReplicaState replica;
+
+    ReplicaReader(ReplicaState replica) {
+        this.replica = replica;
+    }
+
+    // ---- consumers
+
+    /** Reads for a consumer, and counts refusals. */
+    PartitionFetched read(
+            PartitionFetch wanted, FetchCommand command, int maxBytes, boolean atLeastOneBatch) {
+        PartitionFetched fetched = readable(wanted, command, maxBytes, atLeastOneBatch);
+        if (fetched.error() != ErrorCode.NONE) {
+            replica.countRefusal(fetched.error(), String.valueOf(fetched.message()));
+        }
+        return fetched;
+    }
+
+    private PartitionFetched readable(
+            PartitionFetch wanted, FetchCommand command, int maxBytes, boolean atLeastOneBatch) {
+        PartitionFetched refusal = refusal(wanted, command.allowFollower());
+        if (refusal != null) {
+            return refusal;
+        }
+        boolean committed = command.isolation() == Isolation.READ_COMMITTED;
+        long limit = committed ? replica.stableEnd() : replica.readableEnd();
+        if (wanted.offset() >= limit || (maxBytes <= 0 && !atLeastOneBatch)) {
+            return found(RecordsSlice.EMPTY);
+        }
+        return committed
+                ? readStable(wanted.offset(), maxBytes, limit, atLeastOneBatch)
+                : read(wanted.offset(), maxBytes, limit, atLeastOneBatch);
+    }
+
+    /**
+     * Whether the aborted transactions from {@code offset} on are known without the disk. Takes no
+     * lock.
+     */
+    boolean areTransactionsAtHand(long offset) {
+        return replica.log().stable().isAtHand(offset, replica.firstTransactional());
+    }
+
+    /** Makes them known; blocks on the disk, and takes no lock. */
+    void loadTransactions(long offset) {
+        try {
+            replica.log().stable().load(offset, replica.firstTransactional());
+        } catch (MlogException unreadable) {
+            // The read that needs them fails in the same way, and tells the consumer.
+        }
+    }
+
+    private @Nullable PartitionFetched refusal(PartitionFetch wanted, boolean allowFollower) {
+        ReplicaState.Stopped why = replica.stopped();
+        if (why != null) {
+            return refused(why.error(), why.message());
+        }
+        Role role = replica.role();
+        if (!wanted.topicId().equals(TopicId.ZERO) && !wanted.topicId().equals(replica.topicId())) {
+            return refused(
+                    ErrorCode.UNKNOWN_TOPIC_ID,
+                    "the topic ID of %s on this broker is %s, not %s"
+                            .formatted(replica.name(), replica.topicId(), wanted.topicId()));
+        }
+        int epoch = wanted.currentLeaderEpoch();
+        if (epoch != FetchCommand.NO_EPOCH && epoch != role.leaderEpoch()) {
+            return otherEpoch(role, epoch);
+        }
+        boolean leads = role instanceof LeaderReplica;
+        if (!leads && !allowFollower) {
+            return notLeader();
+        }
+        if (!leads && !replica.countedOn()) {
+            // It may still have records whose deletion was acknowledged without it (R13).
+            return refused(
+                    ErrorCode.NOT_LEADER,
+                    "this replica of %s is not in the ISR; read from the leader"
+                            .formatted(replica.name()));
+        }
+        long start = replica.log().logStartOffset();
+        long end = replica.log().logEndOffset();
+        if (wanted.offset() >= start && wanted.offset() <= end) {
+            return null;
+        }
+        if (leads) {
+            return outOfRange(wanted.offset(), start, end);
+        }
+        return refused(
+                wanted.offset() < start ? ErrorCode.NOT_LEADER : ErrorCode.OFFSET_NOT_AVAILABLE,
+                "this follower's replica of %s has offsets %d to %d, not %d; read from the leader"
+                        .formatted(replica.name(), start, end, wanted.offset()));
+    }
+
+    /**
+     * A number that rises with every change a consumer may wait for: take it before a read, and
+     * pass it to {@link #watch}.
+     */
+    long changes() {
+        return replica.changes();
+    }
+
+    /**
+     * Registers {@code fetch} to be called once when there is more to read, or when this replica
+     * stops serving.
+     *
+     * @param seen value of {@link #changes} before the read that found too little
+     * @return false when there was a change since; the fetch is then not registered
+     */
+    boolean watch(AdvanceListener fetch, long seen) {
+        replica.lock();
+        try {
+            boolean waits = replica.stopped() == null && replica.changes() == seen;
+            if (waits) {
+                replica.consumers().add(fetch);
+            }
+            return waits;
+        } finally {
+            replica.unlock();
+        }
+    }
+
+    /** Removes a consumer's waiting fetch. */
+    void unwatch(AdvanceListener fetch) {
+        replica.lock();
+        try {
+            replica.consumers().remove(fetch);
+        } finally {
+            replica.unlock();
+        }
+    }
+
+    /**
+     * The offset that the next committed record will have, or the last stable offset, when this
+     * broker leads. Takes no lock.
+     *
+     * @throws MlogException NOT_LEADER; OFFSET_NOT_AVAILABLE soon after an election (R8)
+     */
+    long latestOffset(Isolation isolation) {
+        replica.requireLeader();
+        long told = replica.toldHighWatermark();
+        if (told == HighWatermark.UNKNOWN) {
+            throw new MlogException(
+                    ErrorCode.OFFSET_NOT_AVAILABLE,
+                    "the high watermark of %s is not known yet in leader epoch %d: the ISR has not replicated all records of the previous leader; retry"
+                            .formatted(replica.name(), replica.role().leaderEpoch()));
+        }
+        return isolation == Isolation.READ_COMMITTED ? Math.min(told, replica.stableEnd()) : told;
+    }
+
+    /**
+     * The end offset of a leader epoch (KIP-320). Takes the lock, since the epochs and the log end
+     * must belong to the same moment.
+     *
+     * @param currentLeaderEpoch the epoch that the client believes to be the present one, or none
+     * @throws MlogException when this broker does not lead in that epoch
+     */
+    OffsetAndEpoch endOfEpoch(int currentLeaderEpoch, int leaderEpoch) {
+        replica.lock();
+        try {
+            int now = replica.role().leaderEpoch();
+            PartitionFetched refusal =
+                    wrongLeadership(
+                            currentLeaderEpoch == FetchCommand.NO_EPOCH ? now : currentLeaderEpoch);
+            if (refusal != null) {
+                throw new MlogException(
+                        refusal.error(), Objects.requireNonNullElse(refusal.message(), ""));
+            }
+            return EpochEnd.onLeader(
+                    leaderEpoch,
+                    replica.log().endOffsetOfEpoch(leaderEpoch),
+                    replica.log().firstEpoch(),
+                    now,
+                    replica.log().logEndOffset());
+        } finally {
+            replica.unlock();
+        }
+    }
+
+    // ---- followers
+
+    @Override
+    public @Nullable PartitionFetched acknowledge(ReplicaIdentity who, ReplicaFetchPartition ask) {
+        PartitionFetched refusal;
+        replica.lock();
+        try {
+            refusal = wrongLeadership(ask.leaderEpoch());
+            if (refusal == null && replica.role() instanceof LeaderReplica leader) {
+                refusal = acknowledge(leader, who, ask);
+            }
+        } finally {
+            replica.unlock();
+        }
+        replica.runDeferred();
+        return refusal;
+    }
+
+    private @Nullable PartitionFetched acknowledge(
+            LeaderReplica leader, ReplicaIdentity who, ReplicaFetchPartition ask) {
+        if (!leader.replicas().contains(who.brokerId())) {
+            return refused(
+                    ErrorCode.REPLICA_NOT_AVAILABLE,
+                    "broker %d is not a replica of %s; the replicas are %s"
+                            .formatted(who.brokerId(), replica.name(), leader.replicas()));
+        }
+        return switch (leader.acknowledge(who, ask)) {
+            case LogComparison.Agrees() -> null;
+            case LogComparison.Diverged(OffsetAndEpoch end) ->
+                    answer(ErrorCode.NONE, null, Optional.of(end));
+            case LogComparison.OutOfRange() ->
+                    failed(
+                            ErrorCode.OFFSET_OUT_OF_RANGE,
+                            "offset %d after leader epoch %d is not in the log of %s, which has offsets %d to %d"
+                                    .formatted(
+                                            ask.fetchOffset(),
+                                            ask.lastFetchedEpoch(),
+                                            replica.name(),
+                                            replica.log().logStartOffset(),
+                                            replica.log().logEndOffset()));
+        };
+    }
+
+    /** Reads for a follower, at most {@code maxRecords} records; the first batch may have more. */
+    @Override
+    public PartitionFetched readForReplica(
+            ReplicaFetchPartition ask, int maxRecords, int maxBytes, boolean atLeastOneBatch) {
+        PartitionFetched refusal = wrongLeadership(ask.leaderEpoch());
+        if (refusal != null) {
+            return refusal;
+        }
+        long offset = ask.fetchOffset();
+        long start = replica.log().logStartOffset();
+        long end = replica.log().logEndOffset();
+        if (offset < start || offset > end) {
+            return outOfRange(offset, start, end);
+        }
+        long limit = Math.min(end, offset + maxRecords);
+        PartitionFetched few = read(offset, maxBytes, limit, atLeastOneBatch);
+        if (limit == end || few.message() != null || few.records().sizeBytes() > 0) {
+            return few;
+        }
+        PartitionFetched first = read(offset, 0, end, true);
+        if (atLeastOneBatch || first.records().sizeBytes() <= maxBytes) {
+            return first;
+        }
+        first.records().release();
+        return found(RecordsSlice.EMPTY);
+    }
+
+    @Override
+    public boolean watchForReplica(
+            AdvanceListener fetch,
+            int leaderEpoch,
+            long seenLogStart,
+            long seenLogEnd,
+            long toldHighWatermark) {
+        replica.lock();
+        try {
+            boolean waits =
+                    wrongLeadership(leaderEpoch) == null
+                            && replica.log().logStartOffset() <= seenLogStart
+                            && replica.log().logEndOffset() <= seenLogEnd
+                            && replica.toldHighWatermark() <= toldHighWatermark;
+            if (waits && replica.role() instanceof LeaderReplica leader) {
+                leader.followerFetches().add(fetch, seenLogEnd, toldHighWatermark);
+            }
+            return waits;
+        } finally {
+            replica.unlock();
+        }
+    }
+
+    @Override
+    public void unwatchForReplica(AdvanceListener fetch) {
+        replica.lock();
+        try {
+            if (replica.role() instanceof LeaderReplica leader) {
+                leader.followerFetches().remove(fetch);
+            }
+        } finally {
+            replica.unlock();
+        }
+    }
+
+    /** The refusal when this broker does not lead in that epoch (R7); null when it does. */
+    private @Nullable PartitionFetched wrongLeadership(int leaderEpoch) {
+        ReplicaState.Stopped why = replica.stopped();
+        if (why != null) {
+            return refused(why.error(), why.message());
+        }
+        Role role = replica.role();
+        if (leaderEpoch != role.leaderEpoch()) {
+            return otherEpoch(role, leaderEpoch);
+        }
+        return role instanceof LeaderReplica ? null : notLeader();
+    }
+
+    // ---- answers
+
+    private PartitionFetched read(long offset, int maxBytes, long limit, boolean atLeastOneBatch) {
+        try {
+            return found(replica.log().read(offset, maxBytes, limit, atLeastOneBatch));
+        } catch (MlogException refusal) {
+            return failed(refusal.code(), refusal.reason());
+        }
+    }
+
+    private PartitionFetched readStable(
+            long offset, int maxBytes, long limit, boolean atLeastOneBatch) {
+        try {
+            StableReader.Read read =
+                    replica.log()
+                            .stable()
+                            .read(
+                                    offset,
+                                    maxBytes,
+                                    limit,
+                                    atLeastOneBatch,
+                                    replica.firstTransactional());
+            return found(read.records(), read.aborted());
+        } catch (MlogException refusal) {
+            return failed(refusal.code(), refusal.reason());
+        }
+    }
+
+    private PartitionFetched found(RecordsSlice records) {
+        return found(records, List.of());
+    }
+
+    private PartitionFetched found(RecordsSlice records, List<AbortedTransaction> aborted) {
+        long told = replica.toldHighWatermark();
+        return new PartitionFetched(
+                replica.name(),
+                ErrorCode.NONE,
+                null,
+                told,
+                Math.min(told, replica.stableEnd()),
+                replica.log().logStartOffset(),
+                Optional.empty(),
+                records,
+                aborted);
+    }
+
+    private PartitionFetched outOfRange(long offset, long start, long end) {
+        return failed(
+                ErrorCode.OFFSET_OUT_OF_RANGE,
+                "offset %d of %s is out of range: the log has offsets %d to %d"
+                        .formatted(offset, replica.name(), start, end));
+    }
+
+    private PartitionFetched failed(ErrorCode error, String message) {
+        return answer(error, message, Optional.empty());
+    }
+
+    private PartitionFetched answer(
+            ErrorCode error, @Nullable String message, Optional<OffsetAndEpoch> divergence) {
+        long told = replica.toldHighWatermark();
+        return new PartitionFetched(
+                replica.name(),
+                error,
+                message,
+                told,
+                Math.min(told, replica.stableEnd()),
+                replica.log().logStartOffset(),
+                divergence,
+                RecordsSlice.EMPTY,
+                List.of());
+    }
+
+    private PartitionFetched notLeader() {
+        return refused(ErrorCode.NOT_LEADER, replica.notLeading());
+    }
+
+    private PartitionFetched otherEpoch(Role role, int asked) {
+        boolean older = asked < role.leaderEpoch();
+        return refused(
+                older ? ErrorCode.FENCED_LEADER_EPOCH : ErrorCode.UNKNOWN_LEADER_EPOCH,
+                "leader epoch %d of the request is %s than %d, the epoch of %s on this broker"
+                        .formatted(
+                                asked,
+                                older ? "older" : "newer",
+                                role.leaderEpoch(),
+                                replica.name()));
+    }
+
+    private PartitionFetched refused(ErrorCode error, String message) {
+        return PartitionFetched.refused(replica.name(), error, message);
+    }
+}

@@ -1,0 +1,440 @@
+package io.mlog.partitions;
+
+import io.mlog.core.producer.ProducerStates;
+import io.mlog.core.replication.DiskTrust.Verdict;
+import io.mlog.core.replication.HighWatermark;
+import io.mlog.core.replication.HighWatermark.Durability;
+import io.mlog.model.ErrorCode;
+import io.mlog.model.MlogException;
+import io.mlog.model.TopicId;
+import io.mlog.model.TopicPartition;
+import io.mlog.storage.log.PartitionLog;
+import java.util.concurrent.atomic.AtomicLong;
+import java.util.concurrent.locks.Condition;
+import java.util.concurrent.locks.ReentrantLock;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * The state of a replica in every role: the lock, the log, the producers' sequences, the high
+ * watermark and the consumers that wait for it. State of a leader or a follower alone belongs to
+ * the present {@link Role}.
+ *
+ * <p>Guarded by the lock, except for methods marked "any thread".
+ */
+final class ReplicaState {
+    private static final Logger LOG = LoggerFactory.getLogger(Partition.class);
+
+    private final ReentrantLock lock = new ReentrantLock();
+    private final DeferredActions actions = new DeferredActions();
+    private final TopicPartition name;
+    private final TopicId topicId;
+    private final PartitionLog log;
+    private final ProducerStates producers;
+    private final PartitionContext context;
+    private final Runnable flushRequest;
+    private final RefusalCounters refusals = new RefusalCounters();
+    private final AtomicLong lostRecords = new AtomicLong();
+    private final FetchWaiters consumers = new FetchWaiters(actions);
+    private final HighWatermark highWatermark;
+    private volatile Role role = LeaderlessReplica.FOR_METADATA;
+    private volatile @Nullable Stopped stopped;
+    private volatile Verdict disk = Verdict.SOUND;
+    private volatile PartitionSettings settings;
+    private volatile boolean countedOn;
+    private volatile long readableEnd;
+    private volatile long stableEnd;
+    private volatile long firstTransactional;
+    private volatile long toldHighWatermark = HighWatermark.UNKNOWN;
+
+    /** Null until this replica first has to save its log start offset. */
+    private @Nullable LogStartFlush logStartFlush;
+
+    /** Whether the metadata has all replicas in sync. */
+    private boolean allInSync;
+
+    /** Whether the high watermark was ever sent to others since this replica was opened. */
+    private boolean everTold;
+
+    /**
+     * Rises with every change that consumers may wait for, so that a waiting consumer misses none.
+     */
+    private volatile long changes;
+
+    /** Why the replica is not served any more. */
+    record Stopped(ErrorCode error, String message) {}
+
+    /**
+     * Begins without a leader.
+     *
+     * @param storedHighWatermark the last recorded one; the log end if that is lower
+     * @param flushRequest requests a flush of this log
+     */
+    ReplicaState(
+            TopicPartition name,
+            TopicId topicId,
+            PartitionLog log,
+            ProducerStates producers,
+            PartitionSettings settings,
+            long storedHighWatermark,
+            PartitionContext context,
+            Runnable flushRequest) {
+        this.name = name;
+        this.topicId = topicId;
+        this.log = log;
+        this.producers = producers;
+        this.settings = settings;
+        this.context = context;
+        this.flushRequest = flushRequest;
+        this.highWatermark =
+                new HighWatermark(
+                        Math.max(
+                                log.logStartOffset(),
+                                Math.min(storedHighWatermark, log.logEndOffset())));
+        this.readableEnd = highWatermark.value();
+        this.stableEnd = producers.advance(readableEnd);
+        this.firstTransactional = firstTransactionalBelow(readableEnd);
+    }
+
+    TopicPartition name() {
+        return name;
+    }
+
+    TopicId topicId() {
+        return topicId;
+    }
+
+    PartitionLog log() {
+        return log;
+    }
+
+    ProducerStates producers() {
+        return producers;
+    }
+
+    PartitionContext context() {
+        return context;
+    }
+
+    long nowMs() {
+        return context.clock().millis();
+    }
+
+    // ---- the lock
+
+    void lock() {
+        lock.lock();
+    }
+
+    /** Releases the lock; deferred actions wait for {@link #runDeferred}. */
+    void unlock() {
+        lock.unlock();
+    }
+
+    /** Runs {@code change} with the lock held, and afterwards the deferred actions. */
+    void locked(Runnable change) {
+        lock.lock();
+        try {
+            change.run();
+        } finally {
+            lock.unlock();
+        }
+        actions.drain();
+    }
+
+    Condition newCondition() {
+        return lock.newCondition();
+    }
+
+    /** Defers {@code action} until the lock is released. */
+    void defer(Runnable action) {
+        actions.add(action);
+    }
+
+    /** Runs the deferred actions. Called without the lock. */
+    void runDeferred() {
+        actions.drain();
+    }
+
+    DeferredActions actions() {
+        return actions;
+    }
+
+    // ---- role and service
+
+    /** The present role. Any thread. */
+    Role role() {
+        return role;
+    }
+
+    /** Takes another role, and wakes every waiting fetch: its answer may differ now. */
+    void become(Role next) {
+        Role before = role;
+        role = next;
+        wakeFetches(before);
+        LOG.debug("{}: {}", name, next);
+    }
+
+    /** Whether the metadata has this replica in the ISR, or as eligible to lead. Any thread. */
+    boolean countedOn() {
+        return countedOn;
+    }
+
+    void countedOn(boolean now) {
+        countedOn = now;
+    }
+
+    boolean allInSync() {
+        return allInSync;
+    }
+
+    void allInSync(boolean now) {
+        allInSync = now;
+    }
+
+    /**
+     * Whether a follower truncates the log, and rebuilds the producers' state, without the lock.
+     */
+    boolean isCutting() {
+        return role instanceof FollowerReplica follower && follower.isCutting();
+    }
+
+    /** Why the replica is not served any more; null while it is. Any thread. */
+    @Nullable Stopped stopped() {
+        return stopped;
+    }
+
+    /** Ends serving: all waiting requests are answered with {@code message}. Idempotent. */
+    void stop(ErrorCode error, String message) {
+        if (stopped == null) {
+            stopped = new Stopped(error, message);
+            if (role instanceof LeaderReplica leader) {
+                leader.refuseWaiting(error, message);
+            }
+            wakeFetches(role);
+        }
+    }
+
+    /**
+     * The log cannot be used any more: this replica is not served until the broker is started
+     * again, and a leader hands over.
+     */
+    void goneOffline(MlogException failure) {
+        boolean news = stopped == null;
+        stop(failure.code(), failure.reason());
+        if (news && role instanceof LeaderReplica leader) {
+            LOG.warn("this broker can no longer lead {}: {}", name, failure.reason());
+            leader.resign();
+        }
+    }
+
+    /** Whether this broker serves as the leader. Any thread. */
+    boolean leads() {
+        return stopped == null && role instanceof LeaderReplica;
+    }
+
+    /** Throws unless this broker leads. Any thread. */
+    void requireLeader() {
+        if (!leads()) {
+            AppendOutcome.Refused refusal = refusal();
+            throw new MlogException(refusal.error(), refusal.message());
+        }
+    }
+
+    /** The refusal for a producer here. Any thread. */
+    AppendOutcome.Refused refusal() {
+        Stopped why = stopped;
+        return why == null
+                ? new AppendOutcome.Refused(ErrorCode.NOT_LEADER, notLeading())
+                : new AppendOutcome.Refused(why.error, why.message);
+    }
+
+    /** Why this replica does not act as leader. Any thread. */
+    String notLeading() {
+        Role now = role;
+        String who =
+                switch (now) {
+                    case LeaderReplica leader ->
+                            "the leader is broker " + context.self().brokerId();
+                    case FollowerReplica follower -> "the leader is broker " + follower.leaderId();
+                    case LeaderlessReplica leaderless -> "there is no leader";
+                };
+        return "this broker is not the leader of %s: %s in leader epoch %d"
+                .formatted(name, who, now.leaderEpoch());
+    }
+
+    /** The counted refusals, for {@code mlog why}. Any thread. */
+    RefusalCounters refusals() {
+        return refusals;
+    }
+
+    /** Counts a refusal. Any thread. */
+    void countRefusal(ErrorCode error, String message) {
+        refusals.note(error, message, nowMs());
+    }
+
+    /**
+     * Number of committed records that a leader did not have, and that were truncated here. Any
+     * thread.
+     */
+    AtomicLong lostRecords() {
+        return lostRecords;
+    }
+
+    // ---- configuration and disk
+
+    /** The state of this broker's disk. Any thread. */
+    Verdict disk() {
+        return disk;
+    }
+
+    void disk(Verdict next) {
+        disk = next;
+    }
+
+    /** The configuration in force. Any thread. */
+    PartitionSettings settings() {
+        return settings;
+    }
+
+    void settings(PartitionSettings next) {
+        settings = next;
+    }
+
+    boolean flushesBeforeItCounts() {
+        return settings.topic().flush() == Durability.GROUP;
+    }
+
+    /** Whether all records of the log are as durable as the topic requires. */
+    boolean isSafe() {
+        return !flushesBeforeItCounts() || log.flushedOffset() >= log.logEndOffset();
+    }
+
+    /** Requests a flush of the log. Any thread. */
+    void flushSoon() {
+        flushRequest.run();
+    }
+
+    /** Has the flusher save the log start offset, unless that is durable already. */
+    void saveLogStartSoon() {
+        if (log.durableLogStartOffset() < log.logStartOffset()) {
+            if (logStartFlush == null) {
+                logStartFlush = new LogStartFlush(this);
+            }
+            context.flusher().schedule(logStartFlush);
+        }
+    }
+
+    /** More of the log, or its start offset, is durable: continues what waits for that. */
+    void flushed() {
+        switch (role) {
+            case LeaderReplica leader -> leader.logMoved();
+            case FollowerReplica follower -> follower.logFlushed();
+            case LeaderlessReplica leaderless -> {}
+        }
+    }
+
+    void flushUnlessSafe() {
+        if (!isSafe()) {
+            flushSoon();
+        }
+    }
+
+    // ---- high watermark and consumers
+
+    HighWatermark highWatermark() {
+        return highWatermark;
+    }
+
+    /** First offset that no consumer may read. Any thread. */
+    long readableEnd() {
+        return readableEnd;
+    }
+
+    /**
+     * The last stable offset: the first that no consumer of committed records may read. Any thread.
+     */
+    long stableEnd() {
+        return Math.max(stableEnd, log.logStartOffset());
+    }
+
+    /**
+     * No committed batch below this offset is transactional; read it after {@link #stableEnd}. Any
+     * thread.
+     */
+    long firstTransactional() {
+        return firstTransactional;
+    }
+
+    /**
+     * The high watermark for answers to others: {@link HighWatermark#UNKNOWN} while they may know a
+     * higher one, from an earlier leader or from this broker before a restart (R8). Any thread.
+     */
+    long toldHighWatermark() {
+        return toldHighWatermark;
+    }
+
+    /** Whether the high watermark was ever sent to others since this replica was opened. */
+    boolean everTold() {
+        return everTold;
+    }
+
+    /**
+     * Publishes the high watermark to readers; call {@link #wakeConsumers} when that changes
+     * anything.
+     *
+     * @param known whether it may be sent to others
+     * @return whether readers see a change
+     */
+    boolean publish(boolean known) {
+        long value = highWatermark.value();
+        long told = known ? value : HighWatermark.UNKNOWN;
+        long stable = producers.advance(value);
+        if (value == readableEnd && stable == stableEnd && told == toldHighWatermark) {
+            return false;
+        }
+        everTold |= known;
+        firstTransactional = firstTransactionalBelow(value);
+        stableEnd = stable;
+        readableEnd = value;
+        toldHighWatermark = told;
+        return true;
+    }
+
+    /** Indexes begin there for good, so it must be committed: after a cut it might be lower. */
+    private long firstTransactionalBelow(long committedEnd) {
+        long first = producers.firstTransactionalOffset();
+        return first < committedEnd ? first : Long.MAX_VALUE;
+    }
+
+    /** Publishes the high watermark of a replica that does not lead. */
+    void publishToConsumers(boolean known) {
+        if (publish(known)) {
+            wakeConsumers();
+        }
+    }
+
+    /** Rises with every change that consumers may wait for. Any thread. */
+    long changes() {
+        return changes;
+    }
+
+    /** The waiting fetches of consumers. */
+    FetchWaiters consumers() {
+        return consumers;
+    }
+
+    @SuppressWarnings("NonAtomicVolatileUpdate") // written under the lock only
+    void wakeConsumers() {
+        changes++;
+        consumers.wakeAll();
+    }
+
+    private void wakeFetches(Role of) {
+        wakeConsumers();
+        if (of instanceof LeaderReplica leader) {
+            leader.followerFetches().wakeAll();
+        }
+    }
+}

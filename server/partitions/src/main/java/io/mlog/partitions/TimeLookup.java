@@ -1,0 +1,118 @@
+package io.mlog.partitions;
+
+import io.mlog.records.RawRecords;
+import io.mlog.records.RecordsCheck;
+import io.mlog.records.RecordsSlice;
+import io.mlog.records.Room;
+import io.mlog.services.Isolation;
+import io.mlog.services.OffsetFound;
+import io.mlog.storage.log.PartitionLog;
+import io.mlog.storage.segment.FoundBatch;
+import java.io.IOException;
+import java.nio.ByteBuffer;
+import java.util.Optional;
+import java.util.function.LongPredicate;
+
+/**
+ * Finds records of one partition by their timestamps: the log finds the batch, this class searches
+ * its records. Blocks on the disk; any thread.
+ */
+final class TimeLookup {
+    private static final OffsetFound NOTHING = new OffsetFound(-1, -1, -1);
+
+    private final Room room;
+    private final PartitionLog log;
+    private final long limitOffset;
+
+    private TimeLookup(PartitionLog log, long limitOffset, Room room) {
+        this.room = room;
+        this.log = log;
+        this.limitOffset = limitOffset;
+    }
+
+    /**
+     * Searches below the partition's present high watermark, or its last stable offset.
+     *
+     * @throws io.mlog.model.MlogException as {@link ReplicaReader#latestOffset}: a replica that
+     *     does not lead, or does not know its high watermark, might miss the record
+     */
+    static TimeLookup onLeader(Partition partition, Isolation isolation, Room room) {
+        return new TimeLookup(partition.log(), partition.reader().latestOffset(isolation), room);
+    }
+
+    /** The first readable record with a timestamp at or after {@code timestampMs}. */
+    OffsetFound atOrAfter(long timestampMs) throws IOException {
+        long from = log.logStartOffset();
+        while (true) {
+            Optional<FoundBatch> batch = log.offsetForTimestamp(timestampMs, from, limitOffset);
+            if (batch.isEmpty()) {
+                return NOTHING;
+            }
+            OffsetFound found = firstIn(batch.get(), from, timestampMs);
+            if (found.offset() >= 0) {
+                return found;
+            }
+            // The record that made the batch match was deleted: the log starts inside the batch.
+            from = batch.get().lastOffset() + 1;
+        }
+    }
+
+    /** The first readable record with the largest timestamp. */
+    OffsetFound maxTimestamp() throws IOException {
+        long start = log.logStartOffset();
+        FoundBatch batch = log.maxTimestampOffset(start, limitOffset).orElse(null);
+        if (batch == null) {
+            return NOTHING;
+        }
+        if (batch.baseOffset() >= start) {
+            return firstIn(batch, start, batch.maxTimestampMs());
+        }
+        OffsetFound here = firstIn(batch, start, largestIn(batch, start));
+        FoundBatch later = log.maxTimestampOffset(batch.lastOffset() + 1, limitOffset).orElse(null);
+        return later == null || later.maxTimestampMs() <= here.timestampMs()
+                ? here
+                : firstIn(later, start, later.maxTimestampMs());
+    }
+
+    private long largestIn(FoundBatch batch, long fromOffset) throws IOException {
+        long[] largest = {Long.MIN_VALUE};
+        walk(
+                batch,
+                fromOffset,
+                recordMs -> {
+                    largest[0] = Math.max(largest[0], recordMs);
+                    return false;
+                });
+        return largest[0];
+    }
+
+    private OffsetFound firstIn(FoundBatch batch, long fromOffset, long timestampMs)
+            throws IOException {
+        return walk(batch, fromOffset, recordMs -> recordMs >= timestampMs);
+    }
+
+    /** The first record of the batch from {@code fromOffset} on whose timestamp is wanted. */
+    private OffsetFound walk(FoundBatch batch, long fromOffset, LongPredicate wanted)
+            throws IOException {
+        long from = Math.max(batch.baseOffset(), fromOffset);
+        RecordsSlice slice = log.read(from, 1, limitOffset, true);
+        try {
+            room.take(slice.sizeBytes());
+            ByteBuffer bytes = ByteBuffer.allocate(slice.sizeBytes());
+            slice.read(0, bytes);
+            try (RawRecords records =
+                    RawRecords.open(bytes.flip(), 0, RecordsCheck.MAX_DECOMPRESSED_BYTES, room)) {
+                while (records.next()) {
+                    if (records.offset() >= from && wanted.test(records.timestampMs())) {
+                        return new OffsetFound(
+                                records.offset(), records.timestampMs(), batch.leaderEpoch());
+                    }
+                }
+            }
+            return NOTHING;
+        } finally {
+            room.giveBackAll();
+            slice.release();
+        }
+    }
+}

@@ -1,0 +1,26 @@
+package io.mlog.partitions.flush;
+
+import org.jspecify.annotations.Nullable;
+
+/** Something that a {@link Flusher} makes durable: a partition. */
+public interface FlushTarget {
+    /**
+     * Forces all appended records to disk and notifies the waiting requests. Runs on a flusher
+     * thread, never twice at a time for one target. Handles its own failures: an exception from
+     * here is a bug.
+     *
+     * @return how many records became durable, for the metrics; 0 when there was nothing to do
+     */
+    long flush();
+
+    /**
+     * Begins this target's part in a flush of the whole disk. Does not wait; null when {@link
+     * #flush} must be called instead.
+     */
+    default @Nullable FlushShare share() {
+        return null;
+    }
+
+    /** The target's scheduling state; only the flusher uses it. */
+    FlushTicket ticket();
+}

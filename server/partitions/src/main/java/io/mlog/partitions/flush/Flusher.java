@@ -1,0 +1,23 @@
+package io.mlog.partitions.flush;
+
+import io.mlog.storage.file.WholeDisk;
+import org.jspecify.annotations.Nullable;
+
+/** Makes appended records durable, off the thread that appended them. */
+public interface Flusher extends AutoCloseable {
+    /**
+     * Asks for {@link FlushTarget#flush} of everything appended to {@code target} so far; when
+     * called again before that flush has begun, one flush serves both calls. Any thread; does not
+     * wait, and never flushes on the caller's thread, which may hold the target's lock.
+     */
+    void schedule(FlushTarget target);
+
+    /** The disk that is synced instead of single files; null when files are flushed. */
+    default @Nullable WholeDisk wholeDisk() {
+        return null;
+    }
+
+    /** Finishes the requested flushes, then ends; waits for that. */
+    @Override
+    default void close() {}
+}

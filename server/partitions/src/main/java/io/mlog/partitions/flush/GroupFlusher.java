@@ -1,0 +1,122 @@
+package io.mlog.partitions.flush;
+
+import java.util.ArrayList;
+import java.util.List;
+import java.util.concurrent.LinkedBlockingQueue;
+import java.util.function.Consumer;
+import java.util.function.LongSupplier;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Flushes each partition that needs it by one {@code fdatasync} for all records appended before it
+ * began: records that arrive while a partition's flush runs share the next one.
+ *
+ * <p>A few threads work side by side, so that a slow file delays only its own partition. The queue
+ * holds every target at most once, so the number of partitions bounds it.
+ */
+public final class GroupFlusher implements Flusher {
+    private final LinkedBlockingQueue<Job> queue = new LinkedBlockingQueue<>();
+    private final List<Thread> threads = new ArrayList<>();
+    private final FlushMeter meter;
+    private final Consumer<FlushTarget> again;
+    private final Consumer<Throwable> fatal;
+
+    /**
+     * A target to be flushed.
+     *
+     * @param rest the remaining part of a flush that was begun elsewhere; null for a new flush
+     */
+    private record Job(FlushTarget target, @Nullable LongSupplier rest) {}
+
+    /**
+     * Starts {@code threadCount} threads.
+     *
+     * @param fatal called with an internal error of a target; the broker then stops
+     */
+    public GroupFlusher(int threadCount, FlushMeter meter, Consumer<Throwable> fatal) {
+        this(threadCount, meter, null, fatal);
+    }
+
+    /**
+     * The same, for flushes passed on by another flusher.
+     *
+     * @param again takes a target that needs the next flush when one has ended; null: this flusher
+     */
+    GroupFlusher(
+            int threadCount,
+            FlushMeter meter,
+            @Nullable Consumer<FlushTarget> again,
+            Consumer<Throwable> fatal) {
+        this.meter = meter;
+        this.again = again == null ? this::add : again;
+        this.fatal = fatal;
+        for (int i = 0; i < threadCount; i++) {
+            threads.add(Thread.ofPlatform().daemon().name("mlog-flusher-" + i).start(this::work));
+        }
+    }
+
+    @Override
+    public void schedule(FlushTarget target) {
+        if (target.ticket().want()) {
+            add(target);
+        }
+    }
+
+    /** Adds a target whose ticket has become QUEUED. */
+    void add(FlushTarget target) {
+        queue.add(new Job(target, null));
+    }
+
+    /**
+     * Continues a flush that was begun elsewhere; {@code rest} returns how many records it made
+     * durable.
+     */
+    void takeOver(FlushTarget target, LongSupplier rest) {
+        queue.add(new Job(target, rest));
+    }
+
+    /** Number of targets that no thread has taken yet. */
+    int waiting() {
+        return queue.size();
+    }
+
+    /** Gives up the targets whose flush has not begun; not after {@link #close}. */
+    void handBack(Consumer<FlushTarget> taker) {
+        List<Job> waiting = new ArrayList<>();
+        queue.drainTo(waiting);
+        for (Job job : waiting) {
+            if (job.rest == null) {
+                taker.accept(job.target);
+            } else {
+                queue.add(job);
+            }
+        }
+    }
+
+    private void work() {
+        try {
+            for (Job next = queue.take(); !(next.target instanceof Stop); next = queue.take()) {
+                flush(next.target, next.rest);
+            }
+        } catch (Throwable bug) {
+            fatal.accept(bug);
+        }
+    }
+
+    private void flush(FlushTarget target, @Nullable LongSupplier rest) {
+        if (rest == null) {
+            target.ticket().begin();
+        }
+        meter.measure(rest == null ? target::flush : rest);
+        if (target.ticket().end()) {
+            again.accept(target);
+        }
+    }
+
+    /** Flushes everything queued, ends the threads, and waits for them. */
+    @Override
+    public void close() {
+        threads.forEach(thread -> add(new Stop()));
+        Ends.await(threads);
+    }
+}

@@ -1,0 +1,246 @@
+package io.mlog.rpc;
+
+import io.mlog.metrics.RequestStats;
+import io.mlog.model.Acks;
+import io.mlog.model.ErrorCode;
+import io.mlog.model.HostPort;
+import io.mlog.model.MlogException;
+import io.mlog.model.QuotaKey;
+import io.mlog.protocol.ErrorResponse;
+import io.mlog.protocol.Fetch;
+import io.mlog.protocol.FetchBatch;
+import io.mlog.protocol.Produce;
+import io.mlog.protocol.ProduceBatch;
+import io.mlog.protocol.RequestCodec;
+import io.mlog.protocol.ResponseCodec;
+import io.mlog.protocol.RpcRequest;
+import io.mlog.protocol.RpcResponse;
+import io.mlog.protocol.Search;
+import io.mlog.services.Caller;
+import io.mlog.services.GroupCaller;
+import io.mlog.services.Login;
+import java.io.IOException;
+import java.nio.ByteBuffer;
+import java.util.OptionalLong;
+import java.util.concurrent.CompletableFuture;
+import java.util.function.Function;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * One request until its response: answered once, from any thread, and measured then. A silent
+ * request ({@code acks} 0) gets no response, whatever its outcome.
+ */
+final class Call {
+    private static final Logger LOG = LoggerFactory.getLogger(Call.class);
+
+    /** The client id of JSON clients in groups and quotas: their requests carry no name. */
+    private static final String CLIENT_ID = "json-rpc";
+
+    private final OptionalLong id;
+    private final JsonExchange exchange;
+    private final RequestStats stats;
+    private final long startedNanos;
+    private final boolean silent;
+
+    private Call(
+            OptionalLong id,
+            JsonExchange exchange,
+            RequestStats stats,
+            long startedNanos,
+            boolean silent) {
+        this.id = id;
+        this.exchange = exchange;
+        this.stats = stats;
+        this.startedNanos = startedNanos;
+        this.silent = silent;
+    }
+
+    /** The call of a request. */
+    static Call of(
+            RequestCodec.Accepted request,
+            JsonExchange exchange,
+            RpcStats stats,
+            long startedNanos) {
+        return new Call(
+                OptionalLong.of(request.id()),
+                exchange,
+                stats.of(request.request().type()),
+                startedNanos,
+                wantsNoResponse(request.request()));
+    }
+
+    /** Answers a payload that is not a valid request. */
+    static void refuse(
+            RequestCodec.Refused refused,
+            JsonExchange exchange,
+            RpcStats stats,
+            long startedNanos) {
+        new Call(refused.id(), exchange, stats.ofUnreadable(), startedNanos, false)
+                .answer(refused.error());
+    }
+
+    private static boolean wantsNoResponse(RpcRequest<?> request) {
+        return switch (request) {
+            case Produce.Request produce -> produce.acks() == Acks.NONE;
+            case ProduceBatch.Request produce -> produce.acks() == Acks.NONE;
+            default -> false;
+        };
+    }
+
+    void answer(RpcResponse response) {
+        stats.answered(System.nanoTime() - startedNanos, response instanceof ErrorResponse);
+        if (silent) {
+            exchange.replyNothing();
+        } else {
+            exchange.reply(() -> payload(response));
+        }
+    }
+
+    /** Answers a fetch, and encodes the response at once, so that its records can be released. */
+    void answerLarge(RpcResponse response) {
+        stats.answered(System.nanoTime() - startedNanos, false);
+        int sizeBytes =
+                exchange.replyLarge(out -> {
+                    try {
+                        ResponseCodec.encode(id, response, out);
+                    } catch (IOException e) {
+                        throw new IllegalStateException("writing to memory cannot fail", e);
+                    }
+                });
+        exchange.execute(() -> charge(QuotaKey.CONSUMER_BYTE_RATE, sizeBytes));
+    }
+
+    boolean hasRoomForLargeAnswer() {
+        return exchange.hasRoomForLargeReply();
+    }
+
+    /** As {@link #executeLater}, after some milliseconds. */
+    void executeAfterPause(Runnable task) {
+        exchange.executeAfterPause(() -> execute(task));
+    }
+
+    private ByteBuffer payload(RpcResponse response) {
+        ByteBuffer payload = PayloadWriter.ofThread().write(id, response);
+        if (response instanceof Fetch.Response
+                || response instanceof FetchBatch.Response
+                || response instanceof Search.Response) {
+            charge(QuotaKey.CONSUMER_BYTE_RATE, payload.remaining());
+        }
+        return payload;
+    }
+
+    /** Counts against the client's quota. */
+    void charge(QuotaKey key, long amount) {
+        exchange.throttle().charge(CLIENT_ID, key, amount);
+    }
+
+    /** The size for a fetch within the client's quota. */
+    int fetchBytes(int maxBytes) {
+        return exchange.throttle().fetchBytes(CLIENT_ID, maxBytes);
+    }
+
+    Login login() {
+        return exchange.login();
+    }
+
+    /** Whose request this is. */
+    Caller caller() {
+        return login().caller();
+    }
+
+    void refuse(ErrorCode code, String message) {
+        answer(ErrorResponse.of(code, message));
+    }
+
+    /** Answers with the failure's error code, or with an internal error when it has none. */
+    void fail(Throwable failure) {
+        Throwable cause = MlogException.causeOf(failure);
+        if (cause instanceof MlogException refusal) {
+            answer(ErrorResponse.of(refusal));
+        } else {
+            LOG.error("a JSON request failed", cause);
+            refuse(
+                    ErrorCode.UNKNOWN_SERVER_ERROR,
+                    "internal error (" + cause + "); see the broker's log for details");
+        }
+    }
+
+    /** Answers with the future's value or failure, once it is done. */
+    <T> void answerWhenDone(
+            CompletableFuture<T> future, Function<? super T, ? extends RpcResponse> response) {
+        future.whenComplete((value, failure) -> settle(value, failure, response));
+    }
+
+    /**
+     * Continues with the future's value on the connection's event loop, or answers with its
+     * failure.
+     */
+    <T> void continueWhenDone(CompletableFuture<T> future, Step<? super T> next) {
+        future.whenComplete((value, failure) -> {
+            if (failure != null) {
+                fail(failure);
+            } else {
+                execute(() -> next.take(value));
+            }
+        });
+    }
+
+    /**
+     * Runs a part of this request's work once on the connection's event loop; an exception becomes
+     * the answer.
+     */
+    void execute(Runnable task) {
+        exchange.execute(() -> {
+            try {
+                task.run();
+            } catch (RuntimeException e) {
+                fail(e);
+            }
+        });
+    }
+
+    /** The same after other requests have had their turn, unless the client has gone. */
+    void executeLater(Runnable task) {
+        exchange.executeLater(() -> execute(task));
+    }
+
+    /** Sets the action that cancels the wait when the client disconnects before the answer. */
+    void whenAbandoned(Runnable cancel) {
+        exchange.whenAbandoned(cancel);
+    }
+
+    /** The address at which this client reached the broker. */
+    HostPort localAddress() {
+        return exchange.localAddress();
+    }
+
+    /** The client, as a group's coordinator sees it. */
+    GroupCaller groupCaller() {
+        return new GroupCaller(CLIENT_ID, exchange.remoteAddress().host(), caller());
+    }
+
+    /** The next step with a future's value. */
+    interface Step<T> {
+        void take(T value);
+    }
+
+    private <T> void settle(
+            T value,
+            @Nullable Throwable failure,
+            Function<? super T, ? extends RpcResponse> response) {
+        if (failure != null) {
+            fail(failure);
+            return;
+        }
+        RpcResponse made;
+        try {
+            made = response.apply(value);
+        } catch (RuntimeException e) {
+            fail(e);
+            return;
+        }
+        answer(made);
+    }
+}

@@ -1,0 +1,121 @@
+package io.mlog.rpc;
+
+import io.mlog.services.Services;
+import io.mlog.metrics.MetricSource;
+import io.mlog.metrics.RequestMetrics;
+import io.mlog.metrics.Samples;
+import io.mlog.model.QuotaKey;
+import io.mlog.protocol.Authenticate;
+import io.mlog.protocol.Bytes;
+import io.mlog.protocol.Produce;
+import io.mlog.protocol.ProduceBatch;
+import io.mlog.protocol.RequestCodec;
+import io.mlog.protocol.RpcRequest;
+import io.mlog.services.Login;
+import io.mlog.services.MemoryBudget;
+import java.nio.ByteBuffer;
+import java.time.InstantSource;
+import java.util.concurrent.Executor;
+
+/**
+ * The JSON RPC of one broker: reads a request, passes it to its handler and answers. Thread-safe;
+ * runs on the event loops and does not block them.
+ */
+public final class JsonRpc implements JsonService, MetricSource {
+    private final RpcStats stats;
+    private final RequestHandlers handlers = new RequestHandlers();
+    private final FetchHandler fetches;
+
+    /**
+     * Uses these services.
+     *
+     * @param clock gives the timestamps of records
+     * @param requests records latencies and failures
+     * @param workers opens compressed batches; bounded, rejecting when full
+     */
+    public JsonRpc(
+            Services services,
+            RpcLimits limits,
+            InstantSource clock,
+            RequestMetrics requests,
+            Executor workers,
+            MemoryBudget memory) {
+        this.stats = new RpcStats(requests);
+        new ProduceHandler(services, limits, clock).addTo(handlers);
+        this.fetches = new FetchHandler(services, limits, workers, memory);
+        fetches.addTo(handlers);
+        new OffsetHandler(services).addTo(handlers);
+        new InspectionHandler(services, clock, memory).addTo(handlers);
+        new TopicHandler(services).addTo(handlers);
+        new ClusterHandler(services).addTo(handlers);
+        new PlacementHandler(services).addTo(handlers);
+        new GroupHandler(services).addTo(handlers);
+        new TransactionHandler(services).addTo(handlers);
+        new ConfigHandler(services).addTo(handlers);
+        new SecurityHandler(services.security()).addTo(handlers);
+        handlers.on(Authenticate.Request.class, JsonRpc::authenticate);
+    }
+
+    @Override
+    public void handle(ByteBuffer request, JsonExchange exchange) {
+        long startedNanos = System.nanoTime();
+        int sizeBytes = request.remaining();
+        switch (PayloadReader.read(request)) {
+            case RequestCodec.Refused refused ->
+                    Call.refuse(refused, exchange, stats, startedNanos);
+            case RequestCodec.Accepted accepted -> {
+                Call call = Call.of(accepted, exchange, stats, startedNanos);
+                serve(accepted.request(), call);
+                if (exchange.throttle().isActive()
+                        && !(accepted.request() instanceof Authenticate.Request)) {
+                    charge(accepted.request(), call, sizeBytes, System.nanoTime() - startedNanos);
+                }
+            }
+        }
+    }
+
+    @Override
+    public void collect(Samples samples) {
+        samples.counter(
+                "mlog_follower_read_records",
+                "Records that JSON RPC clients fetched from follower replicas on this broker.",
+                (double) fetches.followerReads());
+    }
+
+    /** Whether there is a handler for requests of this class. */
+    boolean serves(Class<?> request) {
+        return handlers.serves(request);
+    }
+
+    private void serve(RpcRequest<?> request, Call call) {
+        try {
+            RpcAccess.require(request, call.login());
+            handlers.serve(request, call);
+        } catch (RuntimeException e) {
+            call.fail(e);
+        }
+    }
+
+    private static void charge(RpcRequest<?> request, Call call, int sizeBytes, long nanos) {
+        call.charge(QuotaKey.REQUEST_PERCENTAGE, nanos);
+        if (request instanceof Produce.Request || request instanceof ProduceBatch.Request) {
+            call.charge(QuotaKey.PRODUCER_BYTE_RATE, sizeBytes);
+        }
+    }
+
+    private static void authenticate(Authenticate.Request request, Call call) {
+        Login login = call.login();
+        if (!login.isUnderWay()) {
+            login.begin(request.mechanism());
+        }
+        request.onBehalfOf().ifPresent(other -> login.onBehalfOf(other.principal(), other.host()));
+        call.answerWhenDone(
+                login.step(request.token().toByteArray()),
+                step ->
+                        new Authenticate.Response(
+                                Bytes.of(step.bytes()),
+                                step.complete(),
+                                login.caller().principal(),
+                                step.lifetimeMs()));
+    }
+}

@@ -1,0 +1,209 @@
+package io.mlog.rpc;
+
+import io.mlog.inspection.BatchIterator;
+import io.mlog.model.MlogException;
+import io.mlog.protocol.Bytes;
+import io.mlog.protocol.FetchedRecord;
+import io.mlog.protocol.RecordHeader;
+import io.mlog.records.AbortedBatches;
+import io.mlog.records.AbortedTransaction;
+import io.mlog.records.BatchCheck;
+import io.mlog.records.BatchHeader;
+import io.mlog.records.BatchState;
+import io.mlog.records.LogRecord;
+import io.mlog.records.RecordReader;
+import io.mlog.records.RecordsCheck;
+import io.mlog.records.RecordsSlice;
+import io.mlog.records.Room;
+import java.io.IOException;
+import java.nio.ByteBuffer;
+import java.util.ArrayList;
+import java.util.List;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The records of a slice that a request asked for.
+ *
+ * @param entries from the wanted offset on, as many as fit
+ * @param nextOffset the offset for the next request, at least the requested one
+ */
+record RecordsFound(List<FetchedRecord> entries, long nextOffset) {
+    /** The heap of a found record beyond its bytes. */
+    private static final int RECORD_BYTES = 120;
+
+    /** A response with more than this is encoded outside the heap. */
+    private static final int SMALL_BYTES = 8 << 10;
+
+    boolean isLarge() {
+        long bytes = 0;
+        for (int i = 0; i < entries.size() && bytes <= SMALL_BYTES; i++) {
+            FetchedRecord entry = entries.get(i);
+            bytes += sizeBytes(entry) + (long) RECORD_BYTES * (1 + entry.headers().size());
+        }
+        return bytes > SMALL_BYTES;
+    }
+
+    /**
+     * The limits of a request.
+     *
+     * @param maxBytes of keys, values and headers; one record is returned however large
+     */
+    record Wanted(long offset, int maxCount, int maxBytes) {}
+
+    /** Reads the records. The caller keeps the slice and releases it. */
+    static final class Search {
+        private final Gathering gathering;
+        private final BatchIterator batches;
+        private final AbortedBatches aborted;
+
+        /** Whether the present batch is not processed yet. */
+        private boolean pending;
+
+        Search(RecordsSlice slice, List<AbortedTransaction> aborted, Wanted wanted, Room room) {
+            this.aborted = new AbortedBatches(aborted);
+            gathering = new Gathering(wanted, room);
+            batches =
+                    new BatchIterator(
+                            slice,
+                            bytes -> {
+                                room.take(bytes);
+                                return ByteBuffer.allocate(bytes);
+                            });
+        }
+
+        /**
+         * Continues to the end, or returns false before a compressed batch unless {@code
+         * decompressing}. Records before damaged bytes are returned; damage is an error only when
+         * no record precedes it, so that a reader gets all records up to the damage and none after
+         * it.
+         *
+         * @throws MlogException CORRUPT_MESSAGE when the first batch is damaged
+         * @throws IOException when the disk cannot be read
+         */
+        boolean goOn(boolean decompressing) throws IOException {
+            try {
+                while (gathering.wantsMore() && (pending || batches.next())) {
+                    if (isHidden()) {
+                        gathering.passBatch(batches.buffer(), batches.at());
+                        continue;
+                    }
+                    pending = !decompressing && isCompressed();
+                    if (pending) {
+                        return false;
+                    }
+                    gathering.takeBatch(batches.buffer(), batches.at());
+                }
+            } catch (MlogException damage) {
+                if (gathering.entries.isEmpty()) {
+                    throw damage;
+                }
+            }
+            return true;
+        }
+
+        /** A damaged header is not believed: that batch is opened, and so refused. */
+        private boolean isHidden() {
+            ByteBuffer buffer = batches.buffer();
+            int at = batches.at();
+            return (BatchHeader.control(buffer, at) || aborted.contains(buffer, at))
+                    && BatchCheck.whole(buffer, at) instanceof BatchState.Whole;
+        }
+
+        private boolean isCompressed() {
+            return BatchHeader.codecId(batches.buffer(), batches.at()) != 0;
+        }
+
+        RecordsFound found() {
+            return new RecordsFound(gathering.entries, gathering.nextOffset);
+        }
+    }
+
+    /** The records found so far. */
+    private static final class Gathering {
+        private final Wanted wanted;
+        private final Room room;
+        private final List<FetchedRecord> entries = new ArrayList<>();
+        private long nextOffset;
+        private long bytes;
+        private boolean full;
+
+        Gathering(Wanted wanted, Room room) {
+            this.room = room;
+            this.wanted = wanted;
+            this.nextOffset = wanted.offset;
+        }
+
+        boolean wantsMore() {
+            return !full && entries.size() < wanted.maxCount && bytes < wanted.maxBytes;
+        }
+
+        void takeBatch(ByteBuffer buffer, int at) {
+
+            try (RecordReader records =
+                    RecordReader.open(buffer, at, RecordsCheck.MAX_DECOMPRESSED_BYTES, room)) {
+                records.skipTo(wanted.offset);
+                while (records.hasNext()) {
+                    if (!wantsMore() || !take(records.next())) {
+                        return;
+                    }
+                }
+            }
+            passBatch(buffer, at);
+        }
+
+        void passBatch(ByteBuffer buffer, int at) {
+            nextOffset = Math.max(nextOffset, BatchHeader.lastOffset(buffer, at) + 1);
+        }
+
+        /** Adds the record, unless it exceeds the limits. */
+        private boolean take(LogRecord record) {
+            FetchedRecord entry = fetched(record);
+            long size = sizeBytes(entry);
+            if (!entries.isEmpty() && bytes + size > wanted.maxBytes) {
+                full = true;
+                return false;
+            }
+            room.take(RECORD_BYTES);
+            entries.add(entry);
+            bytes += size;
+            nextOffset = record.offset() + 1;
+            return true;
+        }
+    }
+
+    static FetchedRecord fetched(LogRecord record) {
+        return new FetchedRecord(
+                record.offset(),
+                record.timestampMs(),
+                bytes(record.key()),
+                bytes(record.value()),
+                headers(record.headers()));
+    }
+
+    private static List<RecordHeader> headers(List<io.mlog.records.RecordHeader> headers) {
+        return headers.isEmpty()
+                ? List.of()
+                : headers.stream()
+                        .map(each -> new RecordHeader(each.key(), bytes(each.value())))
+                        .toList();
+    }
+
+    /** A view without a copy: the pieces that {@link BatchIterator} reads are on the heap. */
+    private static @Nullable Bytes bytes(@Nullable ByteBuffer view) {
+        return view == null
+                ? null
+                : Bytes.of(view.array(), view.arrayOffset() + view.position(), view.remaining());
+    }
+
+    static long sizeBytes(FetchedRecord record) {
+        long bytes = length(record.key()) + (long) length(record.value());
+        for (RecordHeader header : record.headers()) {
+            bytes += header.key().length() + (long) length(header.value());
+        }
+        return bytes;
+    }
+
+    static int length(@Nullable Bytes bytes) {
+        return bytes == null ? 0 : bytes.length();
+    }
+}

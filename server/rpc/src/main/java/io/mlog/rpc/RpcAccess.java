@@ -1,0 +1,182 @@
+package io.mlog.rpc;
+
+import static io.mlog.model.Operation.ALTER;
+import static io.mlog.model.Operation.ALTER_CONFIGS;
+import static io.mlog.model.Operation.CREATE;
+import static io.mlog.model.Operation.DELETE;
+import static io.mlog.model.Operation.DESCRIBE;
+import static io.mlog.model.Operation.DESCRIBE_CONFIGS;
+import static io.mlog.model.Operation.READ;
+import static io.mlog.model.Operation.WRITE;
+import static io.mlog.model.ResourceType.GROUP;
+import static io.mlog.model.ResourceType.TOPIC;
+import static io.mlog.model.ResourceType.TRANSACTIONAL_ID;
+
+import io.mlog.core.metadata.image.ConfigOwner;
+import io.mlog.model.ErrorCode;
+import io.mlog.model.MlogException;
+import io.mlog.protocol.AbortInPartition;
+import io.mlog.protocol.AbortTransaction;
+import io.mlog.protocol.AlterAcls;
+import io.mlog.protocol.AlterConfigs;
+import io.mlog.protocol.AlterQuota;
+import io.mlog.protocol.AlterTopic;
+import io.mlog.protocol.AlterUser;
+import io.mlog.protocol.Authenticate;
+import io.mlog.protocol.AwaitMetadata;
+import io.mlog.protocol.CommitOffset;
+import io.mlog.protocol.CreateTopic;
+import io.mlog.protocol.DeleteGroup;
+import io.mlog.protocol.DeleteRecords;
+import io.mlog.protocol.DeleteTopic;
+import io.mlog.protocol.DescribeCluster;
+import io.mlog.protocol.DescribeConfigs;
+import io.mlog.protocol.DescribeGroup;
+import io.mlog.protocol.DescribeLag;
+import io.mlog.protocol.DescribeLoad;
+import io.mlog.protocol.DescribeQuorum;
+import io.mlog.protocol.DescribeTopic;
+import io.mlog.protocol.DescribeTransaction;
+import io.mlog.protocol.DescribeVolume;
+import io.mlog.protocol.ElectLeaders;
+import io.mlog.protocol.Fetch;
+import io.mlog.protocol.FetchBatch;
+import io.mlog.protocol.FetchOffset;
+import io.mlog.protocol.FindRaftLeader;
+import io.mlog.protocol.FindTopicLeader;
+import io.mlog.protocol.GroupHeartbeat;
+import io.mlog.protocol.InitProducer;
+import io.mlog.protocol.LeaveCluster;
+import io.mlog.protocol.ListAcls;
+import io.mlog.protocol.ListFindings;
+import io.mlog.protocol.ListGroups;
+import io.mlog.protocol.ListOffsets;
+import io.mlog.protocol.ListQuotas;
+import io.mlog.protocol.ListReassignments;
+import io.mlog.protocol.ListTopics;
+import io.mlog.protocol.ListTransactions;
+import io.mlog.protocol.ListUsers;
+import io.mlog.protocol.Produce;
+import io.mlog.protocol.ProduceBatch;
+import io.mlog.protocol.ReassignPartitions;
+import io.mlog.protocol.RpcRequest;
+import io.mlog.protocol.Search;
+import io.mlog.protocol.SetOffsets;
+import io.mlog.services.Caller;
+import io.mlog.services.ConfigService;
+import io.mlog.services.Login;
+import java.util.List;
+import java.util.Optional;
+
+/**
+ * What each JSON request needs before its handler sees it: the same as the Kafka request that does
+ * the same. The switch has no default, so a new message does not compile without its line.
+ */
+final class RpcAccess {
+    private RpcAccess() {}
+
+    /** Throws the {@link MlogException} that the client gets instead of an answer. */
+    static void require(RpcRequest<?> request, Login login) {
+        Optional<String> notServed =
+                request instanceof Authenticate.Request
+                        ? Optional.empty()
+                        : login.refusal(request.type());
+        if (notServed.isPresent()) {
+            throw new MlogException(ErrorCode.SASL_AUTHENTICATION_FAILED, notServed.get());
+        }
+        require(request, login.caller());
+    }
+
+    private static void require(RpcRequest<?> request, Caller caller) {
+        switch (request) {
+            case Produce.Request r -> caller.require(WRITE, TOPIC, r.topic());
+            case ProduceBatch.Request r -> caller.require(WRITE, TOPIC, r.topic());
+            case FetchBatch.Request r -> caller.require(READ, TOPIC, r.topic());
+            case Search.Request r -> caller.require(READ, TOPIC, r.topic());
+            case DescribeVolume.Request r -> caller.require(DESCRIBE, TOPIC, r.topic());
+            case SetOffsets.Request r -> {
+                caller.require(READ, GROUP, r.group());
+                r.offsets().forEach(each -> caller.require(READ, TOPIC, each.topic()));
+            }
+            case ListFindings.Request r -> {
+                r.topic().ifPresent(topic -> caller.require(DESCRIBE, TOPIC, topic));
+                if (r.stop()) {
+                    caller.requireCluster(DESCRIBE);
+                }
+            }
+            case Fetch.Request r -> {
+                caller.require(READ, TOPIC, r.topic());
+                if (r.offset().isEmpty()) {
+                    r.consumerId().ifPresent(group -> caller.require(DESCRIBE, GROUP, group));
+                }
+            }
+            case InitProducer.Request _ -> caller.requireProducer();
+            case ListOffsets.Request r -> caller.require(DESCRIBE, TOPIC, r.topic());
+            case FindTopicLeader.Request r -> caller.require(DESCRIBE, TOPIC, r.topic());
+            case DescribeTopic.Request r -> caller.require(DESCRIBE, TOPIC, r.topic());
+            case CreateTopic.Request r -> caller.requireClusterOrTopic(CREATE, r.topic());
+            case DeleteTopic.Request r -> caller.requireClusterOrTopic(DELETE, r.topic());
+            case DeleteRecords.Request r -> caller.require(DELETE, TOPIC, r.topic());
+            case AlterTopic.Request r -> {
+                r.partitions().ifPresent(_ -> caller.require(ALTER, TOPIC, r.topic()));
+                if (!r.configs().isEmpty()) {
+                    caller.require(ALTER_CONFIGS, TOPIC, r.topic());
+                }
+            }
+            case CommitOffset.Request r -> {
+                caller.require(READ, GROUP, r.consumerId());
+                caller.require(READ, TOPIC, r.topic());
+            }
+            case FetchOffset.Request r -> {
+                caller.require(DESCRIBE, GROUP, r.consumerId());
+                caller.require(DESCRIBE, TOPIC, r.topic());
+            }
+            case GroupHeartbeat.Request r -> {
+                caller.require(READ, GROUP, r.group());
+                r.topics()
+                        .orElse(List.of())
+                        .forEach(topic -> caller.require(DESCRIBE, TOPIC, topic));
+            }
+            case DescribeGroup.Request r -> caller.require(DESCRIBE, GROUP, r.group());
+            case DeleteGroup.Request r -> caller.require(DELETE, GROUP, r.group());
+            case DescribeTransaction.Request r ->
+                    caller.require(DESCRIBE, TRANSACTIONAL_ID, r.transactionalId());
+            case AbortTransaction.Request r ->
+                    caller.require(WRITE, TRANSACTIONAL_ID, r.transactionalId());
+            case DescribeConfigs.Request r ->
+                    ConfigService.require(caller, DESCRIBE_CONFIGS, owner(r.group()));
+            case AlterConfigs.Request r ->
+                    ConfigService.require(caller, ALTER_CONFIGS, owner(r.group()));
+            case ListUsers.Request _, ListAcls.Request _ -> caller.requireCluster(DESCRIBE);
+            case AlterUser.Request _, AlterAcls.Request _ -> caller.requireCluster(ALTER);
+            case ListQuotas.Request _ -> caller.requireCluster(DESCRIBE_CONFIGS);
+            case AlterQuota.Request _ -> caller.requireCluster(ALTER_CONFIGS);
+            case DescribeQuorum.Request _, AwaitMetadata.Request _ ->
+                    caller.requireCluster(DESCRIBE);
+            case ListReassignments.Request r ->
+                    r.topic()
+                            .filter(_ -> !caller.isGrantedOnCluster(DESCRIBE))
+                            .ifPresentOrElse(
+                                    topic -> caller.require(DESCRIBE, TOPIC, topic),
+                                    () -> caller.requireCluster(DESCRIBE));
+            case AbortInPartition.Request _,
+                    ElectLeaders.Request _,
+                    LeaveCluster.Request _,
+                    ReassignPartitions.Request _ ->
+                    caller.requireCluster(ALTER);
+            // Their handlers leave out what the caller may not see.
+            case ListTopics.Request _,
+                    DescribeLoad.Request _,
+                    DescribeLag.Request _,
+                    ListGroups.Request _,
+                    ListTransactions.Request _,
+                    DescribeCluster.Request _ -> {}
+            // What any client needs to begin.
+            case Authenticate.Request _, FindRaftLeader.Request _ -> {}
+        }
+    }
+
+    private static ConfigOwner owner(Optional<String> group) {
+        return group.map(ConfigOwner::group).orElse(ConfigOwner.ALL_BROKERS);
+    }
+}

@@ -1,0 +1,131 @@
+package io.mlog.rpc;
+
+import io.mlog.core.access.AccessEdit;
+import io.mlog.core.access.AccessImage;
+import io.mlog.core.access.Credential;
+import io.mlog.model.ErrorCode;
+import io.mlog.model.MlogException;
+import io.mlog.model.ScramMechanism;
+import io.mlog.protocol.AlterAcls;
+import io.mlog.protocol.AlterQuota;
+import io.mlog.protocol.AlterUser;
+import io.mlog.protocol.ListAcls;
+import io.mlog.protocol.ListQuotas;
+import io.mlog.protocol.ListUsers;
+import io.mlog.protocol.RpcResponse;
+import io.mlog.services.SecurityService;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.TreeMap;
+import java.util.stream.Stream;
+
+/** Lists and changes users, ACLs and quotas. */
+final class SecurityHandler {
+    private final SecurityService security;
+
+    SecurityHandler(SecurityService security) {
+        this.security = security;
+    }
+
+    void addTo(RequestHandlers requests) {
+        requests.on(
+                        ListUsers.Request.class,
+                        (_, call) -> call.answerWhenDone(security.read(), SecurityHandler::users))
+                .on(
+                        ListAcls.Request.class,
+                        (_, call) -> call.answerWhenDone(security.read(), this::acls))
+                .on(
+                        ListQuotas.Request.class,
+                        (_, call) -> call.answerWhenDone(security.read(), SecurityHandler::quotas))
+                .on(AlterUser.Request.class, this::alterUser)
+                .on(AlterAcls.Request.class, this::alterAcls)
+                .on(AlterQuota.Request.class, this::alterQuota);
+    }
+
+    private static ListUsers.Response users(AccessImage image) {
+        return new ListUsers.Response(
+                image.users().keySet().stream()
+                        .sorted()
+                        .map(user ->
+                                new ListUsers.User(
+                                        user, List.copyOf(image.credentials(user).keySet())))
+                        .toList());
+    }
+
+    private ListAcls.Response acls(AccessImage image) {
+        return new ListAcls.Response(List.copyOf(image.acls()), security.usesAcls());
+    }
+
+    private static ListQuotas.Response quotas(AccessImage image) {
+        return new ListQuotas.Response(
+                new TreeMap<>(image.quotas())
+                        .entrySet().stream()
+                                .map(quota ->
+                                        new ListQuotas.Quota(quota.getKey(), quota.getValue()))
+                                .toList());
+    }
+
+    private void alterUser(AlterUser.Request request, Call call) {
+        List<AccessEdit> edits =
+                Stream.of(ScramMechanism.values())
+                        .map(mechanism -> edit(request, mechanism))
+                        .toList();
+        call.continueWhenDone(
+                security.read(),
+                image -> {
+                    boolean existed = image.users().containsKey(request.user());
+                    if (existed || !request.credentials().isEmpty()) {
+                        change(call, edits, new AlterUser.Response(existed));
+                    } else {
+                        call.refuse(
+                                ErrorCode.RESOURCE_NOT_FOUND,
+                                "there is no user '" + request.user() + "'");
+                    }
+                });
+    }
+
+    /** A mechanism that is left out must not keep an earlier password alive. */
+    private static AccessEdit edit(AlterUser.Request request, ScramMechanism mechanism) {
+        List<AlterUser.Salted> given =
+                request.credentials().stream()
+                        .filter(each -> each.mechanism() == mechanism)
+                        .toList();
+        if (given.size() > 1) {
+            throw new MlogException(
+                    ErrorCode.UNACCEPTABLE_CREDENTIAL,
+                    mechanism.saslName() + " has more than one credential: specify only one");
+        }
+        if (given.isEmpty()) {
+            return new AccessEdit.RemoveCredential(request.user(), mechanism);
+        }
+        AlterUser.Salted salted = given.getFirst();
+        return new AccessEdit.SetCredential(
+                request.user(),
+                Credential.ofSalted(
+                        mechanism,
+                        salted.salt().toByteArray(),
+                        salted.iterations(),
+                        salted.saltedPassword().toByteArray()));
+    }
+
+    private void alterAcls(AlterAcls.Request request, Call call) {
+        List<AccessEdit> edits = new ArrayList<>();
+        request.remove().forEach(acl -> edits.add(new AccessEdit.RemoveAcl(acl)));
+        request.add().forEach(acl -> edits.add(new AccessEdit.AddAcl(acl)));
+        change(call, edits, new AlterAcls.Response(security.usesAcls()));
+    }
+
+    private void alterQuota(AlterQuota.Request request, Call call) {
+        List<AccessEdit> edits = new ArrayList<>();
+        request.remove()
+                .forEach(key -> edits.add(new AccessEdit.RemoveQuota(request.entity(), key)));
+        request.set()
+                .forEach((key, value) ->
+                        edits.add(new AccessEdit.SetQuota(request.entity(), key, value)));
+        change(call, edits, new AlterQuota.Response(true));
+    }
+
+    private void change(Call call, List<AccessEdit> edits, RpcResponse done) {
+        call.answerWhenDone(security.change(call.caller(), edits, false), _ -> done);
+    }
+}

@@ -1,0 +1,26 @@
+package io.mlog.rpc;
+
+import io.mlog.broker.rpc.FakeBroker;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.mlog.metrics.RequestMetrics;
+import io.mlog.protocol.RpcRequest;
+import io.mlog.services.MemoryBudget;
+import java.time.InstantSource;
+import org.junit.jupiter.api.Test;
+
+class EveryRequestTest {
+    @Test
+    void everyRequestOfTheProtocolIsServed() {
+        JsonRpc rpc =
+                new JsonRpc(
+                        new FakeBroker().services(),
+                        RpcLimits.DEFAULTS,
+                        InstantSource.system(),
+                        new RequestMetrics(),
+                        Runnable::run,
+                        MemoryBudget.ofWholeHeap());
+
+        assertThat(RpcRequest.class.getPermittedSubclasses()).allMatch(rpc::serves);
+    }
+}
