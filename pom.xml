@@ -25,10 +25,14 @@
     <module>server/records</module>
     <module>server/storage</module>
     <module>server/core</module>
+    <module>server/metrics</module>
     <module>server/services</module>
+    <module>server/partitions</module>
     <module>server/groups</module>
     <module>api/protocol</module>
     <module>server/kafka</module>
+    <module>server/inspection</module>
+    <module>server/rpc</module>
     <module>server/cluster</module>
     <module>api/client</module>
     <module>tools/console</module>
@@ -37,6 +41,7 @@
     <module>tools/embedded</module>
     <module>api/mlog-test</module>
     <module>api/bom</module>
+    <module>testing/fixtures</module>
     <module>testing/simulation</module>
     <module>testing/oracle</module>
     <module>testing/system-tests/programs</module>
@@ -219,6 +224,11 @@
       <dependency><groupId>io.mlog</groupId><artifactId>mlog-client</artifactId><version>${project.version}</version></dependency>
       <dependency><groupId>io.mlog</groupId><artifactId>mlog-console</artifactId><version>${project.version}</version></dependency>
       <dependency><groupId>io.mlog</groupId><artifactId>mlog-codegen</artifactId><version>${project.version}</version></dependency>
+      <dependency><groupId>io.mlog</groupId><artifactId>mlog-metrics</artifactId><version>${project.version}</version></dependency>
+      <dependency><groupId>io.mlog</groupId><artifactId>mlog-partitions</artifactId><version>${project.version}</version></dependency>
+      <dependency><groupId>io.mlog</groupId><artifactId>mlog-inspection</artifactId><version>${project.version}</version></dependency>
+      <dependency><groupId>io.mlog</groupId><artifactId>mlog-rpc</artifactId><version>${project.version}</version></dependency>
+      <dependency><groupId>io.mlog</groupId><artifactId>mlog-fixtures</artifactId><version>${project.version}</version></dependency>
       <dependency><groupId>io.mlog</groupId><artifactId>mlog-broker</artifactId><version>${project.version}</version></dependency>
       <dependency><groupId>io.mlog</groupId><artifactId>mlog-cli</artifactId><version>${project.version}</version></dependency>
       <dependency><groupId>io.mlog</groupId><artifactId>mlog-embedded</artifactId><version>${project.version}</version></dependency>

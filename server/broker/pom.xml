@@ -48,6 +48,22 @@
       <artifactId>mlog-cluster</artifactId>
     </dependency>
     <dependency>
+      <groupId>io.mlog</groupId>
+      <artifactId>mlog-metrics</artifactId>
+    </dependency>
+    <dependency>
+      <groupId>io.mlog</groupId>
+      <artifactId>mlog-partitions</artifactId>
+    </dependency>
+    <dependency>
+      <groupId>io.mlog</groupId>
+      <artifactId>mlog-inspection</artifactId>
+    </dependency>
+    <dependency>
+      <groupId>io.mlog</groupId>
+      <artifactId>mlog-rpc</artifactId>
+    </dependency>
+    <dependency>
       <groupId>org.slf4j</groupId>
       <artifactId>slf4j-api</artifactId>
     </dependency>
@@ -85,20 +101,13 @@
       <classifier>linux-aarch_64</classifier>
     </dependency>
     <dependency>
-      <groupId>io.prometheus</groupId>
-      <artifactId>prometheus-metrics-core</artifactId>
-    </dependency>
-    <dependency>
-      <groupId>io.prometheus</groupId>
-      <artifactId>prometheus-metrics-exposition-textformats</artifactId>
-    </dependency>
-    <dependency>
-      <groupId>io.prometheus</groupId>
-      <artifactId>prometheus-metrics-instrumentation-jvm</artifactId>
-    </dependency>
-    <dependency>
       <groupId>ch.qos.logback</groupId>
       <artifactId>logback-classic</artifactId>
+      <scope>test</scope>
+    </dependency>
+    <dependency>
+      <groupId>io.mlog</groupId>
+      <artifactId>mlog-fixtures</artifactId>
       <scope>test</scope>
     </dependency>
   </dependencies>

@@ -23,5 +23,9 @@
       <groupId>io.mlog</groupId>
       <artifactId>mlog-core</artifactId>
     </dependency>
+    <dependency>
+      <groupId>io.mlog</groupId>
+      <artifactId>mlog-metrics</artifactId>
+    </dependency>
   </dependencies>
 </project>

@@ -13,6 +13,7 @@
   <properties>
     <!-- make simulate has no limit. -->
     <test.timeoutSeconds>840</test.timeoutSeconds>
+    <simulation.seeds>5000</simulation.seeds>
   </properties>
   <dependencies>
     <dependency>
@@ -37,6 +38,10 @@
     </dependency>
     <dependency>
       <groupId>io.mlog</groupId>
+      <artifactId>mlog-partitions</artifactId>
+    </dependency>
+    <dependency>
+      <groupId>io.mlog</groupId>
       <artifactId>mlog-broker</artifactId>
     </dependency>
     <dependency>
@@ -52,8 +57,27 @@
         <artifactId>maven-surefire-plugin</artifactId>
         <configuration>
           <forkedProcessTimeoutInSeconds>${test.timeoutSeconds}</forkedProcessTimeoutInSeconds>
+          <systemPropertyVariables>
+            <simulation.seeds>${simulation.seeds}</simulation.seeds>
+          </systemPropertyVariables>
         </configuration>
       </plugin>
     </plugins>
   </build>
+  <profiles>
+    <profile>
+      <!-- make test -->
+      <id>quick</id>
+      <properties><simulation.seeds>500</simulation.seeds></properties>
+    </profile>
+    <profile>
+      <!-- make test-system -->
+      <id>system</id>
+      <properties>
+        <skipTests>false</skipTests>
+        <test>SimulationTest#freshSeedsKeepEveryPromise</test>
+        <test.jvm>-Xmx1g -XX:+UseParallelGC</test.jvm>
+      </properties>
+    </profile>
+  </profiles>
 </project>

@@ -74,6 +74,11 @@
       <artifactId>jackson-databind</artifactId>
       <scope>test</scope>
     </dependency>
+    <dependency>
+      <groupId>io.mlog</groupId>
+      <artifactId>mlog-fixtures</artifactId>
+      <scope>test</scope>
+    </dependency>
   </dependencies>
   <build>
     <plugins>
@@ -87,4 +92,19 @@
       </plugin>
     </plugins>
   </build>
+  <profiles>
+    <profile>
+      <!-- make test -->
+      <id>quick</id>
+      <properties><groups>smoke</groups></properties>
+    </profile>
+    <profile>
+      <!-- make test-system -->
+      <id>system</id>
+      <properties>
+        <skipTests>false</skipTests>
+        <test.excludedGroups>slow,smoke</test.excludedGroups>
+      </properties>
+    </profile>
+  </profiles>
 </project>

@@ -33,6 +33,10 @@
     </dependency>
     <dependency>
       <groupId>io.mlog</groupId>
+      <artifactId>mlog-services</artifactId>
+    </dependency>
+    <dependency>
+      <groupId>io.mlog</groupId>
       <artifactId>mlog-protocol</artifactId>
     </dependency>
     <dependency>

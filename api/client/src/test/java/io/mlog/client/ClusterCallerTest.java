@@ -1,11 +1,11 @@
 package io.mlog.client;
 
-import io.mlog.fixtures.ManualClock;
-import static io.mlog.client.Await.await;
+import static io.mlog.fixtures.Await.eventually;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.mlog.client.FakeBroker.Verdict;
+import io.mlog.fixtures.ManualClock;
 import io.mlog.model.ErrorCode;
 import io.mlog.model.HostPort;
 import io.mlog.model.MlogException;
@@ -69,9 +69,9 @@ class ClusterCallerTest {
                 caller.any(new InitProducer.Request(), RetryPolicy.ALWAYS, caller.requestDeadline())
                         .thenAccept(id -> finished.add(number));
             }
-            await(() -> holder.size() == 50);
+            eventually(() -> holder.size() == 50);
             holder.releaseInReverse();
-            await(() -> finished.size() == 50);
+            eventually(() -> finished.size() == 50);
 
             assertThat(finished.peek()).isEqualTo(49);
             assertThat(broker.acceptedConnections()).isEqualTo(1);
@@ -91,7 +91,7 @@ class ClusterCallerTest {
                             new TopicPartition("t", 0),
                             new FetchBatch.Request("t", 0, 0, 1, 1, 60_000, false),
                             caller.requestDeadline());
-            await(() -> holder.size() == 1);
+            eventually(() -> holder.size() == 1);
 
             assertThat(list(caller).topics()).hasSize(1);
             assertThat(fetch).isNotDone();
@@ -255,7 +255,7 @@ class ClusterCallerTest {
                             partition,
                             new ListOffsets.Request("t", 0, new ListOffsets.At.Latest(), false),
                             caller.requestDeadline()));
-            await(() ->
+            eventually(() ->
                     !broker.received(ListTopics.Request.class).isEmpty()
                             && !broker.received(FindTopicLeader.Request.class).isEmpty());
             assertThat(other.received(ListOffsets.Request.class)).hasSize(1);
@@ -273,9 +273,9 @@ class ClusterCallerTest {
                                         .patience(Duration.ofMillis(1)))) {
             CompletableFuture<CreateTopic.Response> created =
                     caller.any(CREATE, RetryPolicy.IF_NOT_SENT, caller.requestDeadline());
-            await(() -> holder.size() == 1);
+            eventually(() -> holder.size() == 1);
             long until = System.nanoTime() + 50_000_000;
-            await(() -> System.nanoTime() > until);
+            eventually(() -> System.nanoTime() > until);
             holder.releaseInReverse();
 
             assertThat(caller.await(created).topic()).isEqualTo("new");
@@ -377,7 +377,7 @@ class ClusterCallerTest {
     void anIdleConnectionIsClosedAndOpenedAgainWhenNeeded() {
         try (ClusterCaller caller = caller(config -> config.idleTimeout(Duration.ofMillis(50)))) {
             list(caller);
-            await(() -> broker.openConnections() == 0);
+            eventually(() -> broker.openConnections() == 0);
             list(caller);
         }
         assertThat(broker.acceptedConnections()).isEqualTo(2);
@@ -389,9 +389,9 @@ class ClusterCallerTest {
         broker.script(request -> new Verdict.Hold(holder));
         try (ClusterCaller caller = caller(config -> config.idleTimeout(Duration.ofMillis(5)))) {
             CompletableFuture<ListTopics.Response> waiting = startList(caller);
-            await(() -> holder.size() == 1);
+            eventually(() -> holder.size() == 1);
             long until = System.nanoTime() + 50_000_000;
-            await(() -> System.nanoTime() > until);
+            eventually(() -> System.nanoTime() > until);
             holder.releaseInReverse();
             assertThat(caller.await(waiting).topics()).hasSize(1);
         }
@@ -407,7 +407,7 @@ class ClusterCallerTest {
             list(caller);
 
             assertThat(other.received()).hasSize(1);
-            await(() -> broker.openConnections() == 0);
+            eventually(() -> broker.openConnections() == 0);
         }
     }
 
@@ -436,7 +436,7 @@ class ClusterCallerTest {
         broker.script(request -> FakeBroker.answer(ErrorCode.NOT_READY, "starting"));
         ClusterCaller caller = caller(config -> config);
         CompletableFuture<ListTopics.Response> waiting = startList(caller);
-        await(() -> !broker.received().isEmpty());
+        eventually(() -> !broker.received().isEmpty());
         caller.close();
         caller.close();
 
@@ -453,7 +453,7 @@ class ClusterCallerTest {
             awaitThreeMoreRequests();
             assertThat(told).isEmpty();
             clock.pass(SECOND);
-            await(() -> !told.isEmpty());
+            eventually(() -> !told.isEmpty());
             awaitThreeMoreRequests();
             clock.pass(TIMEOUT);
             assertThatThrownBy(() -> caller.await(call)).hasMessageContaining("did not succeed");
@@ -464,7 +464,7 @@ class ClusterCallerTest {
 
     private void awaitThreeMoreRequests() {
         int before = broker.received().size();
-        await(() -> broker.received().size() >= before + 3);
+        eventually(() -> broker.received().size() >= before + 3);
     }
 
     private ClusterCaller caller(UnaryOperator<ConnectionConfig.Builder> changes) {

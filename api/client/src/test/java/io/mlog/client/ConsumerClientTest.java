@@ -1,6 +1,6 @@
 package io.mlog.client;
 
-import static io.mlog.client.Await.await;
+import static io.mlog.fixtures.Await.eventually;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
@@ -154,11 +154,11 @@ class ConsumerClientTest {
             CompletableFuture<Boolean> first = consumer.commitAsync();
             consumer.poll(SOON);
             CompletableFuture<Boolean> second = consumer.commitAsync();
-            await(() -> holder.size() == 1);
+            eventually(() -> holder.size() == 1);
             assertThat(second).isNotDone();
             holder.releaseInReverse();
             first.join();
-            await(() -> holder.size() == 1);
+            eventually(() -> holder.size() == 1);
             holder.releaseInReverse();
             second.join();
         }
@@ -347,7 +347,7 @@ class ConsumerClientTest {
         CompletableFuture<List<ConsumedRecord>> waiting =
                 CompletableFuture.supplyAsync(
                         () -> consumer.poll(SOON), Thread::startVirtualThread);
-        await(() -> !broker.received(FetchBatch.Request.class).isEmpty());
+        eventually(() -> !broker.received(FetchBatch.Request.class).isEmpty());
         consumer.close();
 
         assertThat(waiting.handle((records, failure) -> "ended").get(10, TimeUnit.SECONDS))

@@ -1,11 +1,11 @@
 package io.mlog.client;
 
-import io.mlog.fixtures.ManualClock;
-import static io.mlog.client.Await.await;
+import static io.mlog.fixtures.Await.eventually;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.mlog.client.FakeBroker.Verdict;
+import io.mlog.fixtures.ManualClock;
 import io.mlog.model.ErrorCode;
 import io.mlog.model.HostPort;
 import io.mlog.model.MlogException;
@@ -137,7 +137,7 @@ class GroupConsumerTest {
                 member(clock, config -> config.maxPollInterval(Duration.ofSeconds(1)))) {
             pollUntil(() -> group.owned().equals(List.of(ALL)), member);
             clock.pass(Duration.ofSeconds(2));
-            await(() -> group.size() == 0);
+            eventually(() -> group.size() == 0);
             pollUntil(() -> group.owned().equals(List.of(ALL)), member);
         }
     }
@@ -180,7 +180,7 @@ class GroupConsumerTest {
                             .build();
             try (ConsumerClient member = ConsumerClient.connect(config)) {
                 take(member, 4);
-                await(() -> broker.received(GroupHeartbeat.Request.class).size() > 5);
+                eventually(() -> broker.received(GroupHeartbeat.Request.class).size() > 5);
             }
             assertThat(other.received(GroupHeartbeat.Request.class)).hasSize(1);
         }
@@ -243,7 +243,7 @@ class GroupConsumerTest {
     }
 
     private static void pollUntil(BooleanSupplier reached, ConsumerClient... members) {
-        await(() -> {
+        eventually(() -> {
             for (ConsumerClient member : members) {
                 member.poll(SHORT);
             }

@@ -1,12 +1,12 @@
 package io.mlog.client;
 
-import io.mlog.fixtures.ManualClock;
-import static io.mlog.client.Await.await;
+import static io.mlog.fixtures.Await.eventually;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.mlog.client.FakeBroker.Verdict;
+import io.mlog.fixtures.ManualClock;
 import io.mlog.model.Acks;
 import io.mlog.model.ErrorCode;
 import io.mlog.model.KeyHash;
@@ -197,7 +197,7 @@ class ProducerClientTest {
             producer.send("t", NewRecord.of("0")).join();
             broker.close();
             CompletableFuture<Acknowledged> late = producer.send("t", NewRecord.of("1"));
-            await(() -> !notices.isEmpty());
+            eventually(() -> !notices.isEmpty());
             assertThat(late).isNotDone();
             broker = new FakeBroker(logs, port);
 
@@ -222,7 +222,7 @@ class ProducerClientTest {
                                     () -> producer.send("t", NewRecord.of("10")),
                                     Thread::startVirtualThread)
                             .thenCompose(sent -> sent);
-            await(() -> holder.size() > 0);
+            eventually(() -> holder.size() > 0);
             assertThatThrownBy(() -> eleventh.get(50, TimeUnit.MILLISECONDS))
                     .isInstanceOf(java.util.concurrent.TimeoutException.class);
             broker.script(request -> new Verdict.Serve());
@@ -376,7 +376,7 @@ class ProducerClientTest {
                     .isEqualTo(Acknowledged.UNKNOWN_OFFSET);
             send(producer, 100);
         }
-        await(() -> recordsReceived() == 101);
+        eventually(() -> recordsReceived() == 101);
         assertThat(broker.received(ProduceBatch.Request.class))
                 .allMatch(request -> request.stamp().isEmpty());
         assertThat(broker.received(InitProducer.Request.class)).isEmpty();
@@ -425,7 +425,7 @@ class ProducerClientTest {
         try (ProducerClient producer = producer(config -> config)) {
             CompletableFuture<Void> inside =
                     producer.send("t", NewRecord.of("x")).thenAccept(where -> producer.flush());
-            await(() -> holder.size() == 1);
+            eventually(() -> holder.size() == 1);
             holder.releaseInReverse();
 
             assertThatThrownBy(inside::join)

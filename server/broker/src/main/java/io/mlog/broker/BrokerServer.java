@@ -1,16 +1,13 @@
 package io.mlog.broker;
 
-import io.mlog.broker.disk.StorageLostException;
-import io.mlog.broker.threads.ScheduledTimer;
 import io.mlog.broker.config.BrokerConfig;
 import io.mlog.broker.config.LiveConfig;
+import io.mlog.broker.disk.StorageLostException;
 import io.mlog.broker.http.HttpHandler;
 import io.mlog.broker.http.HttpSite;
 import io.mlog.broker.http.Readiness;
 import io.mlog.broker.life.ClusterServices;
 import io.mlog.broker.life.NetworkClusterServices;
-import io.mlog.metrics.Metrics;
-import io.mlog.metrics.RequestMetrics;
 import io.mlog.broker.net.Certificates;
 import io.mlog.broker.net.ListenAddress;
 import io.mlog.broker.net.Listener;
@@ -18,10 +15,13 @@ import io.mlog.broker.net.ListenerServices;
 import io.mlog.broker.net.PeerSecurity;
 import io.mlog.broker.net.RequestServices;
 import io.mlog.broker.net.Sockets;
+import io.mlog.broker.security.Security;
+import io.mlog.broker.threads.ScheduledTimer;
+import io.mlog.metrics.Metrics;
+import io.mlog.metrics.RequestMetrics;
+import io.mlog.model.HostPort;
 import io.mlog.rpc.JsonRpc;
 import io.mlog.rpc.NotReadyRpc;
-import io.mlog.broker.security.Security;
-import io.mlog.model.HostPort;
 import io.mlog.services.MemoryBudget;
 import io.mlog.services.Pages;
 import io.mlog.services.SecurityService;
@@ -282,7 +282,7 @@ public final class BrokerServer implements AutoCloseable {
 
     /** The users, ACLs and quotas, for a program around this broker. */
     public SecurityService access() {
-        return Objects.requireNonNull(running.get()).access();
+        return Objects.requireNonNull(running.get()).services().security();
     }
 
     /** The cluster's permanent name. */

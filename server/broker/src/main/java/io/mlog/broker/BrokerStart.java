@@ -1,32 +1,23 @@
 package io.mlog.broker;
 
-import io.mlog.broker.disk.UnpromisedFlushes;
-import io.mlog.broker.config.TopicDefaultConfigs;
-import io.mlog.broker.config.StoredConfigs;
-import io.mlog.broker.disk.DiskHealth;
-import io.mlog.broker.threads.ScheduledTimer;
-import io.mlog.broker.disk.RestingLogs;
-import io.mlog.broker.replica.Replication;
-import io.mlog.broker.disk.RecoveryProgress;
-import io.mlog.broker.disk.LogMetrics;
-import io.mlog.broker.disk.LogMaintenance;
-import io.mlog.broker.groups.GroupLagMetrics;
-import io.mlog.broker.disk.FlushChoice;
-import io.mlog.broker.disk.FileCacheMetrics;
-import io.mlog.broker.disk.DiskPartitionStore;
-import io.mlog.broker.groups.ConsumerGroups;
-import io.mlog.broker.transactions.BrokerTransactions;
-import io.mlog.broker.threads.BrokerThreads;
-import io.mlog.broker.config.BrokerConfigs;
-import io.mlog.partitions.compaction.CompactionLimits;
-import io.mlog.partitions.compaction.CompactionMetrics;
-import io.mlog.partitions.compaction.Compactor;
 import io.mlog.broker.config.BrokerConfig;
+import io.mlog.broker.config.BrokerConfigs;
 import io.mlog.broker.config.LiveConfig;
 import io.mlog.broker.config.StorageConfig;
+import io.mlog.broker.config.StoredConfigs;
+import io.mlog.broker.config.TopicDefaultConfigs;
 import io.mlog.broker.config.TopicDefaults;
-import io.mlog.partitions.flush.FlushMeter;
-import io.mlog.partitions.flush.Flusher;
+import io.mlog.broker.disk.DiskHealth;
+import io.mlog.broker.disk.DiskPartitionStore;
+import io.mlog.broker.disk.FileCacheMetrics;
+import io.mlog.broker.disk.FlushChoice;
+import io.mlog.broker.disk.LogCompaction;
+import io.mlog.broker.disk.LogMaintenance;
+import io.mlog.broker.disk.LogMetrics;
+import io.mlog.broker.disk.RecoveryProgress;
+import io.mlog.broker.feature.FeatureContext;
+import io.mlog.broker.groups.ConsumerGroups;
+import io.mlog.broker.groups.GroupLagMetrics;
 import io.mlog.broker.http.Readiness;
 import io.mlog.broker.life.ClusterServices;
 import io.mlog.broker.life.FencingRecordService;
@@ -34,18 +25,14 @@ import io.mlog.broker.life.LeadersQuorum;
 import io.mlog.broker.life.MetadataPropagation;
 import io.mlog.broker.life.PeerCalls;
 import io.mlog.broker.life.RemoteCommittedOffsets;
-import io.mlog.metrics.Metrics;
 import io.mlog.broker.net.FileDescriptors;
 import io.mlog.broker.net.PeerSecurity;
 import io.mlog.broker.net.Sockets;
-import io.mlog.partitions.HostedPartitions;
-import io.mlog.partitions.LocalRecords;
-import io.mlog.partitions.Partition;
-import io.mlog.partitions.PartitionContext;
-import io.mlog.partitions.ProducerBudget;
-import io.mlog.partitions.ReplicaMetrics;
+import io.mlog.broker.replica.Replication;
 import io.mlog.broker.security.Security;
 import io.mlog.broker.security.StoredAccess;
+import io.mlog.broker.threads.BrokerThreads;
+import io.mlog.broker.threads.ScheduledTimer;
 import io.mlog.broker.topics.ClientTopics;
 import io.mlog.broker.topics.DamagedLeads;
 import io.mlog.broker.topics.IsrProposalSender;
@@ -56,17 +43,28 @@ import io.mlog.broker.topics.PartitionAdmission;
 import io.mlog.broker.topics.PartitionMemory;
 import io.mlog.broker.topics.ProducerIds;
 import io.mlog.broker.topics.Reconciler;
+import io.mlog.broker.transactions.BrokerTransactions;
 import io.mlog.core.metadata.command.MetadataLog;
 import io.mlog.core.metadata.image.MetadataImage;
 import io.mlog.core.replication.IsrLimits;
-import io.mlog.core.replication.IsrMember;
+import io.mlog.metrics.Metrics;
 import io.mlog.model.ErrorCode;
 import io.mlog.model.Principals;
 import io.mlog.model.TopicId;
 import io.mlog.model.TopicPartition;
+import io.mlog.partitions.HostedPartitions;
+import io.mlog.partitions.LocalRecords;
+import io.mlog.partitions.Partition;
+import io.mlog.partitions.PartitionContext;
+import io.mlog.partitions.ProducerBudget;
+import io.mlog.partitions.ReplicaMetrics;
+import io.mlog.partitions.flush.FlushMeter;
+import io.mlog.partitions.flush.Flusher;
+import io.mlog.services.Feature;
 import io.mlog.services.GroupService;
 import io.mlog.services.MemoryBudget;
 import io.mlog.services.RegisteredBudgets;
+import io.mlog.services.Services;
 import io.mlog.storage.DataDirectory;
 import io.mlog.storage.file.FileCache;
 import io.mlog.storage.file.FileStore;
@@ -75,6 +73,7 @@ import java.security.SecureRandom;
 import java.time.Clock;
 import java.util.HashMap;
 import java.util.Map;
+import java.util.concurrent.Executor;
 import java.util.concurrent.ExecutorService;
 import java.util.function.Consumer;
 import java.util.function.IntSupplier;
@@ -82,6 +81,8 @@ import java.util.function.IntSupplier;
 /**
  * Starts the parts of a broker behind its port, step by step. They are closed in reverse order,
  * when a step fails and when the broker stops. One use, one thread; blocks.
+ *
+ * <p>To add a {@link Feature}, add a line to {@link #beforeRecovery} or {@link #afterRecovery}.
  */
 final class BrokerStart {
     /** Time between two checks of followers by their leaders. */
@@ -110,7 +111,6 @@ final class BrokerStart {
     private final Clock clock = Clock.systemUTC();
     private final SecureRandom random = new SecureRandom();
     private final HostedPartitions hosted = new HostedPartitions();
-    private final FlushMeter flushes = new FlushMeter();
 
     /**
      * The environment of a broker's start.
@@ -138,27 +138,14 @@ final class BrokerStart {
             Runnable whenLeft) {}
 
     /** This broker as a member of the cluster. */
-    private record Member(BrokerRegistration registration, ClusterParticipation participation) {
-        MetadataLog log() {
-            return registration.log();
-        }
+    private record Member(BrokerRegistration registration, ClusterParticipation participation) {}
 
-        IsrMember identity() {
-            return registration.identity().asIsrMember();
-        }
-    }
-
-    /** The services that partitions use, and the users of partitions. */
-    private record PartitionServices(
-            Flusher flusher,
-            ScheduledTimer timer,
-            LogReports reports,
+    /** The features whose services the partitions and the request handlers use. */
+    private record Providers(
             Replication replication,
-            PartitionContext context,
-            ExecutorService scans,
-            FencingRecordService records,
-            ProducerIds producerIds,
-            BrokerTransactions transactions) {}
+            ConsumerGroups groups,
+            BrokerTransactions transactions,
+            ProducerIds producerIds) {}
 
     private BrokerStart(Surroundings given) {
         this.given = given;
@@ -203,16 +190,52 @@ final class BrokerStart {
         ExecutorService recovery = closing.begun(BrokerThreads.forRecovery(storage));
         directory.readAhead(recovery);
         Member member = join(directory);
-        ConsumerGroups groups = new ConsumerGroups(config, hosted, given.memory(), fatal);
-        PartitionServices services = partitionServices(member, groups);
-        limitPartitions(directory, member, services.timer());
-        Reconciler reconciler = recover(directory, member, services, groups, recovery);
-        SelfCheck selfCheck = maintain(directory, member, services, groups, reconciler);
-        closing.begun(groups);
-        metrics.add(groups);
-        metrics.add(new LogMetrics(hosted, flushes));
-        metrics.add(new ReplicaMetrics(hosted));
-        return serve(directory, member, services, groups, reconciler, selfCheck);
+        ExecutorService scans =
+                BrokerThreads.onDemand("mlog-scan-", SCAN_THREADS, MAX_WAITING_SCANS);
+        FeatureContext broker = context(directory, member, scans);
+        Features features = new Features(image -> followSettings(image, broker), metrics, closing);
+
+        Providers providers = beforeRecovery(features, broker, member);
+        closing.onEnd(scans::shutdownNow);
+        limitPartitions(broker);
+        Reconciler reconciler = recover(broker, member, features, providers, recovery);
+        SelfCheck selfCheck = afterRecovery(features, broker, member, providers);
+        // The group coordinator writes to partitions, so it must stop before they do.
+        closing.onEnd(providers.groups());
+        return serve(broker, member, providers, reconciler, selfCheck, scans);
+    }
+
+    /** The features that partitions need, or that must see the metadata before logs are opened. */
+    private static Providers beforeRecovery(
+            Features features, FeatureContext broker, Member member) {
+        ProducerIds producerIds = new ProducerIds(broker.log());
+        Replication replication =
+                features.add(new Replication(broker, member.participation()::hint));
+        features.add(member.participation());
+        features.add(new MetadataMetrics(broker.quorum()::quorumLeadership));
+        ConsumerGroups groups = features.add(new ConsumerGroups(broker));
+        BrokerTransactions transactions =
+                features.add(new BrokerTransactions(broker, groups, producerIds));
+        return new Providers(replication, groups, transactions, producerIds);
+    }
+
+    /** The features that use open partitions. They are closed before the partitions stop. */
+    private static SelfCheck afterRecovery(
+            Features features, FeatureContext broker, Member member, Providers providers) {
+        LogCompaction compaction = features.add(new LogCompaction(broker));
+        features.add(new LogMaintenance(broker, compaction));
+        DiskHealth disk = features.add(new DiskHealth(broker, providers.replication()));
+        return features.add(
+                new SelfCheck(
+                        broker.self().brokerId(),
+                        broker.directory(),
+                        disk::verdict,
+                        broker.hosted(),
+                        broker.records(),
+                        broker.log()::image,
+                        member.registration().clusterMembers()::otherCluster,
+                        new MemoryReport(
+                                broker.memory(), () -> providers.groups().usage().fullness())));
     }
 
     private FileCache cachedFiles() {
@@ -257,220 +280,149 @@ final class BrokerStart {
         return new Member(registration, participation);
     }
 
-    private PartitionServices partitionServices(Member member, ConsumerGroups groups)
+    private FeatureContext context(DataDirectory directory, Member member, Executor scans)
             throws IOException {
+        FlushMeter flushes = new FlushMeter();
         Flusher flusher = closing.begun(FlushChoice.begin(storage, flushes, fatal));
         ScheduledTimer timer = closing.begun(new ScheduledTimer("mlog-timer", fatal));
-        MetadataLog log = member.log();
-        IsrMember identity = member.identity();
-        LogReports reports = new LogReports(identity, log, timer);
-        Replication replication =
-                closing.begun(
-                        new Replication(
-                                config,
-                                given.sockets(),
-                                given.peers(),
-                                identity,
-                                hosted,
-                                log::image,
-                                timer,
-                                random,
-                                member.participation()::hint,
-                                fatal));
-        live.listen(now ->
-                replication.limitReassignments(now.replication().reassignmentBytesPerSecond()));
-        metrics.add(replication);
-        ProducerIds producerIds = new ProducerIds(log);
-        BrokerTransactions transactions =
-                closing.begun(
-                        new BrokerTransactions(
-                                given, identity.brokerId(), hosted, groups, producerIds));
-        PartitionContext context =
-                new PartitionContext(
-                        identity,
-                        flusher,
-                        timer,
-                        clock,
-                        new IsrLimits(
-                                config.replication().isrLagRecords(),
-                                config.replication().isrLagMs()),
-                        new IsrProposalSender(identity, log, timer),
-                        replication.followers(),
-                        transactions.enlister());
-        ExecutorService scans =
-                BrokerThreads.onDemand("mlog-scan-", SCAN_THREADS, MAX_WAITING_SCANS);
-        closing.onEnd(scans::shutdownNow);
-        FencingRecordService records =
+        metrics.add(new LogMetrics(hosted, flushes));
+        metrics.add(new ReplicaMetrics(hosted));
+        return new FeatureContext(
+                live,
+                member.registration().identity().asIsrMember(),
+                member.registration().log(),
+                member.registration().quorum(),
+                directory,
+                hosted,
                 new FencingRecordService(
-                        new LocalRecords(hosted, timer, scans, clock, given.memory()));
-        return new PartitionServices(
+                        new LocalRecords(hosted, timer, scans, clock, given.memory())),
                 flusher,
+                flushes,
                 timer,
-                reports,
-                replication,
-                context,
-                scans,
-                records,
-                producerIds,
-                transactions);
+                given.memory(),
+                given.sockets(),
+                given.peers(),
+                fatal);
+    }
+
+    /** Applies the settings, the memory limit and the permissions that the metadata contains. */
+    private void followSettings(MetadataImage image, FeatureContext broker) {
+        live.follow(image, broker.self().brokerId());
+        given.memory().smallestInCluster(RegisteredBudgets.smallestBytes(image));
+        given.security().published(image.access());
     }
 
     /**
      * Counts the memory of partitions, and checks metadata changes while this is the controller.
      */
-    private void limitPartitions(DataDirectory directory, Member member, ScheduledTimer timer) {
-        int self = member.identity().brokerId();
-        MetadataLog log = member.log();
-        PartitionMemory memory = new PartitionMemory(self, log::image, directory, given.memory());
-        log.admitBy(new PartitionAdmission(self, memory::segmentBytes));
-        timer.every(TICK_MS, memory::measure);
+    private static void limitPartitions(FeatureContext broker) {
+        int self = broker.self().brokerId();
+        PartitionMemory memory =
+                new PartitionMemory(self, broker.log()::image, broker.directory(), broker.memory());
+        broker.log().admitBy(new PartitionAdmission(self, memory::segmentBytes));
+        broker.timer().every(TICK_MS, memory::measure);
     }
 
     /** Opens the logs on the disk, follows the metadata from there on, and enters service. */
     private Reconciler recover(
-            DataDirectory directory,
+            FeatureContext broker,
             Member member,
-            PartitionServices services,
-            ConsumerGroups groups,
+            Features features,
+            Providers providers,
             ExecutorService recovery)
             throws IOException {
         BrokerRegistration registration = member.registration();
-        ClusterParticipation participation = member.participation();
-        Replication replication = services.replication();
-        MetadataMetrics metadata = new MetadataMetrics(registration.quorum()::quorumLeadership);
-        metrics.add(metadata);
-        ProducerBudget producers =
-                new ProducerBudget(
-                        given.memory(), member.log()::image, storage.producerIdExpirationMs());
-        services.timer()
-                .every(ProducerBudget.SWEEP_MS, () -> producers.sweep(hosted, clock.millis()));
+        MetadataLog log = broker.log();
+        ScheduledTimer timer = broker.timer();
+        LogReports reports = new LogReports(broker.self(), log, timer);
+        PartitionContext context =
+                new PartitionContext(
+                        broker.self(),
+                        broker.flusher(),
+                        timer,
+                        clock,
+                        new IsrLimits(
+                                config.replication().isrLagRecords(),
+                                config.replication().isrLagMs()),
+                        new IsrProposalSender(broker.self(), log, timer),
+                        providers.replication().followers(),
+                        providers.transactions().enlister());
+        Reconciler reconciler;
         try (recovery) {
-            DiskPartitionStore store =
-                    new DiskPartitionStore(
-                            directory,
-                            new DiskPartitionStore.Tuning(producers, topicDefaults),
-                            services.context(),
-                            recovery,
-                            new RecoveryProgress(given.readiness()));
-            Reconciler reconciler =
+            reconciler =
                     closing.begun(
                             new Reconciler(
-                                    member.identity(),
+                                    broker.self(),
                                     hosted,
-                                    store,
-                                    services.reports(),
-                                    image -> {
-                                        replication.acted(image);
-                                        metadata.acted(image);
-                                        groups.acted(image);
-                                        services.transactions().acted(image);
-                                    },
+                                    store(broker, context, recovery),
+                                    reports,
+                                    features::acted,
                                     closing.begun(BrokerThreads.forReconciler()),
                                     fatal));
-            registration
-                    .images()
-                    .follow(image -> published(image, member, replication, reconciler));
-            published(member.log().image(), member, replication, reconciler);
+            registration.images().follow(image -> features.published(image, reconciler::published));
+            features.published(log.image(), reconciler::published);
             StartupFutures.forResult(reconciler.actedOn(registration.index()));
             long inService =
                     StartupFutures.forResult(
-                            participation.enterService(
-                                    StartupFutures.forResult(reconciler.suspects()),
-                                    services.records(),
-                                    services.timer(),
-                                    fatal,
-                                    closing));
+                            member.participation()
+                                    .enterService(
+                                            StartupFutures.forResult(reconciler.suspects()),
+                                            broker.records(),
+                                            timer,
+                                            fatal,
+                                            closing));
             StartupFutures.forResult(reconciler.actedOn(inService));
             closing.onEnd(() -> hosted.all().forEach(BrokerStart::stop));
-            return reconciler;
         }
-    }
-
-    /** Starts the background work: checks of followers, retention, compaction, disk checks. */
-    private SelfCheck maintain(
-            DataDirectory directory,
-            Member member,
-            PartitionServices services,
-            ConsumerGroups groups,
-            Reconciler reconciler) {
-        MetadataLog log = member.log();
-        IsrMember identity = member.identity();
-        ScheduledTimer timer = services.timer();
-        timer.every(
-                TICK_MS, () -> hosted.tick(identity.brokerId(), services.context().proposals()));
+        timer.every(TICK_MS, () -> hosted.tick(broker.self().brokerId(), context.proposals()));
         timer.every(
                 TICK_MS,
                 () -> {
-                    if (directory.hadUnsoundLog()) {
-                        services.reports().lookAtUnsound(log.image(), hosted);
+                    if (broker.directory().hadUnsoundLog()) {
+                        reports.lookAtUnsound(log.image(), hosted);
                     }
                 });
         timer.every(OPEN_AGAIN_MS, reconciler::openAgain);
-        Compactor compactor =
-                closing.begun(
-                        new Compactor(
-                                hosted,
-                                directory,
-                                new CompactionLimits(
-                                        storage.compaction().memoryBytes(),
-                                        storage.compaction().bytesPerSecond()),
-                                given.memory(),
-                                fatal));
-        live.listen(now -> compactor.limit(now.storage().compaction().bytesPerSecond()));
-        closing.begun(
-                new LogMaintenance(directory, flushes.writes(), hosted, compactor, storage, fatal));
-        DiskHealth disk =
-                closing.begun(
-                        new DiskHealth(
-                                directory,
-                                flushes.writes(),
-                                hosted,
-                                services.replication(),
-                                services.records(),
-                                identity,
-                                log,
-                                member.registration().quorum(),
-                                fatal));
-        SelfCheck selfCheck =
-                new SelfCheck(
-                        identity.brokerId(),
-                        directory,
-                        disk::verdict,
-                        hosted,
-                        services.records(),
-                        log::image,
-                        member.registration().clusterMembers()::otherCluster,
-                        new MemoryReport(given.memory(), () -> groups.usage().fullness()));
-        metrics.add(selfCheck);
-        timer.every(
-                storage.flushIntervalMs(),
-                new UnpromisedFlushes(
-                        hosted, new RestingLogs(directory, hosted), services.flusher()));
-        metrics.add(new CompactionMetrics(compactor, hosted));
-        return selfCheck;
+        return reconciler;
+    }
+
+    private DiskPartitionStore store(
+            FeatureContext broker, PartitionContext context, ExecutorService recovery) {
+        ProducerBudget producers =
+                new ProducerBudget(
+                        broker.memory(), broker.log()::image, storage.producerIdExpirationMs());
+        broker.timer()
+                .every(ProducerBudget.SWEEP_MS, () -> producers.sweep(hosted, clock.millis()));
+        return new DiskPartitionStore(
+                broker.directory(),
+                new DiskPartitionStore.Tuning(producers, topicDefaults),
+                context,
+                recovery,
+                new RecoveryProgress(given.readiness()));
     }
 
     /** Creates the services that answer requests. */
     private RunningBroker serve(
-            DataDirectory directory,
+            FeatureContext broker,
             Member member,
-            PartitionServices services,
-            ConsumerGroups groups,
+            Providers providers,
             Reconciler reconciler,
-            SelfCheck selfCheck) {
-        MetadataLog log = member.log();
-        IsrMember identity = member.identity();
+            SelfCheck selfCheck,
+            Executor scans) {
+        MetadataLog log = broker.log();
+        int self = broker.self().brokerId();
+        ConsumerGroups groups = providers.groups();
         BrokerRegistration registration = member.registration();
         ExecutorService previews = BrokerThreads.onDemand("mlog-preview-", 1, MAX_WAITING_PREVIEWS);
         closing.onEnd(previews::shutdownNow);
         closing.onEnd(given.retire()::run);
         closing.onEnd(member.participation()::depart);
         PeerCalls peers = new PeerCalls(given.peers());
-        MetadataPropagation others = new MetadataPropagation(identity.brokerId(), log, peers);
+        MetadataPropagation others = new MetadataPropagation(self, log, peers);
         StoredAccess access = new StoredAccess(log, config.security(), others::actedOn);
         access.createFirstUser(
                         given.security().caller(Principals.NODE, config.node().nodeId()),
-                        again -> services.timer().after(TICK_MS, again))
+                        again -> broker.timer().after(TICK_MS, again))
                 .join();
         MetadataTopics topics =
                 new MetadataTopics(
@@ -484,66 +436,46 @@ final class BrokerStart {
         ClientTopics clientTopics =
                 new ClientTopics(topics, () -> live.now().topics().keepUnknownConfigs());
         GroupService groupService =
-                groups.service(
-                        identity.brokerId(), topics, clientTopics, log::barrier, services.timer());
-        metrics.add(
-                new GroupLagMetrics(
-                        groups::coordinates, groupService, hosted, services.scans(), clock));
+                groups.service(self, topics, clientTopics, log::barrier, broker.timer());
+        metrics.add(new GroupLagMetrics(groups::coordinates, groupService, hosted, scans, clock));
+        Services services =
+                new Services(
+                        broker.records(),
+                        providers.replication().sessions(),
+                        clientTopics,
+                        new MetadataPlacement(
+                                log,
+                                broker.quorum(),
+                                reconciler,
+                                new DamagedLeads(broker.self(), log, hosted, broker.timer()),
+                                previews),
+                        groupService,
+                        new RemoteCommittedOffsets(log, peers),
+                        providers.transactions().service(topics, groupService),
+                        new LocalBroker(
+                                live,
+                                self,
+                                log,
+                                registration.clusterMembers(),
+                                new LeadersQuorum(broker.quorum(), log, peers),
+                                providers.producerIds(),
+                                topicDefaults,
+                                given.boundPort(),
+                                broker.directory().diskSpace(),
+                                selfCheck),
+                        new StoredConfigs(
+                                self,
+                                log,
+                                reconciler::actedOn,
+                                new BrokerConfigs(self, live),
+                                groups::configTable),
+                        access);
         return new RunningBroker(
-                closing,
-                config,
-                clock,
-                services.records(),
-                services.replication().sessions(),
-                clientTopics,
-                new MetadataPlacement(
-                        log,
-                        registration.quorum(),
-                        reconciler,
-                        new DamagedLeads(identity, log, hosted, services.timer()),
-                        previews),
-                groupService,
-                services.transactions().service(topics, groupService),
-                new RemoteCommittedOffsets(log, peers),
-                new LocalBroker(
-                        live,
-                        identity.brokerId(),
-                        log,
-                        registration.clusterMembers(),
-                        new LeadersQuorum(registration.quorum(), log, peers),
-                        services.producerIds(),
-                        topicDefaults,
-                        given.boundPort(),
-                        directory.diskSpace(),
-                        selfCheck),
-                new StoredConfigs(
-                        identity.brokerId(),
-                        log,
-                        reconciler::actedOn,
-                        new BrokerConfigs(identity.brokerId(), live),
-                        groups::configTable),
-                access,
-                services.scans(),
-                given.memory(),
-                registration.founded());
+                closing, config.network(), services, scans, given.memory(), registration.founded());
     }
 
     private static MetadataTopics.Defaults defaults(TopicDefaults topics) {
         return new MetadataTopics.Defaults(topics.autoCreate(), topics.partitions());
-    }
-
-    /**
-     * Settings are changed before anybody acts on the image, and fetchers learn a leader's address
-     * before a partition is told to follow it.
-     */
-    private void published(
-            MetadataImage image, Member member, Replication replication, Reconciler reconciler) {
-        live.follow(image, member.identity().brokerId());
-        given.memory().smallestInCluster(RegisteredBudgets.smallestBytes(image));
-        given.security().published(image.access());
-        replication.published(image);
-        member.participation().published(image);
-        reconciler.published(image);
     }
 
     private static TopicId newTopicId(SecureRandom random) {

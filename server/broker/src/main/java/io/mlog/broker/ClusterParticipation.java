@@ -1,12 +1,11 @@
 package io.mlog.broker;
 
-import io.mlog.broker.threads.ScheduledTimer;
 import io.mlog.broker.life.BrokerSession;
 import io.mlog.broker.life.ControlledShutdown;
 import io.mlog.broker.life.Controller;
 import io.mlog.broker.life.FencingRecordService;
 import io.mlog.broker.life.SocketProbe;
-import io.mlog.services.Timer;
+import io.mlog.broker.threads.ScheduledTimer;
 import io.mlog.cluster.raft.VoterReconciler;
 import io.mlog.core.controller.WatchTimes;
 import io.mlog.core.membership.MemberState;
@@ -17,6 +16,8 @@ import io.mlog.core.metadata.quorum.QuorumLeadership;
 import io.mlog.core.metadata.quorum.QuorumListener;
 import io.mlog.model.PeerId;
 import io.mlog.model.TopicIdPartition;
+import io.mlog.services.Feature;
+import io.mlog.services.Timer;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Set;
@@ -29,9 +30,9 @@ import org.slf4j.LoggerFactory;
 /**
  * The part of an admitted broker in its cluster: its session keeps it in service, its controller
  * watches the other brokers while it leads the metadata, and it leaves cleanly. Started and ended
- * by {@link RunningBroker}.
+ * by {@link BrokerStart}.
  */
-final class ClusterParticipation {
+final class ClusterParticipation implements Feature {
     private static final Logger LOG = LoggerFactory.getLogger(ClusterParticipation.class);
     private static final long HAND_OVER_MS = 5000;
 
@@ -119,8 +120,9 @@ final class ClusterParticipation {
         voters.wake();
     }
 
-    /** The metadata has changed, and maybe the nodes that belong to the cluster. Must not block. */
-    void published(MetadataImage image) {
+    /** The metadata has changed, and maybe the nodes that belong to the cluster. */
+    @Override
+    public void published(MetadataImage image) {
         voters.wake();
     }
 

@@ -1,9 +1,9 @@
 package io.mlog.broker;
 
-import io.mlog.broker.config.TopicDefaultConfigs;
-import io.mlog.broker.config.BrokerConfigs;
 import io.mlog.broker.config.BrokerConfig;
+import io.mlog.broker.config.BrokerConfigs;
 import io.mlog.broker.config.LiveConfig;
+import io.mlog.broker.config.TopicDefaultConfigs;
 import io.mlog.broker.life.ClusterMembers;
 import io.mlog.broker.life.LeadersQuorum;
 import io.mlog.broker.topics.ProducerIds;

@@ -1,12 +1,12 @@
 package io.mlog.broker;
 
-import io.mlog.metrics.MetricSource;
-import io.mlog.metrics.Samples;
 import io.mlog.core.metadata.image.BrokerImage;
 import io.mlog.core.metadata.image.MetadataImage;
 import io.mlog.core.metadata.image.PartitionImage;
 import io.mlog.core.metadata.image.TopicImage;
 import io.mlog.core.metadata.quorum.QuorumLeadership;
+import io.mlog.metrics.Samples;
+import io.mlog.services.Feature;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Supplier;
 
@@ -15,7 +15,7 @@ import java.util.function.Supplier;
  * brokers, of partitions without a leader or under reassignment, and of elections. One thread calls
  * {@link #acted}, any thread the other methods.
  */
-final class MetadataMetrics implements MetricSource {
+final class MetadataMetrics implements Feature {
     private final Supplier<QuorumLeadership> leadership;
     private final AtomicLong elections = new AtomicLong();
     private volatile MetadataImage seen = MetadataImage.EMPTY;
@@ -25,7 +25,8 @@ final class MetadataMetrics implements MetricSource {
     }
 
     /** Takes a newer image; the first one counts no elections. */
-    void acted(MetadataImage image) {
+    @Override
+    public void acted(MetadataImage image) {
         MetadataImage before = seen;
         if (before.appliedIndex() > 0) {
             long elected = 0;

@@ -2,19 +2,19 @@ package io.mlog.broker;
 
 import io.mlog.broker.life.FencingRecordService;
 import io.mlog.broker.life.FencingRecordService.From;
-import io.mlog.metrics.MetricSource;
-import io.mlog.metrics.Samples;
-import io.mlog.partitions.HostedPartitions;
-import io.mlog.partitions.Partition;
-import io.mlog.partitions.UnopenedReplica;
-import io.mlog.core.metadata.image.FromImage;
 import io.mlog.core.membership.OtherCluster;
+import io.mlog.core.metadata.image.FromImage;
 import io.mlog.core.metadata.image.MetadataImage;
 import io.mlog.core.metadata.image.PartitionImage;
 import io.mlog.core.metadata.image.TopicImage;
 import io.mlog.core.replication.DiskTrust.Verdict;
+import io.mlog.metrics.Samples;
 import io.mlog.model.Plural;
 import io.mlog.model.TopicPartition;
+import io.mlog.partitions.HostedPartitions;
+import io.mlog.partitions.Partition;
+import io.mlog.partitions.UnopenedReplica;
+import io.mlog.services.Feature;
 import io.mlog.services.Health;
 import io.mlog.services.Health.Kind;
 import io.mlog.services.Health.Problem;
@@ -36,7 +36,7 @@ import java.util.stream.Collectors;
  * and as metrics. Each report uses only data in memory: it neither touches the disk nor takes a
  * partition's lock, which a thread may hold while it waits for the disk. Any thread.
  */
-final class SelfCheck implements MetricSource {
+final class SelfCheck implements Feature {
     /** Most partitions that a sentence names. */
     private static final int MOST_NAMED = 5;
 

@@ -1,13 +1,13 @@
 package io.mlog.broker;
 
-import io.mlog.broker.disk.StorageLostException;
+import static io.mlog.fixtures.Await.eventually;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.mlog.broker.config.BrokerConfig;
+import io.mlog.broker.disk.StorageLostException;
 import io.mlog.broker.life.ClusterServices;
 import io.mlog.broker.life.LibrariesInMemory;
-import io.mlog.broker.net.Eventually;
 import io.mlog.broker.net.Sockets;
 import io.mlog.core.metadata.command.CommandResult;
 import io.mlog.core.metadata.command.MetadataCommand;
@@ -79,7 +79,7 @@ class BrokerServerTest {
 
     /** An event loop says that it has ended a moment before its thread does. */
     private static void noThreadIsLeft() throws InterruptedException {
-        Eventually.holds("no thread is left", () -> ourThreads().isEmpty());
+        eventually("no thread is left", () -> ourThreads().isEmpty());
     }
 
     @Test

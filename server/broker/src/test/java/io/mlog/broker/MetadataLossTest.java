@@ -1,8 +1,8 @@
 package io.mlog.broker;
 
-import io.mlog.broker.disk.StorageLostException;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.mlog.broker.disk.StorageLostException;
 import io.mlog.core.metadata.quorum.QuorumLeadership;
 import io.mlog.model.ErrorCode;
 import io.mlog.model.MlogException;

@@ -3,12 +3,12 @@ package io.mlog.broker;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.mlog.metrics.Metrics;
 import io.mlog.core.access.AccessImage;
 import io.mlog.core.metadata.image.MetadataImage;
 import io.mlog.core.metadata.image.PartitionImage;
 import io.mlog.core.metadata.image.TopicImage;
 import io.mlog.core.metadata.quorum.QuorumLeadership;
+import io.mlog.metrics.Metrics;
 import io.mlog.model.TopicId;
 import java.util.List;
 import java.util.Map;

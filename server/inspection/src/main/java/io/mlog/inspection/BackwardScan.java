@@ -1,6 +1,5 @@
 package io.mlog.inspection;
 
-import io.mlog.rpc.RecordsFound;
 import io.mlog.model.ErrorCode;
 import io.mlog.model.MlogException;
 import io.mlog.model.TopicPartition;
@@ -184,7 +183,7 @@ final class BackwardScan {
     }
 
     static long weight(Search.Match match) {
-        return RecordsFound.sizeBytes(match.record())
+        return FetchedRecords.sizeBytes(match.record())
                 + OBJECT_BYTES * (1L + match.record().headers().size());
     }
 
@@ -204,8 +203,8 @@ final class BackwardScan {
                         copy(record.key()),
                         copy(record.value()),
                         headers),
-                RecordsFound.length(record.key()),
-                RecordsFound.length(record.value()));
+                FetchedRecords.length(record.key()),
+                FetchedRecords.length(record.value()));
     }
 
     private @Nullable Bytes copy(@Nullable Bytes bytes) {
@@ -238,11 +237,11 @@ final class BackwardScan {
             start = Math.max(from, Math.min(start, baseOffset));
             long openedBytes = 0;
             while (records.hasNext()) {
-                FetchedRecord record = RecordsFound.fetched(records.next());
+                FetchedRecord record = FetchedRecords.fetched(records.next());
                 if (record.offset() >= to) {
                     break;
                 }
-                long recordBytes = RecordsFound.sizeBytes(record);
+                long recordBytes = FetchedRecords.sizeBytes(record);
                 openedBytes += recordBytes;
                 if (record.offset() >= start) {
                     test(record);

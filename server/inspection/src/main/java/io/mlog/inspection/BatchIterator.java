@@ -12,8 +12,8 @@ import java.util.function.IntFunction;
  * Walks the batches of a slice. Reads only as far as needed, {@value #PIECE_BYTES} bytes at a time
  * (or a whole batch when that is larger). One thread; the caller keeps the slice and releases it.
  */
-final class BatchIterator {
-    static final int PIECE_BYTES = 128 * 1024;
+public final class BatchIterator {
+    public static final int PIECE_BYTES = 128 * 1024;
 
     private static final ByteBuffer NOTHING = ByteBuffer.allocate(0);
 
@@ -33,7 +33,7 @@ final class BatchIterator {
      * @param memory gives room for so many bytes on the heap; a batch stays valid until its room is
      *     given again
      */
-    BatchIterator(RecordsSlice slice, IntFunction<ByteBuffer> memory) {
+    public BatchIterator(RecordsSlice slice, IntFunction<ByteBuffer> memory) {
         this.slice = slice;
         this.memory = memory;
     }
@@ -44,7 +44,7 @@ final class BatchIterator {
      * @throws IOException when the disk cannot be read
      * @throws MlogException CORRUPT_MESSAGE when the length of the next batch is impossible
      */
-    boolean next() throws IOException {
+    public boolean next() throws IOException {
         batchStart += batchBytes;
         batchBytes = 0;
         if (batchStart >= slice.sizeBytes()) {
@@ -57,12 +57,12 @@ final class BatchIterator {
     }
 
     /** The bytes that contain the present batch. */
-    ByteBuffer buffer() {
+    public ByteBuffer buffer() {
         return piece;
     }
 
     /** Index of the present batch's first byte in {@link #buffer}. */
-    int at() {
+    public int at() {
         return batchStart - pieceStart;
     }
 

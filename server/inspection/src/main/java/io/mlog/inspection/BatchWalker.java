@@ -1,6 +1,5 @@
 package io.mlog.inspection;
 
-import io.mlog.services.ErrorMessage;
 import io.mlog.model.ErrorCode;
 import io.mlog.model.MlogException;
 import io.mlog.model.TopicPartition;
@@ -8,6 +7,7 @@ import io.mlog.records.AbortedBatches;
 import io.mlog.records.BatchHeader;
 import io.mlog.records.LogRecord;
 import io.mlog.records.RecordReader;
+import io.mlog.services.ErrorMessage;
 import io.mlog.services.Isolation;
 import io.mlog.services.MemoryBudget;
 import io.mlog.services.PartitionFetched;

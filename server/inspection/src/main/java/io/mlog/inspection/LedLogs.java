@@ -1,6 +1,5 @@
 package io.mlog.inspection;
 
-import io.mlog.services.Services;
 import io.mlog.core.metadata.image.TopicImage;
 import io.mlog.model.ErrorCode;
 import io.mlog.model.MlogException;
@@ -12,6 +11,7 @@ import io.mlog.services.OffsetFound;
 import io.mlog.services.OffsetWanted;
 import io.mlog.services.PartitionFetched;
 import io.mlog.services.PartitionStatus;
+import io.mlog.services.Services;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;

@@ -1,7 +1,5 @@
 package io.mlog.inspection;
 
-import io.mlog.services.Services;
-import io.mlog.broker.http.SafeToStop;
 import io.mlog.core.metadata.image.BrokerImage;
 import io.mlog.core.metadata.image.MetadataImage;
 import io.mlog.core.metadata.image.PartitionImage;
@@ -15,6 +13,7 @@ import io.mlog.protocol.ListFindings;
 import io.mlog.services.Caller;
 import io.mlog.services.Health;
 import io.mlog.services.PartitionStatus;
+import io.mlog.services.Services;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.List;
@@ -79,8 +78,7 @@ final class NodeFindings {
                             "The cluster has no controller: topic changes and leader elections are unavailable until a majority of the voters can reach each other."));
         }
         return new ListFindings.Response(
-                findings,
-                request.stop() ? SafeToStop.missing(image, services.broker()) : List.of());
+                findings, request.stop() ? StopRisks.of(image, services.broker()) : List.of());
     }
 
     private Effects effects(int broker) {

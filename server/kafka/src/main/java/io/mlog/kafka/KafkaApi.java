@@ -58,8 +58,8 @@ import io.mlog.services.MemoryBudget;
 import io.mlog.services.MemoryKind;
 import io.mlog.services.PlacementService;
 import io.mlog.services.RecordService;
-import io.mlog.services.ReplicaService;
 import io.mlog.services.SecurityService;
+import io.mlog.services.Services;
 import io.mlog.services.TopicService;
 import io.mlog.services.TransactionService;
 import io.mlog.services.WaitingFetch;
@@ -94,18 +94,12 @@ public final class KafkaApi {
     /** By API key; null for an API that is not supported. */
     private final @Nullable ApiHandler<?>[] handlers;
 
-    public KafkaApi(
-            RecordService records,
-            ReplicaService replicas,
-            TopicService topics,
-            PlacementService placement,
-            GroupService groups,
-            TransactionService transactions,
-            BrokerService broker,
-            ConfigService configs,
-            SecurityService security,
-            KafkaLimits limits,
-            MemoryBudget memory) {
+    public KafkaApi(Services services, KafkaLimits limits, MemoryBudget memory) {
+        RecordService records = services.records();
+        TopicService topics = services.topics();
+        GroupService groups = services.groups();
+        TransactionService transactions = services.transactions();
+        BrokerService broker = services.broker();
         this.limits = limits;
         sessions =
                 new FetchSessions(
@@ -113,12 +107,15 @@ public final class KafkaApi {
                         () -> TimeUnit.NANOSECONDS.toMillis(System.nanoTime()));
         memory.measure(MemoryKind.FETCH_SESSIONS, sessions::heapBytes);
         BrokerAddresses addresses = new BrokerAddresses(broker);
-        fetches = new FetchHandler(records, replicas, topics, broker, addresses, sessions, limits);
-        List<ApiHandler<?>> others = handlers(records, topics, placement, broker, configs, limits);
+        fetches =
+                new FetchHandler(
+                        records, services.replicas(), topics, broker, addresses, sessions, limits);
+        List<ApiHandler<?>> others =
+                handlers(records, topics, services.placement(), broker, services.configs(), limits);
         others.add(fetches);
         others.add(new FindCoordinatorHandler(groups, transactions, topics, addresses));
         others.addAll(transactionHandlers(transactions, topics, broker));
-        others.addAll(securityHandlers(security));
+        others.addAll(securityHandlers(services.security()));
         for (GroupApi api : GroupApi.values()) {
             others.add(new GroupRequestHandler(api, groups));
         }

@@ -1,9 +1,9 @@
 package io.mlog.kafka;
 
-import io.mlog.fixtures.FakeBroker;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.tuple;
 
+import io.mlog.fixtures.FakeBroker;
 import io.mlog.kafka.api.ApiVersionRange;
 import io.mlog.kafka.api.KafkaReply;
 import java.nio.ByteBuffer;

@@ -1,8 +1,8 @@
 package io.mlog.kafka;
 
-import io.mlog.fixtures.FakeBroker;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.mlog.fixtures.FakeBroker;
 import io.mlog.kafka.api.TopicIds;
 import io.mlog.model.ErrorCode;
 import java.util.ArrayList;

@@ -1,9 +1,9 @@
 package io.mlog.kafka;
 
-import io.mlog.fixtures.FakeBroker;
 import static java.util.Objects.requireNonNull;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.mlog.fixtures.FakeBroker;
 import io.mlog.kafka.api.KafkaLimits;
 import io.mlog.model.ErrorCode;
 import io.mlog.model.HostPort;

@@ -1,10 +1,9 @@
 package io.mlog.kafka;
 
-import io.mlog.fixtures.FakeSecurity;
-import io.mlog.fixtures.FakeBroker;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.sun.management.ThreadMXBean;
+import io.mlog.fixtures.FakeBroker;
 import io.mlog.kafka.api.ApiVersionRange;
 import io.mlog.kafka.api.KafkaLimits;
 import io.mlog.kafka.api.KafkaReply;
@@ -177,20 +176,13 @@ final class HostileRequestTest {
         kafka.topics.add("orders", 1);
         KafkaApi broken =
                 new KafkaApi(
-                        kafka.records,
-                        kafka.replicas,
-                        kafka.topics,
-                        kafka.placement,
-                        kafka.groups,
-                        kafka.transactions,
-                        new FakeBroker() {
-                            @Override
-                            public int brokerId() {
-                                throw new IllegalStateException("not registered");
-                            }
-                        },
-                        kafka.configs,
-                        new FakeSecurity(),
+                        kafka.services(
+                                new FakeBroker() {
+                                    @Override
+                                    public int brokerId() {
+                                        throw new IllegalStateException("not registered");
+                                    }
+                                }),
                         KafkaLimits.DEFAULTS,
                         MemoryBudget.ofWholeHeap());
 

@@ -1,21 +1,23 @@
 package io.mlog.kafka;
 
-import io.mlog.fixtures.FakeTransactions;
-import io.mlog.fixtures.FakeTopics;
-import io.mlog.fixtures.FakeSecurity;
-import io.mlog.fixtures.FakeReplicas;
-import io.mlog.fixtures.FakeRecords;
-import io.mlog.fixtures.FakePlacement;
-import io.mlog.fixtures.FakeGroups;
-import io.mlog.fixtures.FakeConfigs;
-import io.mlog.fixtures.FakeBroker;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.mlog.fixtures.FakeBroker;
+import io.mlog.fixtures.FakeConfigs;
+import io.mlog.fixtures.FakeGroups;
+import io.mlog.fixtures.FakePlacement;
+import io.mlog.fixtures.FakeRecords;
+import io.mlog.fixtures.FakeReplicas;
+import io.mlog.fixtures.FakeSecurity;
+import io.mlog.fixtures.FakeTopics;
+import io.mlog.fixtures.FakeTransactions;
 import io.mlog.kafka.api.KafkaLimits;
 import io.mlog.kafka.api.KafkaReply;
 import io.mlog.kafka.api.ReplyPart;
 import io.mlog.records.RecordsSlice;
+import io.mlog.services.GroupRequest;
 import io.mlog.services.MemoryBudget;
+import io.mlog.services.Services;
 import io.mlog.services.WaitingFetch;
 import java.io.IOException;
 import java.io.UncheckedIOException;
@@ -40,7 +42,7 @@ final class KafkaExchange {
     final FakeRecords records = new FakeRecords(topics);
     final FakeReplicas replicas = new FakeReplicas();
     final FakePlacement placement = new FakePlacement(topics);
-    final FakeGroups groups = new FakeGroups();
+    final FakeGroups groups = new FakeGroups(FakeBroker.ID, KafkaExchange::emptyResponse);
     final FakeTransactions transactions = new FakeTransactions();
     final FakeBroker broker = new FakeBroker();
     final FakeConfigs configs = new FakeConfigs();
@@ -54,19 +56,29 @@ final class KafkaExchange {
     }
 
     KafkaExchange(KafkaLimits limits) {
-        api =
-                new KafkaApi(
-                        records,
-                        replicas,
-                        topics,
-                        placement,
-                        groups,
-                        transactions,
-                        broker,
-                        configs,
-                        new FakeSecurity(),
-                        limits,
-                        MemoryBudget.ofWholeHeap());
+        api = new KafkaApi(services(broker), limits, MemoryBudget.ofWholeHeap());
+    }
+
+    /** The fakes, with the given broker. */
+    Services services(FakeBroker self) {
+        return new Services(
+                records,
+                replicas,
+                topics,
+                placement,
+                groups,
+                groups,
+                transactions,
+                self,
+                configs,
+                new FakeSecurity());
+    }
+
+    private static ByteBuffer emptyResponse(GroupRequest request) {
+        return MessageUtil.toByteBufferAccessor(
+                        ApiKeys.forId(request.apiKey()).messageType.newResponse(),
+                        request.version())
+                .buffer();
     }
 
     /** One request as a client frames it, without its length bytes. */

@@ -1,11 +1,11 @@
 package io.mlog.kafka;
 
-import io.mlog.fixtures.FakeBroker;
 import static java.nio.charset.StandardCharsets.US_ASCII;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.mlog.core.metadata.image.PartitionImage;
 import io.mlog.core.metadata.image.TopicImage;
+import io.mlog.fixtures.FakeBroker;
 import io.mlog.kafka.api.KafkaLimits;
 import io.mlog.kafka.api.TopicIds;
 import io.mlog.model.ErrorCode;

@@ -1,10 +1,10 @@
 package io.mlog.kafka;
 
-import io.mlog.fixtures.FakeBroker;
 import static java.util.Objects.requireNonNull;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.mlog.fixtures.FakeBroker;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.ArrayList;

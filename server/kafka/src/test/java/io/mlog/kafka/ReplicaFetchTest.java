@@ -1,8 +1,8 @@
 package io.mlog.kafka;
 
-import io.mlog.fixtures.MemorySlice;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.mlog.fixtures.MemorySlice;
 import io.mlog.kafka.api.KafkaErrors;
 import io.mlog.kafka.api.KafkaLimits;
 import io.mlog.kafka.api.KafkaReply;

@@ -1,11 +1,11 @@
 package io.mlog.kafka;
 
-import io.mlog.fixtures.FakeRecords;
 import static io.mlog.kafka.TransactionRequests.PRODUCER;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.mlog.core.transaction.TransactionVersion;
+import io.mlog.fixtures.FakeRecords;
 import io.mlog.kafka.transactions.CallCodec;
 import io.mlog.kafka.transactions.EnlistmentCodec;
 import io.mlog.kafka.transactions.MarkerCodec;

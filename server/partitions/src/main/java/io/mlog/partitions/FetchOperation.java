@@ -1,12 +1,12 @@
 package io.mlog.partitions;
 
-import io.mlog.services.Timer;
 import io.mlog.services.FetchCommand;
 import io.mlog.services.FetchCommand.PartitionFetch;
 import io.mlog.services.Isolation;
 import io.mlog.services.MemoryBudget;
 import io.mlog.services.MemoryKind;
 import io.mlog.services.PartitionFetched;
+import io.mlog.services.Timer;
 import io.mlog.services.WaitingFetch;
 import java.io.IOException;
 import java.util.ArrayList;

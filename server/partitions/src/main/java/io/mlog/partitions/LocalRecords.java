@@ -1,6 +1,5 @@
 package io.mlog.partitions;
 
-import io.mlog.services.Timer;
 import io.mlog.core.producer.SavedProducer;
 import io.mlog.model.Acks;
 import io.mlog.model.ErrorCode;
@@ -28,6 +27,7 @@ import io.mlog.services.PartitionStatus;
 import io.mlog.services.ProduceCommand;
 import io.mlog.services.ProduceCommand.PartitionBatches;
 import io.mlog.services.RecordService;
+import io.mlog.services.Timer;
 import io.mlog.services.WaitingFetch;
 import io.mlog.services.WorkMemory;
 import java.io.IOException;

@@ -1,8 +1,8 @@
 package io.mlog.partitions;
 
+import io.mlog.model.MlogException;
 import io.mlog.partitions.flush.FlushTarget;
 import io.mlog.partitions.flush.FlushTicket;
-import io.mlog.model.MlogException;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 

@@ -1,9 +1,9 @@
 package io.mlog.partitions;
 
-import io.mlog.services.Timer;
-import io.mlog.partitions.flush.Flusher;
 import io.mlog.core.replication.IsrLimits;
 import io.mlog.core.replication.IsrMember;
+import io.mlog.partitions.flush.Flusher;
+import io.mlog.services.Timer;
 import java.time.InstantSource;
 
 /**

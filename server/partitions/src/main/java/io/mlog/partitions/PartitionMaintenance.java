@@ -1,10 +1,10 @@
 package io.mlog.partitions;
 
+import io.mlog.core.producer.ProducerStates;
+import io.mlog.model.MlogException;
 import io.mlog.partitions.flush.FlushShare;
 import io.mlog.partitions.flush.FlushTarget;
 import io.mlog.partitions.flush.FlushTicket;
-import io.mlog.core.producer.ProducerStates;
-import io.mlog.model.MlogException;
 import io.mlog.storage.compaction.CompactionBacklog;
 import io.mlog.storage.compaction.CompactionConfig;
 import io.mlog.storage.compaction.CompactionRun;

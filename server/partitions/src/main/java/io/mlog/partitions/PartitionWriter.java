@@ -1,12 +1,12 @@
 package io.mlog.partitions;
 
 import io.mlog.core.producer.TransactionGuards;
-import io.mlog.services.CoordinatorLog;
-import io.mlog.services.CoordinatorLog.Registration;
 import io.mlog.model.ErrorCode;
 import io.mlog.model.MlogException;
 import io.mlog.records.MarkerBatch;
 import io.mlog.records.RecordsSlice;
+import io.mlog.services.CoordinatorLog;
+import io.mlog.services.CoordinatorLog.Registration;
 import io.mlog.services.Enlistment;
 import io.mlog.services.MarkerCommand;
 import io.mlog.services.ProduceCommand;

@@ -1,8 +1,8 @@
 package io.mlog.partitions;
 
-import io.mlog.services.Timer;
 import io.mlog.core.replication.WaitingProduces;
 import io.mlog.model.ErrorCode;
+import io.mlog.services.Timer;
 import org.jspecify.annotations.Nullable;
 
 /**

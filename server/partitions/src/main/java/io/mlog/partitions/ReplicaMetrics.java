@@ -1,8 +1,8 @@
 package io.mlog.partitions;
 
+import io.mlog.core.replication.FollowerStatus;
 import io.mlog.metrics.MetricSource;
 import io.mlog.metrics.Samples;
-import io.mlog.core.replication.FollowerStatus;
 import io.mlog.model.TopicPartition;
 
 /**

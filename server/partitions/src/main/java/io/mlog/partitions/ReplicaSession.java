@@ -1,6 +1,5 @@
 package io.mlog.partitions;
 
-import io.mlog.services.Timer;
 import io.mlog.model.ErrorCode;
 import io.mlog.model.TopicIdPartition;
 import io.mlog.services.ReplicaFetchCommand;
@@ -8,6 +7,7 @@ import io.mlog.services.ReplicaFetchPartition;
 import io.mlog.services.ReplicaFetched;
 import io.mlog.services.ReplicaFetched.Found;
 import io.mlog.services.ReplicaIdentity;
+import io.mlog.services.Timer;
 import io.mlog.services.WaitingFetch;
 import java.time.InstantSource;
 import java.util.ArrayDeque;

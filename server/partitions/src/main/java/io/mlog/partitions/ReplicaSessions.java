@@ -1,16 +1,16 @@
 package io.mlog.partitions;
 
-import io.mlog.services.Timer;
-import io.mlog.metrics.MetricSource;
-import io.mlog.metrics.Samples;
 import io.mlog.core.metadata.image.BrokerImage;
 import io.mlog.core.metadata.image.MetadataImage;
+import io.mlog.metrics.MetricSource;
+import io.mlog.metrics.Samples;
 import io.mlog.model.ErrorCode;
 import io.mlog.model.TopicIdPartition;
 import io.mlog.services.ReplicaFetchCommand;
 import io.mlog.services.ReplicaFetched;
 import io.mlog.services.ReplicaIdentity;
 import io.mlog.services.ReplicaService;
+import io.mlog.services.Timer;
 import io.mlog.services.WaitingFetch;
 import java.time.InstantSource;
 import java.util.Map;

@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.mlog.core.metadata.image.TopicSettings.Compaction;
 import io.mlog.core.replication.HighWatermark.Durability;
+import io.mlog.fixtures.TestSettings;
 import io.mlog.model.Acks;
 import io.mlog.model.ErrorCode;
 import io.mlog.records.Codec;
@@ -51,8 +52,10 @@ class CompactedTopicTest {
     private void compacted(Optional<Compaction> how) {
         broker.partition(FIRST)
                 .update(
-                        how.map(each -> TestSettings.compacted(Durability.OS, each))
-                                .orElse(TestSettings.of(Durability.OS)),
+                        how.map(each ->
+                                        new PartitionSettings(
+                                                TestSettings.compacted(Durability.OS, each)))
+                                .orElse(new PartitionSettings(TestSettings.of(Durability.OS))),
                         SMALL);
     }
 

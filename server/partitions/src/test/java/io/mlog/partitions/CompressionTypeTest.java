@@ -5,6 +5,7 @@ import static io.mlog.partitions.PartitionFixture.batch;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.mlog.core.replication.HighWatermark.Durability;
+import io.mlog.fixtures.TestSettings;
 import io.mlog.model.Acks;
 import io.mlog.model.ErrorCode;
 import io.mlog.records.BatchHeader;
@@ -28,7 +29,9 @@ class CompressionTypeTest {
             broker.produce(Acks.LEADER, 5000, FIRST, batch(value));
             broker.partition(FIRST)
                     .update(
-                            TestSettings.of(Map.of("compression.type", "lz4", "flush", "os")),
+                            new PartitionSettings(
+                                    TestSettings.of(
+                                            Map.of("compression.type", "lz4", "flush", "os"))),
                             LogConfig.DEFAULT);
             broker.produce(Acks.LEADER, 5000, FIRST, batch(value));
 

@@ -1,10 +1,10 @@
 package io.mlog.partitions;
 
-import io.mlog.fixtures.ManualTimer;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.mlog.core.producer.SavedProducer;
+import io.mlog.fixtures.ManualTimer;
 import io.mlog.model.Acks;
 import io.mlog.model.ErrorCode;
 import io.mlog.model.MlogException;

@@ -1,7 +1,5 @@
 package io.mlog.partitions;
 
-import io.mlog.fixtures.ManualTimer;
-import io.mlog.partitions.flush.FlushTarget;
 import io.mlog.core.metadata.image.TopicSettings.Compaction;
 import io.mlog.core.producer.ProducerStates;
 import io.mlog.core.replication.HighWatermark.Durability;
@@ -9,11 +7,14 @@ import io.mlog.core.replication.IsrLimits;
 import io.mlog.core.replication.IsrMember;
 import io.mlog.core.replication.IsrProposal;
 import io.mlog.core.replication.PartitionView;
+import io.mlog.fixtures.ManualTimer;
+import io.mlog.fixtures.TestSettings;
 import io.mlog.model.Acks;
 import io.mlog.model.ErrorCode;
 import io.mlog.model.TopicId;
 import io.mlog.model.TopicIdPartition;
 import io.mlog.model.TopicPartition;
+import io.mlog.partitions.flush.FlushTarget;
 import io.mlog.records.BatchHeader;
 import io.mlog.records.LogRecord;
 import io.mlog.records.RecordReader;
@@ -138,13 +139,14 @@ final class Node implements AutoCloseable {
     }
 
     private PartitionSettings settings() {
-        return TestSettings.of(durability);
+        return new PartitionSettings(TestSettings.of(durability));
     }
 
     /** Lets go of every closed record but the last of its key; those without a key all go. */
     void compact() {
         Compaction eager = new Compaction(0, 0, Long.MAX_VALUE, 0);
-        PartitionSettings compacted = TestSettings.compacted(durability, eager);
+        PartitionSettings compacted =
+                new PartitionSettings(TestSettings.compacted(durability, eager));
         partition.log().roll();
         partition.log().flush();
         partition.update(compacted, config);

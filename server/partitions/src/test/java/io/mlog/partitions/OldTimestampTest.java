@@ -5,6 +5,7 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.mlog.core.replication.HighWatermark.Durability;
+import io.mlog.fixtures.TestSettings;
 import io.mlog.model.Acks;
 import io.mlog.model.ErrorCode;
 import io.mlog.records.Codec;
@@ -41,7 +42,8 @@ class OldTimestampTest {
     }
 
     private static void set(PartitionFixture broker, Map<String, String> configs) {
-        broker.partition(FIRST).update(TestSettings.of(configs), LogConfig.DEFAULT);
+        broker.partition(FIRST)
+                .update(new PartitionSettings(TestSettings.of(configs)), LogConfig.DEFAULT);
     }
 
     private static PartitionProduced produce(PartitionFixture broker, long ageMs) {

@@ -1,16 +1,17 @@
 package io.mlog.partitions;
 
-import io.mlog.fixtures.ManualTimer;
-import io.mlog.partitions.flush.FlushMeter;
-import io.mlog.partitions.flush.GroupFlusher;
 import io.mlog.core.producer.ProducerStates;
 import io.mlog.core.replication.HighWatermark.Durability;
 import io.mlog.core.replication.IsrLimits;
 import io.mlog.core.replication.IsrMember;
 import io.mlog.core.replication.PartitionView;
+import io.mlog.fixtures.ManualTimer;
+import io.mlog.fixtures.TestSettings;
 import io.mlog.model.Acks;
 import io.mlog.model.TopicId;
 import io.mlog.model.TopicPartition;
+import io.mlog.partitions.flush.FlushMeter;
+import io.mlog.partitions.flush.GroupFlusher;
 import io.mlog.records.BatchHeader;
 import io.mlog.records.Codec;
 import io.mlog.records.RecordBatchBuilder;
@@ -94,7 +95,7 @@ final class PartitionFixture implements AutoCloseable {
                                     logConfig,
                                     new ReplayedProducers(producers, timer)),
                             producers,
-                            TestSettings.of(durability),
+                            new PartitionSettings(TestSettings.of(durability)),
                             0,
                             new PartitionContext(
                                     new IsrMember(1, 10),

@@ -1,13 +1,13 @@
 package io.mlog.partitions;
 
-import io.mlog.fixtures.ManualTimer;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import io.mlog.services.CoordinatorLog.Registration;
+import io.mlog.fixtures.ManualTimer;
 import io.mlog.model.ErrorCode;
 import io.mlog.model.MlogException;
 import io.mlog.records.BatchHeader;
+import io.mlog.services.CoordinatorLog.Registration;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.List;

@@ -1,8 +1,8 @@
 package io.mlog.partitions;
 
+import static io.mlog.core.producer.ProducerStates.RETRY_WINDOW_MS;
 import static io.mlog.partitions.PartitionFixture.FIRST;
 import static io.mlog.partitions.PartitionFixture.SECOND;
-import static io.mlog.core.producer.ProducerStates.RETRY_WINDOW_MS;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.mlog.core.access.AccessImage;

@@ -1,11 +1,11 @@
 package io.mlog.partitions;
 
-import io.mlog.fixtures.ManualTimer;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.mlog.core.access.AccessImage;
 import io.mlog.core.metadata.image.BrokerImage;
 import io.mlog.core.metadata.image.MetadataImage;
+import io.mlog.fixtures.ManualTimer;
 import io.mlog.model.ErrorCode;
 import io.mlog.model.HostPort;
 import io.mlog.model.TopicId;

@@ -1,8 +1,8 @@
 package io.mlog.partitions;
 
-import io.mlog.fixtures.ManualTimer;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.mlog.fixtures.ManualTimer;
 import io.mlog.model.Acks;
 import io.mlog.model.ErrorCode;
 import java.nio.ByteBuffer;

@@ -1,9 +1,9 @@
 package io.mlog.partitions;
 
-import io.mlog.fixtures.ManualTimer;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.mlog.core.transaction.TransactionVersion;
+import io.mlog.fixtures.ManualTimer;
 import io.mlog.model.Acks;
 import io.mlog.model.ErrorCode;
 import io.mlog.model.MlogException;

@@ -1,11 +1,11 @@
 package io.mlog.partitions;
 
-import io.mlog.fixtures.ManualTimer;
 import static io.mlog.partitions.CommittedReader.readCommitted;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.mlog.core.replication.PartitionView;
 import io.mlog.core.transaction.TransactionVersion;
+import io.mlog.fixtures.ManualTimer;
 import io.mlog.model.Acks;
 import io.mlog.records.AbortedTransaction;
 import io.mlog.services.Isolation;

@@ -1,8 +1,7 @@
 package io.mlog.rpc;
 
-import io.mlog.services.Services;
-import io.mlog.core.metadata.image.FromImage;
 import io.mlog.core.metadata.image.BrokerImage;
+import io.mlog.core.metadata.image.FromImage;
 import io.mlog.core.metadata.image.MetadataImage;
 import io.mlog.core.metadata.image.PartitionImage;
 import io.mlog.core.metadata.quorum.QuorumView;
@@ -20,6 +19,7 @@ import io.mlog.protocol.InitProducer;
 import io.mlog.services.BrokerService;
 import io.mlog.services.Caller;
 import io.mlog.services.RegisteredBudgets;
+import io.mlog.services.Services;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Map;

@@ -1,7 +1,5 @@
 package io.mlog.rpc;
 
-import io.mlog.services.Services;
-import io.mlog.broker.config.Settings;
 import io.mlog.core.metadata.image.BrokerImage;
 import io.mlog.core.metadata.image.ConfigOwner;
 import io.mlog.core.metadata.image.MetadataImage;
@@ -11,6 +9,7 @@ import io.mlog.protocol.AlterConfigs;
 import io.mlog.protocol.DescribeConfigs;
 import io.mlog.services.ConfigChange;
 import io.mlog.services.ConfigEntry;
+import io.mlog.services.Services;
 import java.util.List;
 import java.util.Optional;
 
@@ -36,7 +35,7 @@ final class ConfigHandler {
                         services.configs().describe(group.orElse(self)).stream()
                                 .filter(entry ->
                                         group.isPresent()
-                                                || Settings.named(entry.name()).isPresent())
+                                                || services.configs().isSetting(entry.name()))
                                 .map(ConfigHandler::config)
                                 .toList()));
     }

@@ -1,20 +1,20 @@
 package io.mlog.rpc;
 
-import io.mlog.services.Services;
-import io.mlog.services.ErrorMessage;
-import io.mlog.inspection.BatchIterator;
 import io.mlog.core.metadata.image.TopicImage;
+import io.mlog.inspection.BatchIterator;
 import io.mlog.model.ErrorCode;
 import io.mlog.model.MlogException;
 import io.mlog.model.TopicPartition;
 import io.mlog.protocol.Fetch;
 import io.mlog.protocol.FetchBatch;
 import io.mlog.protocol.RpcResponse;
+import io.mlog.services.ErrorMessage;
 import io.mlog.services.FetchCommand;
 import io.mlog.services.Isolation;
 import io.mlog.services.MemoryBudget;
 import io.mlog.services.OffsetWanted;
 import io.mlog.services.PartitionFetched;
+import io.mlog.services.Services;
 import io.mlog.services.WaitingFetch;
 import io.mlog.services.WorkMemory;
 import java.io.IOException;

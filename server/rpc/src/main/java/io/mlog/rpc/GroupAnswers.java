@@ -1,6 +1,5 @@
 package io.mlog.rpc;
 
-import io.mlog.services.Services;
 import io.mlog.model.ErrorCode;
 import io.mlog.model.HostPort;
 import io.mlog.model.MlogException;
@@ -8,6 +7,7 @@ import io.mlog.model.TopicPartition;
 import io.mlog.protocol.ErrorResponse;
 import io.mlog.protocol.RpcResponse;
 import io.mlog.services.CommittedOffset;
+import io.mlog.services.Services;
 import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.concurrent.CompletableFuture;

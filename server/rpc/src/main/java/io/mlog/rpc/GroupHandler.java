@@ -1,6 +1,5 @@
 package io.mlog.rpc;
 
-import io.mlog.services.Services;
 import io.mlog.core.metadata.image.BrokerImage;
 import io.mlog.core.metadata.image.MetadataImage;
 import io.mlog.model.ErrorCode;
@@ -16,6 +15,7 @@ import io.mlog.services.GroupDescription;
 import io.mlog.services.GroupEvent;
 import io.mlog.services.GroupListing;
 import io.mlog.services.GroupMembership;
+import io.mlog.services.Services;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Map;

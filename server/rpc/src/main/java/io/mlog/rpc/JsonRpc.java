@@ -1,6 +1,6 @@
 package io.mlog.rpc;
 
-import io.mlog.services.Services;
+import io.mlog.inspection.Inspections;
 import io.mlog.metrics.MetricSource;
 import io.mlog.metrics.RequestMetrics;
 import io.mlog.metrics.Samples;
@@ -13,6 +13,7 @@ import io.mlog.protocol.RequestCodec;
 import io.mlog.protocol.RpcRequest;
 import io.mlog.services.Login;
 import io.mlog.services.MemoryBudget;
+import io.mlog.services.Services;
 import java.nio.ByteBuffer;
 import java.time.InstantSource;
 import java.util.concurrent.Executor;
@@ -45,7 +46,7 @@ public final class JsonRpc implements JsonService, MetricSource {
         this.fetches = new FetchHandler(services, limits, workers, memory);
         fetches.addTo(handlers);
         new OffsetHandler(services).addTo(handlers);
-        new InspectionHandler(services, clock, memory).addTo(handlers);
+        new InspectionHandler(new Inspections(services, clock, memory)).addTo(handlers);
         new TopicHandler(services).addTo(handlers);
         new ClusterHandler(services).addTo(handlers);
         new PlacementHandler(services).addTo(handlers);

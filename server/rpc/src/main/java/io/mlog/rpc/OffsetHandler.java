@@ -1,6 +1,5 @@
 package io.mlog.rpc;
 
-import io.mlog.services.Services;
 import io.mlog.model.ErrorCode;
 import io.mlog.model.MlogException;
 import io.mlog.model.Plural;
@@ -18,6 +17,7 @@ import io.mlog.services.GroupService;
 import io.mlog.services.OffsetFound;
 import io.mlog.services.OffsetWanted;
 import io.mlog.services.PartitionStatus;
+import io.mlog.services.Services;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;

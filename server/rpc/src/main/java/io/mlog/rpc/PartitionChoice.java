@@ -10,9 +10,9 @@ import java.util.concurrent.atomic.AtomicInteger;
  * Chooses the partition for records whose producer has not chosen one: by the key's hash, like
  * Kafka's clients; without a key one partition for a while, then the next. Any thread.
  */
-final class PartitionChoice {
+public final class PartitionChoice {
     /** Number of records for one partition before the next one is chosen. */
-    static final int STICKY_RECORDS = 256;
+    public static final int STICKY_RECORDS = 256;
 
     private final AtomicInteger keylessRecords = new AtomicInteger();
 

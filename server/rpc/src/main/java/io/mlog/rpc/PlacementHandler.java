@@ -1,6 +1,5 @@
 package io.mlog.rpc;
 
-import io.mlog.services.Services;
 import io.mlog.core.metadata.command.CommandResult.PartitionResult;
 import io.mlog.core.metadata.command.MetadataCommand.Election;
 import io.mlog.core.metadata.command.MetadataCommand.Reassignment;
@@ -21,6 +20,7 @@ import io.mlog.protocol.ReassignPartitions.Target;
 import io.mlog.protocol.Refusal;
 import io.mlog.services.Caller;
 import io.mlog.services.LeaveProgress;
+import io.mlog.services.Services;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;

@@ -1,7 +1,5 @@
 package io.mlog.rpc;
 
-import io.mlog.services.Services;
-import io.mlog.services.ErrorMessage;
 import io.mlog.core.metadata.image.TopicImage;
 import io.mlog.model.Acks;
 import io.mlog.model.ErrorCode;
@@ -13,8 +11,10 @@ import io.mlog.protocol.ProduceBatch;
 import io.mlog.protocol.ProducerStamp;
 import io.mlog.protocol.RpcResponse;
 import io.mlog.records.Codec;
+import io.mlog.services.ErrorMessage;
 import io.mlog.services.PartitionProduced;
 import io.mlog.services.ProduceCommand;
+import io.mlog.services.Services;
 import java.nio.ByteBuffer;
 import java.time.InstantSource;
 import java.util.List;

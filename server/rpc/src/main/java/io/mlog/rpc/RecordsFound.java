@@ -1,10 +1,9 @@
 package io.mlog.rpc;
 
 import io.mlog.inspection.BatchIterator;
+import io.mlog.inspection.FetchedRecords;
 import io.mlog.model.MlogException;
-import io.mlog.protocol.Bytes;
 import io.mlog.protocol.FetchedRecord;
-import io.mlog.protocol.RecordHeader;
 import io.mlog.records.AbortedBatches;
 import io.mlog.records.AbortedTransaction;
 import io.mlog.records.BatchCheck;
@@ -19,7 +18,6 @@ import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.List;
-import org.jspecify.annotations.Nullable;
 
 /**
  * The records of a slice that a request asked for.
@@ -38,7 +36,9 @@ record RecordsFound(List<FetchedRecord> entries, long nextOffset) {
         long bytes = 0;
         for (int i = 0; i < entries.size() && bytes <= SMALL_BYTES; i++) {
             FetchedRecord entry = entries.get(i);
-            bytes += sizeBytes(entry) + (long) RECORD_BYTES * (1 + entry.headers().size());
+            bytes +=
+                    FetchedRecords.sizeBytes(entry)
+                            + (long) RECORD_BYTES * (1 + entry.headers().size());
         }
         return bytes > SMALL_BYTES;
     }
@@ -157,8 +157,8 @@ record RecordsFound(List<FetchedRecord> entries, long nextOffset) {
 
         /** Adds the record, unless it exceeds the limits. */
         private boolean take(LogRecord record) {
-            FetchedRecord entry = fetched(record);
-            long size = sizeBytes(entry);
+            FetchedRecord entry = FetchedRecords.fetched(record);
+            long size = FetchedRecords.sizeBytes(entry);
             if (!entries.isEmpty() && bytes + size > wanted.maxBytes) {
                 full = true;
                 return false;
@@ -169,41 +169,5 @@ record RecordsFound(List<FetchedRecord> entries, long nextOffset) {
             nextOffset = record.offset() + 1;
             return true;
         }
-    }
-
-    static FetchedRecord fetched(LogRecord record) {
-        return new FetchedRecord(
-                record.offset(),
-                record.timestampMs(),
-                bytes(record.key()),
-                bytes(record.value()),
-                headers(record.headers()));
-    }
-
-    private static List<RecordHeader> headers(List<io.mlog.records.RecordHeader> headers) {
-        return headers.isEmpty()
-                ? List.of()
-                : headers.stream()
-                        .map(each -> new RecordHeader(each.key(), bytes(each.value())))
-                        .toList();
-    }
-
-    /** A view without a copy: the pieces that {@link BatchIterator} reads are on the heap. */
-    private static @Nullable Bytes bytes(@Nullable ByteBuffer view) {
-        return view == null
-                ? null
-                : Bytes.of(view.array(), view.arrayOffset() + view.position(), view.remaining());
-    }
-
-    static long sizeBytes(FetchedRecord record) {
-        long bytes = length(record.key()) + (long) length(record.value());
-        for (RecordHeader header : record.headers()) {
-            bytes += header.key().length() + (long) length(header.value());
-        }
-        return bytes;
-    }
-
-    static int length(@Nullable Bytes bytes) {
-        return bytes == null ? 0 : bytes.length();
     }
 }

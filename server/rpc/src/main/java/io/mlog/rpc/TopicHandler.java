@@ -1,7 +1,5 @@
 package io.mlog.rpc;
 
-import io.mlog.services.Services;
-import io.mlog.services.ConfigNames;
 import io.mlog.core.metadata.image.MetadataImage;
 import io.mlog.core.metadata.image.PartitionImage;
 import io.mlog.core.metadata.image.ReplicaLog;
@@ -21,9 +19,11 @@ import io.mlog.protocol.ListTopics;
 import io.mlog.services.Caller;
 import io.mlog.services.ConfigChange;
 import io.mlog.services.ConfigEntry;
+import io.mlog.services.ConfigNames;
 import io.mlog.services.NewTopic;
 import io.mlog.services.PartitionStatus;
 import io.mlog.services.RecordService;
+import io.mlog.services.Services;
 import io.mlog.services.TopicChanges;
 import java.util.Comparator;
 import java.util.List;

@@ -1,6 +1,5 @@
 package io.mlog.rpc;
 
-import io.mlog.services.Services;
 import io.mlog.core.metadata.image.MetadataImage;
 import io.mlog.core.metadata.image.PartitionImage;
 import io.mlog.core.producer.SavedProducer;
@@ -19,6 +18,7 @@ import io.mlog.protocol.ListTransactions;
 import io.mlog.protocol.TransactionStatus;
 import io.mlog.services.Caller;
 import io.mlog.services.MarkerCommand;
+import io.mlog.services.Services;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;

@@ -1,8 +1,8 @@
 package io.mlog.rpc;
 
-import io.mlog.broker.rpc.FakeBroker;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.mlog.fixtures.Unused;
 import io.mlog.metrics.RequestMetrics;
 import io.mlog.protocol.RpcRequest;
 import io.mlog.services.MemoryBudget;
@@ -14,7 +14,7 @@ class EveryRequestTest {
     void everyRequestOfTheProtocolIsServed() {
         JsonRpc rpc =
                 new JsonRpc(
-                        new FakeBroker().services(),
+                        Unused.services(),
                         RpcLimits.DEFAULTS,
                         InstantSource.system(),
                         new RequestMetrics(),

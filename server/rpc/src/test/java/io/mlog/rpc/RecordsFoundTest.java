@@ -3,49 +3,20 @@ package io.mlog.rpc;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.mlog.fixtures.MemorySlice;
 import io.mlog.protocol.Bytes;
 import io.mlog.records.BatchHeader;
 import io.mlog.records.Codec;
 import io.mlog.records.GapBatch;
 import io.mlog.records.RecordBatchBuilder;
-import io.mlog.records.RecordsSlice;
 import io.mlog.records.Room;
 import java.io.IOException;
 import java.nio.ByteBuffer;
-import java.nio.channels.FileChannel;
 import java.util.List;
-import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
 
 /** What compaction leaves is read by the JSON RPC, too. */
 class RecordsFoundTest {
-    private record Slice(byte[] bytes) implements RecordsSlice {
-        @Override
-        public int sizeBytes() {
-            return bytes.length;
-        }
-
-        @Override
-        public @Nullable FileChannel fileChannel() {
-            return null;
-        }
-
-        @Override
-        public long filePosition() {
-            return 0;
-        }
-
-        @Override
-        public void read(int from, ByteBuffer target) {
-            target.put(bytes, from, Math.min(target.remaining(), bytes.length - from));
-        }
-
-        @Override
-        public void load() {}
-
-        @Override
-        public void release() {}
-    }
 
     private static ByteBuffer gap(long base, int offsets) {
         ByteBuffer gap = ByteBuffer.allocate(BatchHeader.SIZE);
@@ -72,7 +43,7 @@ class RecordsFoundTest {
         all.get(bytes);
         RecordsFound.Search search =
                 new RecordsFound.Search(
-                        new Slice(bytes),
+                        new MemorySlice(bytes),
                         List.of(),
                         new RecordsFound.Wanted(offset, 10, 10_000),
                         Room.UNSHARED);

@@ -1,10 +1,10 @@
 package io.mlog.services;
 
-import io.mlog.services.text.ClosestName;
 import io.mlog.core.metadata.image.TopicConfig;
 import io.mlog.core.metadata.image.TopicConfigs;
 import io.mlog.model.ErrorCode;
 import io.mlog.model.MlogException;
+import io.mlog.services.text.ClosestName;
 import java.util.Locale;
 import java.util.Optional;
 
@@ -32,7 +32,7 @@ public final class ConfigNames {
     }
 
     /** Throws INVALID_CONFIG for a near miss of a known name. Case and separators are no edits. */
-    static void rejectNearMiss(String name) {
+    public static void rejectNearMiss(String name) {
         if (TopicConfigs.find(name).isPresent()) {
             return;
         }

@@ -18,6 +18,9 @@ public interface ConfigService {
      */
     List<ConfigEntry> describe(ConfigOwner owner);
 
+    /** Whether a broker config is one of mlog's settings, as opposed to a name of Kafka's. */
+    boolean isSetting(String name);
+
     /**
      * Makes all of these changes, or none; completes once this broker acts on them. Fails with
      * {@link io.mlog.model.MlogException}.

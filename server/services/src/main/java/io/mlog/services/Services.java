@@ -1,14 +1,14 @@
 package io.mlog.services;
 
-
-/** The broker's services that the JSON RPC uses. */
+/** Everything that a running broker offers to its protocol handlers. */
 public record Services(
         RecordService records,
+        ReplicaService replicas,
         TopicService topics,
         PlacementService placement,
         GroupService groups,
-        TransactionService transactions,
         RemoteOffsets remoteOffsets,
+        TransactionService transactions,
         BrokerService broker,
         ConfigService configs,
         SecurityService security) {}

@@ -1,11 +1,11 @@
 package io.mlog.simulation;
 
-import io.mlog.partitions.Partition;
 import io.mlog.core.metadata.command.CommandResult;
 import io.mlog.core.metadata.command.MetadataCommand;
 import io.mlog.core.metadata.image.PartitionImage;
 import io.mlog.core.metadata.image.TopicConfigs;
 import io.mlog.model.TopicId;
+import io.mlog.partitions.Partition;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;

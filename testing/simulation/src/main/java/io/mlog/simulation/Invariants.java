@@ -1,10 +1,10 @@
 package io.mlog.simulation;
 
-import io.mlog.partitions.LeaderStatus;
-import io.mlog.partitions.Partition;
 import io.mlog.core.metadata.image.MetadataImage;
 import io.mlog.core.metadata.image.PartitionImage;
 import io.mlog.model.InternalTopics;
+import io.mlog.partitions.LeaderStatus;
+import io.mlog.partitions.Partition;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Set;

@@ -1,7 +1,7 @@
 package io.mlog.simulation;
 
-import io.mlog.partitions.Partition;
 import io.mlog.model.HostPort;
+import io.mlog.partitions.Partition;
 import io.mlog.storage.memory.MemoryFileStore.Crash;
 import java.io.IOException;
 import java.util.Arrays;

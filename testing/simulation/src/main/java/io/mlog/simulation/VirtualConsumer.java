@@ -1,8 +1,8 @@
 package io.mlog.simulation;
 
+import io.mlog.model.ErrorCode;
 import io.mlog.partitions.LeaderStatus;
 import io.mlog.partitions.Partition;
-import io.mlog.model.ErrorCode;
 import io.mlog.services.FetchCommand;
 import io.mlog.services.Isolation;
 import io.mlog.services.OffsetWanted;

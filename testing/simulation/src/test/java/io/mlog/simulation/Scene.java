@@ -1,7 +1,5 @@
 package io.mlog.simulation;
 
-import io.mlog.partitions.LeaderStatus;
-import io.mlog.partitions.Partition;
 import io.mlog.core.metadata.command.CommandResult;
 import io.mlog.core.metadata.command.MetadataCommand;
 import io.mlog.core.metadata.image.MetadataImage;
@@ -12,6 +10,8 @@ import io.mlog.model.Acks;
 import io.mlog.model.ErrorCode;
 import io.mlog.model.MlogException;
 import io.mlog.model.TopicIdPartition;
+import io.mlog.partitions.LeaderStatus;
+import io.mlog.partitions.Partition;
 import io.mlog.records.BatchHeader;
 import io.mlog.services.OffsetFound;
 import io.mlog.services.OffsetWanted;

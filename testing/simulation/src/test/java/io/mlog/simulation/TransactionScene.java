@@ -1,7 +1,5 @@
 package io.mlog.simulation;
 
-import io.mlog.partitions.Partition;
-import io.mlog.partitions.PartitionWriter;
 import io.mlog.broker.transactions.TransactionCoordinator;
 import io.mlog.core.metadata.image.MetadataImage;
 import io.mlog.core.transaction.Transaction;
@@ -9,6 +7,8 @@ import io.mlog.core.transaction.TransactionRecords;
 import io.mlog.core.transaction.TransactionState;
 import io.mlog.core.transaction.TransactionVersion;
 import io.mlog.core.transaction.TransactionalProducer;
+import io.mlog.partitions.Partition;
+import io.mlog.partitions.PartitionWriter;
 import io.mlog.records.Codec;
 import io.mlog.records.RecordBatchBuilder;
 import io.mlog.services.ProducerIdentity;

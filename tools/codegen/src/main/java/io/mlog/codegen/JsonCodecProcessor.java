@@ -48,7 +48,7 @@ public final class JsonCodecProcessor extends AbstractProcessor {
                         .printMessage(Diagnostic.Kind.ERROR, e.getMessage(), e.element());
             }
         }
-        return true;
+        return false;
     }
 
     private void generate(Values values, RoundEnvironment round) {

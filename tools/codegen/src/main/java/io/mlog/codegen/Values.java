@@ -6,6 +6,7 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
 import java.util.regex.Pattern;
@@ -53,7 +54,7 @@ final class Values {
                     ? "out." + method.getSimpleName() + "(%s)"
                     : "in." + method.getSimpleName() + "()";
         }
-        String owner = name(method.getEnclosingElement().asType());
+        String owner = name(Objects.requireNonNull(method.getEnclosingElement()).asType());
         return owner + "." + method.getSimpleName() + (isWriter ? "(out, %s)" : "(in)");
     }
 

@@ -6,6 +6,7 @@ import io.mlog.model.ErrorCode;
 import io.mlog.model.MlogException;
 import io.mlog.protocol.Bytes;
 import io.mlog.services.Pages;
+import io.mlog.services.text.JsonText;
 import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.ArrayBlockingQueue;
@@ -126,7 +127,7 @@ public final class Console implements Pages {
                         });
         return result instanceof Bytes bytes
                 ? new Pages.Answer(200, "application/octet-stream", bytes.asByteBuffer())
-                : new Pages.Answer(200, "application/json", UTF_8.encode(ViewJson.of(result)));
+                : new Pages.Answer(200, "application/json", UTF_8.encode(JsonText.of(result)));
     }
 
     private static int status(ErrorCode code) {

@@ -18,11 +18,11 @@ import org.jspecify.annotations.Nullable;
  * This broker's settings as configs, under mlog's names and those that Kafka's tools ask for: lists
  * them, and checks what is to be changed.
  */
-final class BrokerConfigs {
+public final class BrokerConfigs {
     private final int brokerId;
     private final LiveConfig live;
 
-    BrokerConfigs(int brokerId, LiveConfig live) {
+    public BrokerConfigs(int brokerId, LiveConfig live) {
         this.brokerId = brokerId;
         this.live = live;
     }
@@ -101,7 +101,7 @@ final class BrokerConfigs {
         return layer.text().map(shown).orElse(null);
     }
 
-    static ConfigEntry.Source source(SettingValues.Source source) {
+    public static ConfigEntry.Source source(SettingValues.Source source) {
         return switch (source) {
             case THIS_BROKER -> ConfigEntry.Source.THIS_BROKER;
             case ALL_BROKERS -> ConfigEntry.Source.ALL_BROKERS;

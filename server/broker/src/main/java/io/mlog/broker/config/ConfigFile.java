@@ -1,6 +1,5 @@
 package io.mlog.broker.config;
 
-import io.mlog.services.text.ClosestName;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -112,7 +111,7 @@ public final class ConfigFile {
                 .formatted(
                         firstWord(name),
                         origin,
-                        ClosestName.to(name)
+                        Settings.closestTo(name)
                                 .map(closest -> ": did you mean " + closest + "?")
                                 .orElse(": see --help"));
     }

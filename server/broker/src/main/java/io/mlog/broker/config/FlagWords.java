@@ -1,6 +1,5 @@
 package io.mlog.broker.config;
 
-import io.mlog.services.text.ClosestName;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -78,7 +77,7 @@ public final class FlagWords {
     private static String unknown(String flag) {
         return "unknown flag "
                 + flag
-                + ClosestName.to(flag.substring(2))
+                + Settings.closestTo(flag.substring(2))
                         .map(name -> ": did you mean --" + name + "?")
                         .orElse(": see --help");
     }

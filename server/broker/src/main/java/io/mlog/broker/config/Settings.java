@@ -8,6 +8,7 @@ import static io.mlog.broker.config.SettingForms.number;
 import io.mlog.core.replication.HighWatermark.Durability;
 import io.mlog.core.transaction.TransactionLimits;
 import io.mlog.model.HostPort;
+import io.mlog.services.text.ClosestName;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Optional;
@@ -528,5 +529,10 @@ public final class Settings {
             }
         }
         return Optional.empty();
+    }
+
+    /** The name of the nearest setting within three edits of {@code typed}. */
+    static Optional<String> closestTo(String typed) {
+        return ClosestName.among(ALL.stream().map(Setting::name).toList(), typed, 3);
     }
 }

@@ -27,7 +27,7 @@ import java.util.function.Supplier;
  * The configs that the metadata keeps for brokers and groups: checks a change, submits it, and
  * answers once this broker acts on it. Holds no state; any thread.
  */
-final class StoredConfigs implements ConfigService {
+public final class StoredConfigs implements ConfigService {
     private static final int MOST_DEFAULT_REPLICAS = 3;
 
     private final int brokerId;
@@ -40,7 +40,7 @@ final class StoredConfigs implements ConfigService {
      * @param actedOn completes once this broker has acted on the command of that index
      * @param groups what groups can be configured with; made when it is first asked for
      */
-    StoredConfigs(
+    public StoredConfigs(
             int brokerId,
             MetadataLog log,
             LongFunction<CompletableFuture<MetadataImage>> actedOn,
@@ -51,6 +51,11 @@ final class StoredConfigs implements ConfigService {
         this.actedOn = actedOn;
         this.brokers = brokers;
         this.groups = groups;
+    }
+
+    @Override
+    public boolean isSetting(String name) {
+        return Settings.named(name).isPresent();
     }
 
     @Override

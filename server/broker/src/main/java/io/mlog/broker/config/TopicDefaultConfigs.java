@@ -6,7 +6,7 @@ import java.util.Map;
 import java.util.function.Supplier;
 
 /** The broker's settings as defaults for topic configs, as they are at present. Any thread. */
-final class TopicDefaultConfigs implements Supplier<Map<String, String>> {
+public final class TopicDefaultConfigs implements Supplier<Map<String, String>> {
     private static final Map<String, Setting<?>> BY_TOPIC_CONFIG =
             Map.of(
                     TopicConfigs.RETENTION_MS, Settings.RETENTION_MS,
@@ -20,7 +20,7 @@ final class TopicDefaultConfigs implements Supplier<Map<String, String>> {
     private volatile SettingValues settings;
     private volatile Map<String, String> values = Map.of();
 
-    TopicDefaultConfigs(LiveConfig live) {
+    public TopicDefaultConfigs(LiveConfig live) {
         settings = live.now().settings();
         live.listen(this::take);
     }
@@ -43,7 +43,7 @@ final class TopicDefaultConfigs implements Supplier<Map<String, String>> {
     }
 
     /** Where the default for that topic config comes from. */
-    SettingValues.Source sourceOf(String topicConfig) {
+    public SettingValues.Source sourceOf(String topicConfig) {
         Setting<?> setting = BY_TOPIC_CONFIG.get(topicConfig);
         return setting == null ? SettingValues.Source.DEFAULT : settings.sourceOf(setting);
     }

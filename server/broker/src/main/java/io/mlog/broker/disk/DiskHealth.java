@@ -1,24 +1,24 @@
 package io.mlog.broker.disk;
 
-import io.mlog.broker.threads.ScheduledTimer;
-import io.mlog.broker.replica.Replication;
-import io.mlog.partitions.flush.RunningWrites;
+import io.mlog.broker.feature.FeatureContext;
 import io.mlog.broker.life.FencingRecordService;
 import io.mlog.broker.life.FencingRecordService.From;
 import io.mlog.broker.life.MetadataHeir;
-import io.mlog.partitions.HostedPartitions;
-import io.mlog.partitions.IsrProposals;
-import io.mlog.partitions.Partition;
+import io.mlog.broker.replica.Replication;
+import io.mlog.broker.threads.ScheduledTimer;
 import io.mlog.broker.topics.IsrProposalSender;
 import io.mlog.core.metadata.command.MetadataLog;
 import io.mlog.core.metadata.quorum.MetadataQuorum;
 import io.mlog.core.replication.DiskTrust;
 import io.mlog.core.replication.DiskTrust.Verdict;
-import io.mlog.core.replication.IsrMember;
 import io.mlog.model.TopicPartition;
+import io.mlog.partitions.HostedPartitions;
+import io.mlog.partitions.IsrProposals;
+import io.mlog.partitions.Partition;
+import io.mlog.partitions.flush.RunningWrites;
+import io.mlog.services.Feature;
 import io.mlog.storage.DataDirectory;
 import java.util.concurrent.CompletableFuture;
-import java.util.function.Consumer;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -30,7 +30,7 @@ import org.slf4j.LoggerFactory;
  * <p>Checks the disk every half second, on its own thread. That thread neither takes a partition's
  * lock nor touches the disk, since it might then have to wait for the disk too.
  */
-final class DiskHealth implements AutoCloseable {
+public final class DiskHealth implements Feature {
     private static final Logger LOG = LoggerFactory.getLogger(DiskHealth.class);
     private static final long LOOK_MS = 500;
 
@@ -47,37 +47,23 @@ final class DiskHealth implements AutoCloseable {
     private CompletableFuture<?> transfer = CompletableFuture.completedFuture(null);
     private volatile Verdict verdict = Verdict.SOUND;
 
-    /**
-     * Starts the checks.
-     *
-     * @param writes running writes to the disk
-     * @param fatal called with an internal error; the broker then stops
-     */
-    DiskHealth(
-            DataDirectory directory,
-            RunningWrites writes,
-            HostedPartitions hosted,
-            Replication replication,
-            FencingRecordService records,
-            IsrMember self,
-            MetadataLog log,
-            MetadataQuorum quorum,
-            Consumer<Throwable> fatal) {
-        this.directory = directory;
-        this.writes = writes;
-        this.hosted = hosted;
+    /** Starts to check the disk. */
+    public DiskHealth(FeatureContext broker, Replication replication) {
+        this.directory = broker.directory();
+        this.writes = broker.flushes().writes();
+        this.hosted = broker.hosted();
         this.replication = replication;
-        this.records = records;
-        this.log = log;
-        this.quorum = quorum;
-        this.timer = new ScheduledTimer("mlog-stand-back", fatal);
-        this.proposals = new IsrProposalSender(self, log, timer);
+        this.records = broker.records();
+        this.log = broker.log();
+        this.quorum = broker.quorum();
+        this.timer = new ScheduledTimer("mlog-disk-health", broker.fatal());
+        this.proposals = new IsrProposalSender(broker.self(), log, timer);
         this.trust = new DiskTrust(timer.nowMs());
         timer.every(LOOK_MS, this::look);
     }
 
     /** The state of the disk. Any thread. */
-    Verdict verdict() {
+    public Verdict verdict() {
         return verdict;
     }
 

@@ -1,10 +1,5 @@
 package io.mlog.broker.disk;
 
-import io.mlog.partitions.Partition;
-import io.mlog.partitions.PartitionContext;
-import io.mlog.partitions.PartitionSettings;
-import io.mlog.partitions.ProducerBudget;
-import io.mlog.partitions.ReplayedProducers;
 import io.mlog.broker.topics.PartitionStore;
 import io.mlog.core.metadata.image.MetadataImage;
 import io.mlog.core.metadata.image.PartitionImage;
@@ -15,6 +10,11 @@ import io.mlog.model.MlogException;
 import io.mlog.model.TopicId;
 import io.mlog.model.TopicIdPartition;
 import io.mlog.model.TopicPartition;
+import io.mlog.partitions.Partition;
+import io.mlog.partitions.PartitionContext;
+import io.mlog.partitions.PartitionSettings;
+import io.mlog.partitions.ProducerBudget;
+import io.mlog.partitions.ReplayedProducers;
 import io.mlog.storage.DataDirectory;
 import io.mlog.storage.FoundPartition;
 import io.mlog.storage.LogToOpen;

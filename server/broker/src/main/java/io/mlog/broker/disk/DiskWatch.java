@@ -1,7 +1,7 @@
 package io.mlog.broker.disk;
 
-import io.mlog.partitions.flush.RunningWrites;
 import io.mlog.broker.net.FileDescriptors;
+import io.mlog.partitions.flush.RunningWrites;
 import io.mlog.storage.DataDirectory;
 import io.mlog.storage.file.FileFailure;
 import io.mlog.storage.file.NoSpaceException;

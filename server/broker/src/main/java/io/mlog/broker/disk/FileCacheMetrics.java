@@ -5,7 +5,7 @@ import io.mlog.metrics.Samples;
 import io.mlog.storage.file.FileCache;
 
 /** The metrics of the cache of open segment files. Any thread. */
-record FileCacheMetrics(FileCache cache) implements MetricSource {
+public record FileCacheMetrics(FileCache cache) implements MetricSource {
     @Override
     public void collect(Samples samples) {
         FileCache.Stats stats = cache.stats();

@@ -2,12 +2,12 @@ package io.mlog.broker.disk;
 
 import io.mlog.broker.config.FlushMethod;
 import io.mlog.broker.config.StorageConfig;
+import io.mlog.model.ErrorCode;
+import io.mlog.model.MlogException;
 import io.mlog.partitions.flush.DiskFlusher;
 import io.mlog.partitions.flush.FlushMeter;
 import io.mlog.partitions.flush.Flusher;
 import io.mlog.partitions.flush.GroupFlusher;
-import io.mlog.model.ErrorCode;
-import io.mlog.model.MlogException;
 import io.mlog.storage.file.WholeDisk;
 import java.io.IOException;
 import java.nio.file.Path;
@@ -17,7 +17,7 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /** Chooses the method of flushing from the settings and the file system of the data directory. */
-final class FlushChoice {
+public final class FlushChoice {
     private static final Logger LOG = LoggerFactory.getLogger(FlushChoice.class);
     private static final int FILE_THREADS = 4;
 
@@ -28,7 +28,7 @@ final class FlushChoice {
      *
      * @throws MlogException INVALID_CONFIG when the configured method would lose records
      */
-    static Flusher begin(StorageConfig storage, FlushMeter meter, Consumer<Throwable> fatal)
+    public static Flusher begin(StorageConfig storage, FlushMeter meter, Consumer<Throwable> fatal)
             throws IOException {
         Path directory = storage.dataDir();
         if (storage.flushMethod() == FlushMethod.FILES) {

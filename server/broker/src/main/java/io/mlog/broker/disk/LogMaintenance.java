@@ -1,13 +1,14 @@
 package io.mlog.broker.disk;
 
-import io.mlog.partitions.compaction.Compactor;
 import io.mlog.broker.config.StorageConfig;
-import io.mlog.partitions.flush.RunningWrites;
-import io.mlog.partitions.HostedPartitions;
-import io.mlog.partitions.Partition;
+import io.mlog.broker.feature.FeatureContext;
 import io.mlog.model.MlogException;
 import io.mlog.model.Plural;
 import io.mlog.model.TopicPartition;
+import io.mlog.partitions.HostedPartitions;
+import io.mlog.partitions.Partition;
+import io.mlog.partitions.compaction.Compactor;
+import io.mlog.services.Feature;
 import io.mlog.storage.DataDirectory;
 import java.io.IOException;
 import java.util.ArrayList;
@@ -16,7 +17,6 @@ import java.util.Iterator;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.TimeUnit;
-import java.util.function.Consumer;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -24,7 +24,7 @@ import org.slf4j.LoggerFactory;
  * The periodic work on the disk: checkpoints, retention, checks of free space and old checksums,
  * and the start of compactions. Runs on its own thread; no acknowledgement waits for this work.
  */
-final class LogMaintenance implements AutoCloseable {
+public final class LogMaintenance implements Feature {
     private static final Logger LOG = LoggerFactory.getLogger(LogMaintenance.class);
     private static final long LOOK_MS = 1000;
 
@@ -48,18 +48,19 @@ final class LogMaintenance implements AutoCloseable {
     private boolean diskFull;
     private boolean closed; // guarded by this
 
-    LogMaintenance(
-            DataDirectory directory,
-            RunningWrites writes,
-            HostedPartitions hosted,
-            Compactor compactor,
-            StorageConfig storage,
-            Consumer<Throwable> fatal) {
-        this.directory = directory;
-        this.disk = new DiskWatch(directory, writes, fatal);
-        this.hosted = hosted;
+    /** Starts the thread, and schedules the flushes of topics with {@code flush=os}. */
+    public LogMaintenance(FeatureContext broker, LogCompaction compactions) {
+        StorageConfig storage = broker.config().storage();
+        this.directory = broker.directory();
+        this.disk = new DiskWatch(directory, broker.flushes().writes(), broker.fatal());
+        this.hosted = broker.hosted();
         this.resting = new RestingLogs(directory, hosted);
-        this.compactor = compactor;
+        this.compactor = compactions.compactor();
+        broker.timer()
+                .every(
+                        storage.flushIntervalMs(),
+                        new UnpromisedFlushes(
+                                hosted, new RestingLogs(directory, hosted), broker.flusher()));
         long now = System.nanoTime();
         this.looks = new Recurring(LOOK_MS, now);
         this.retention = new Recurring(storage.retentionCheckIntervalMs(), now);
@@ -72,7 +73,7 @@ final class LogMaintenance implements AutoCloseable {
                             try {
                                 run();
                             } catch (RuntimeException | Error bug) {
-                                fatal.accept(bug);
+                                broker.fatal().accept(bug);
                             }
                         });
     }

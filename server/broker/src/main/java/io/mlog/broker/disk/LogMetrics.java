@@ -1,18 +1,18 @@
 package io.mlog.broker.disk;
 
-import io.mlog.partitions.flush.FlushMeter;
 import io.mlog.metrics.MetricSource;
 import io.mlog.metrics.Samples;
 import io.mlog.partitions.HostedPartitions;
 import io.mlog.partitions.Partition;
+import io.mlog.partitions.flush.FlushMeter;
 import io.mlog.services.PartitionStatus;
 
 /** Figures of the logs and of the flusher. Any thread. */
-final class LogMetrics implements MetricSource {
+public final class LogMetrics implements MetricSource {
     private final HostedPartitions hosted;
     private final FlushMeter flushes;
 
-    LogMetrics(HostedPartitions hosted, FlushMeter flushes) {
+    public LogMetrics(HostedPartitions hosted, FlushMeter flushes) {
         this.hosted = hosted;
         this.flushes = flushes;
     }

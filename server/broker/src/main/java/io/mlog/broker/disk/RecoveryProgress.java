@@ -9,12 +9,12 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /** Reports the progress of recovery to the log and to {@code /ready}. Any thread. */
-final class RecoveryProgress implements OpenProgress {
+public final class RecoveryProgress implements OpenProgress {
     private static final Logger LOG = LoggerFactory.getLogger(RecoveryProgress.class);
 
     private final Readiness readiness;
 
-    RecoveryProgress(Readiness readiness) {
+    public RecoveryProgress(Readiness readiness) {
         this.readiness = readiness;
     }
 

@@ -10,7 +10,7 @@ import java.io.IOException;
 public final class StorageLostException extends IOException {
     private static final long serialVersionUID = 1L;
 
-    StorageLostException(String message, Throwable cause) {
+    public StorageLostException(String message, Throwable cause) {
         super(message, cause);
     }
 }

@@ -1,9 +1,9 @@
 package io.mlog.broker.disk;
 
-import io.mlog.partitions.flush.Flusher;
+import io.mlog.core.replication.HighWatermark.Durability;
 import io.mlog.partitions.HostedPartitions;
 import io.mlog.partitions.Partition;
-import io.mlog.core.replication.HighWatermark.Durability;
+import io.mlog.partitions.flush.Flusher;
 
 /**
  * Schedules the flushes of partitions with {@code flush=os}, for which no acknowledgement waits.

@@ -1,11 +1,7 @@
 package io.mlog.broker.groups;
 
-import io.mlog.broker.config.BrokerConfig;
 import io.mlog.broker.config.GroupConfig;
-import io.mlog.metrics.MetricSource;
-import io.mlog.metrics.Samples;
-import io.mlog.partitions.HostedPartitions;
-import io.mlog.services.Timer;
+import io.mlog.broker.feature.FeatureContext;
 import io.mlog.core.metadata.image.MetadataImage;
 import io.mlog.core.metadata.image.TopicImage;
 import io.mlog.groups.GroupUsage;
@@ -14,11 +10,13 @@ import io.mlog.groups.OffsetsTopic;
 import io.mlog.groups.api.NoGroups;
 import io.mlog.groups.coordinator.KafkaGroups;
 import io.mlog.groups.embed.GroupConfigTable;
+import io.mlog.metrics.Samples;
+import io.mlog.services.Feature;
 import io.mlog.services.GroupCaller;
 import io.mlog.services.GroupService;
 import io.mlog.services.MarkerCommand;
-import io.mlog.services.MemoryBudget;
 import io.mlog.services.NewTopic;
+import io.mlog.services.Timer;
 import io.mlog.services.TopicService;
 import java.util.List;
 import java.util.concurrent.ArrayBlockingQueue;
@@ -26,7 +24,6 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.ThreadPoolExecutor;
 import java.util.concurrent.TimeUnit;
-import java.util.function.Consumer;
 import java.util.function.Supplier;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -35,7 +32,7 @@ import org.slf4j.LoggerFactory;
  * Consumer groups on this broker: its coordinator, once it has one, and the service that finds the
  * coordinators of other brokers.
  */
-final class ConsumerGroups implements MetricSource, AutoCloseable {
+public final class ConsumerGroups implements Feature {
     private static final Logger LOG = LoggerFactory.getLogger(ConsumerGroups.class);
 
     private static final int IDLE_SECONDS = 10;
@@ -47,24 +44,16 @@ final class ConsumerGroups implements MetricSource, AutoCloseable {
     /** Completes before the first client is served. */
     private final CompletableFuture<TopicService> clientTopics = new CompletableFuture<>();
 
-    /**
-     * Starts nothing yet.
-     *
-     * @param fatal called with an internal error; the broker then stops
-     */
-    ConsumerGroups(
-            BrokerConfig config,
-            HostedPartitions hosted,
-            MemoryBudget memory,
-            Consumer<Throwable> fatal) {
-        this.config = groupsConfig(config.groups());
-        offsetsReplicas = config.groups().offsetsReplicas();
+    /** Starts nothing yet. */
+    public ConsumerGroups(FeatureContext broker) {
+        config = groupsConfig(broker.config().groups());
+        offsetsReplicas = broker.config().groups().offsetsReplicas();
         coordinator =
                 new LocalCoordinator(
-                        new HostedLogs(hosted),
-                        logs -> KafkaGroups.start(this.config, logs, this::create, memory),
+                        new HostedLogs(broker.hosted()),
+                        logs -> KafkaGroups.start(config, logs, this::create, broker.memory()),
                         turns(),
-                        fatal);
+                        broker.fatal());
     }
 
     private static GroupsConfig groupsConfig(GroupConfig config) {
@@ -86,7 +75,7 @@ final class ConsumerGroups implements MetricSource, AutoCloseable {
     }
 
     /** What groups can be configured with. */
-    GroupConfigTable configTable() {
+    public GroupConfigTable configTable() {
         return new GroupConfigTable(config);
     }
 
@@ -104,17 +93,17 @@ final class ConsumerGroups implements MetricSource, AutoCloseable {
     }
 
     /** Whether this broker has started a coordinator. */
-    boolean coordinates() {
+    public boolean coordinates() {
         return coordinator.isPresent();
     }
 
-    /** The partitions have acted on the image; called by the reconciler. */
-    void acted(MetadataImage image) {
+    @Override
+    public void acted(MetadataImage image) {
         coordinator.acted(image);
     }
 
     /** Ends the offsets of a transaction. */
-    CompletableFuture<Void> complete(MarkerCommand marker) {
+    public CompletableFuture<Void> complete(MarkerCommand marker) {
         return coordinator.complete(marker);
     }
 
@@ -125,7 +114,7 @@ final class ConsumerGroups implements MetricSource, AutoCloseable {
      * @param forClients the same for clients: they may not
      * @param barrier catches up with the metadata, or fails
      */
-    GroupService service(
+    public GroupService service(
             int brokerId,
             TopicService topics,
             TopicService forClients,
@@ -149,7 +138,7 @@ final class ConsumerGroups implements MetricSource, AutoCloseable {
     }
 
     /** The number of groups, and how close they are to the memory limit. */
-    GroupUsage usage() {
+    public GroupUsage usage() {
         return coordinator.usage();
     }
 
@@ -187,7 +176,7 @@ final class ConsumerGroups implements MetricSource, AutoCloseable {
         return turns;
     }
 
-    /** Ends the coordinator: waiting clients are told to look for another one. */
+    /** Ends the coordinator, and tells waiting clients to find another one. Idempotent. */
     @Override
     public void close() {
         coordinator.close();

@@ -2,10 +2,10 @@ package io.mlog.broker.groups;
 
 import io.mlog.metrics.MetricSource;
 import io.mlog.metrics.Samples;
-import io.mlog.partitions.HostedPartitions;
-import io.mlog.partitions.Partition;
 import io.mlog.model.MlogException;
 import io.mlog.model.TopicPartition;
+import io.mlog.partitions.HostedPartitions;
+import io.mlog.partitions.Partition;
 import io.mlog.records.BatchHeader;
 import io.mlog.records.RecordsSlice;
 import io.mlog.services.CommittedOffset;
@@ -29,7 +29,7 @@ import java.util.function.BooleanSupplier;
  * has a replica of. Each scrape shows what was found since the one before, and begins the next
  * search, which may read from the disk. Any thread.
  */
-final class GroupLagMetrics implements MetricSource {
+public final class GroupLagMetrics implements MetricSource {
     /** Most figures: a page of more is no use to anybody. */
     private static final int MOST = 10_000;
 
@@ -52,7 +52,7 @@ final class GroupLagMetrics implements MetricSource {
      * @param coordinates whether this broker has started a coordinator
      * @param work may wait for the disk; bounded, rejecting when full
      */
-    GroupLagMetrics(
+    public GroupLagMetrics(
             BooleanSupplier coordinates,
             GroupService groups,
             HostedPartitions hosted,

@@ -1,6 +1,5 @@
 package io.mlog.broker.groups;
 
-import io.mlog.services.Timer;
 import io.mlog.broker.topics.InternalTopicCreation;
 import io.mlog.core.metadata.image.PartitionImage;
 import io.mlog.core.metadata.image.TopicImage;
@@ -20,6 +19,7 @@ import io.mlog.services.GroupMembership;
 import io.mlog.services.GroupRequest;
 import io.mlog.services.GroupService;
 import io.mlog.services.NewTopic;
+import io.mlog.services.Timer;
 import io.mlog.services.TopicService;
 import java.nio.ByteBuffer;
 import java.util.List;

@@ -1,8 +1,8 @@
 package io.mlog.broker.http;
 
+import io.mlog.broker.net.Peers;
 import io.mlog.metrics.RequestMetrics;
 import io.mlog.metrics.RequestStats;
-import io.mlog.broker.net.Peers;
 import io.mlog.model.MlogException;
 import io.netty.buffer.ByteBufUtil;
 import io.netty.buffer.Unpooled;

@@ -2,8 +2,8 @@ package io.mlog.broker.http;
 
 import io.mlog.broker.config.BrokerConfig;
 import io.mlog.broker.config.ConsoleMode;
-import io.mlog.metrics.Metrics;
 import io.mlog.broker.security.Security;
+import io.mlog.metrics.Metrics;
 import io.mlog.model.Operation;
 import io.mlog.model.Principals;
 import io.mlog.model.ResourceType;

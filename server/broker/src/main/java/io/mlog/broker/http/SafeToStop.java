@@ -1,72 +1,20 @@
 package io.mlog.broker.http;
 
-import io.mlog.core.metadata.ShutdownImpact;
-import io.mlog.core.metadata.image.BrokerImage;
-import io.mlog.core.metadata.image.MetadataImage;
-import io.mlog.model.Plural;
-import io.mlog.model.TopicPartition;
-import io.mlog.services.BrokerService;
-import java.util.ArrayList;
+import io.mlog.inspection.StopRisks;
 import java.util.List;
-import java.util.stream.Collectors;
 
 /**
  * The page {@code /safe-to-stop}: 200 and {@code yes} when the other brokers can do without this
  * one, otherwise 503 and what would be missing.
  */
-public final class SafeToStop {
-    private static final int MOST_NAMED = 20;
+final class SafeToStop {
 
     private SafeToStop() {}
 
     static HttpAnswer of(HttpSite.Services services) {
-        List<String> missing = missing(services.topics().metadata(), services.broker());
+        List<String> missing = StopRisks.of(services.topics().metadata(), services.broker());
         return missing.isEmpty()
                 ? HttpAnswer.text(200, "yes")
                 : HttpAnswer.text(503, "no: " + String.join("\nno: ", missing));
-    }
-
-    /** A sentence for each thing that would be missing without this broker. */
-    public static List<String> missing(MetadataImage image, BrokerService broker) {
-        List<String> missing = new ArrayList<>();
-        List<String> voters = broker.raftVoters();
-        long left = voters.stream().filter(voter -> countsWithout(voter, image, broker)).count();
-        if (left <= voters.size() / 2) {
-            missing.add(
-                    "the metadata quorum would have %d of %s left, which is not a majority: topic changes and leader elections would stop"
-                            .formatted(left, Plural.of(voters.size(), "voter")));
-        }
-        ShutdownImpact impact = ShutdownImpact.of(image, broker.brokerId());
-        if (!impact.leaderless().isEmpty()) {
-            missing.add(
-                    "%s would have no leader: %s"
-                            .formatted(
-                                    Plural.of(impact.leaderless().size(), "partition"),
-                                    names(impact.leaderless())));
-        }
-        if (!impact.underMinIsr().isEmpty()) {
-            missing.add(
-                    "%s would have too few in-sync replicas for acks=all: %s"
-                            .formatted(
-                                    Plural.of(impact.underMinIsr().size(), "partition"),
-                                    names(impact.underMinIsr())));
-        }
-        return missing;
-    }
-
-    private static boolean countsWithout(String voter, MetadataImage image, BrokerService broker) {
-        return image.broker(voter)
-                .filter(each -> each.id() != broker.brokerId())
-                .filter(BrokerImage::active)
-                .filter(each -> broker.isThere(voter))
-                .isPresent();
-    }
-
-    private static String names(List<TopicPartition> partitions) {
-        return partitions.stream()
-                        .limit(MOST_NAMED)
-                        .map(TopicPartition::toString)
-                        .collect(Collectors.joining(", "))
-                + (partitions.size() > MOST_NAMED ? " …" : "");
     }
 }

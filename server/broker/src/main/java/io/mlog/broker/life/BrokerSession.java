@@ -1,7 +1,6 @@
 package io.mlog.broker.life;
 
 import io.mlog.broker.life.FencingRecordService.From;
-import io.mlog.services.Timer;
 import io.mlog.core.metadata.command.CommandResult;
 import io.mlog.core.metadata.command.MetadataCommand;
 import io.mlog.core.metadata.command.MetadataLog;
@@ -10,6 +9,7 @@ import io.mlog.core.metadata.image.MetadataImage;
 import io.mlog.core.metadata.quorum.MetadataQuorum;
 import io.mlog.core.replication.IsrMember;
 import io.mlog.model.TopicIdPartition;
+import io.mlog.services.Timer;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Consumer;

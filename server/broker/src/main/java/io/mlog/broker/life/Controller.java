@@ -1,6 +1,5 @@
 package io.mlog.broker.life;
 
-import io.mlog.services.Timer;
 import io.mlog.core.controller.BrokerWatch;
 import io.mlog.core.controller.WatchStep;
 import io.mlog.core.controller.WatchTimes;
@@ -14,6 +13,7 @@ import io.mlog.core.metadata.quorum.QuorumLeadership;
 import io.mlog.core.metadata.quorum.QuorumListener;
 import io.mlog.core.metadata.quorum.QuorumMember;
 import io.mlog.model.PeerId;
+import io.mlog.services.Timer;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;

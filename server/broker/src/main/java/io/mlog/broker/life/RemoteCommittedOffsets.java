@@ -1,12 +1,12 @@
 package io.mlog.broker.life;
 
-import io.mlog.services.RemoteOffsets;
 import io.mlog.core.metadata.command.MetadataLog;
 import io.mlog.core.metadata.image.BrokerImage;
 import io.mlog.model.ErrorCode;
 import io.mlog.model.MlogException;
 import io.mlog.model.TopicPartition;
 import io.mlog.protocol.FetchOffset;
+import io.mlog.services.RemoteOffsets;
 import java.util.OptionalLong;
 import java.util.concurrent.CompletableFuture;
 

@@ -1,6 +1,5 @@
 package io.mlog.broker.life;
 
-import io.mlog.core.metadata.image.FromImage;
 import io.mlog.core.controller.ElectionWait;
 import io.mlog.core.controller.MissingCopies;
 import io.mlog.core.metadata.command.CommandResult;
@@ -11,6 +10,7 @@ import io.mlog.core.metadata.command.MetadataCommand.RaiseLevel;
 import io.mlog.core.metadata.command.MetadataCommand.ReassignPartitions;
 import io.mlog.core.metadata.command.MetadataCommand.Reassignment;
 import io.mlog.core.metadata.command.MetadataLog;
+import io.mlog.core.metadata.image.FromImage;
 import io.mlog.core.metadata.image.MetadataImage;
 import io.mlog.core.metadata.image.MetadataLevel;
 import io.mlog.core.metadata.image.MetadataLimits;

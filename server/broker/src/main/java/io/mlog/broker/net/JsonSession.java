@@ -1,12 +1,12 @@
 package io.mlog.broker.net;
 
-import io.mlog.rpc.JsonExchange;
 import io.mlog.model.ErrorCode;
 import io.mlog.model.HostPort;
 import io.mlog.model.MlogException;
 import io.mlog.protocol.ErrorResponse;
 import io.mlog.protocol.RequestCodec;
 import io.mlog.protocol.ResponseCodec;
+import io.mlog.rpc.JsonExchange;
 import io.mlog.services.Login;
 import io.mlog.services.MemoryKind;
 import io.mlog.services.Throttle;

@@ -1,9 +1,9 @@
 package io.mlog.broker.net;
 
-import io.mlog.rpc.JsonService;
+import io.mlog.broker.security.Security;
 import io.mlog.metrics.Metrics;
 import io.mlog.metrics.RequestMetrics;
-import io.mlog.broker.security.Security;
+import io.mlog.rpc.JsonService;
 import io.mlog.services.MemoryBudget;
 import java.util.Optional;
 

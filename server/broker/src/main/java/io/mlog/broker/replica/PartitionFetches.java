@@ -1,8 +1,8 @@
 package io.mlog.broker.replica;
 
+import io.mlog.model.TopicIdPartition;
 import io.mlog.partitions.FetchPosition;
 import io.mlog.partitions.FetchTarget;
-import io.mlog.model.TopicIdPartition;
 import io.mlog.services.ReplicaFetchPartition;
 import java.util.ArrayDeque;
 import java.util.ArrayList;

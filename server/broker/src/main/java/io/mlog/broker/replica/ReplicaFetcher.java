@@ -1,10 +1,10 @@
 package io.mlog.broker.replica;
 
+import io.mlog.model.ErrorCode;
 import io.mlog.partitions.FetchPosition;
 import io.mlog.partitions.FetchTarget;
 import io.mlog.partitions.FollowerListener;
 import io.mlog.partitions.ReplicaData;
-import io.mlog.model.ErrorCode;
 import io.mlog.services.LeaderAnswer;
 import io.mlog.services.ReplicaFetchCommand;
 import io.mlog.services.ReplicaFetchPartition;

@@ -1,12 +1,12 @@
 package io.mlog.broker.replica;
 
-import io.mlog.partitions.FetchPosition;
-import io.mlog.partitions.FetchTarget;
-import io.mlog.partitions.FollowerListener;
 import io.mlog.core.metadata.image.MetadataImage;
 import io.mlog.core.metadata.image.PartitionImage;
 import io.mlog.core.metadata.image.TopicImage;
 import io.mlog.model.TopicIdPartition;
+import io.mlog.partitions.FetchPosition;
+import io.mlog.partitions.FetchTarget;
+import io.mlog.partitions.FollowerListener;
 import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;

@@ -7,7 +7,7 @@ import io.mlog.broker.config.SettingFile;
 import io.mlog.model.Principals;
 import java.io.IOException;
 import java.nio.file.Path;
-import java.util.concurrent.TimeUnit;
+import java.time.Duration;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import org.jose4j.http.Get;
@@ -72,7 +72,7 @@ final class BearerExchange implements Exchange {
         HttpsJwks keys = new HttpsJwks(url);
         keys.setSimpleHttpGet(get);
         keys.setRefreshReprieveThreshold(ASK_AGAIN_MS);
-        keys.setRetainCacheOnErrorDuration(TimeUnit.MILLISECONDS.toSeconds(ASK_AGAIN_MS));
+        keys.setRetainCacheOnErrorDuration(Duration.ofMillis(ASK_AGAIN_MS).toSeconds());
         return new HttpsJwksVerificationKeyResolver(keys);
     }
 

@@ -2,9 +2,9 @@ package io.mlog.broker.security;
 
 import io.mlog.broker.config.BrokerConfig;
 import io.mlog.broker.config.SecurityConfig;
+import io.mlog.core.access.AccessImage;
 import io.mlog.metrics.MetricSource;
 import io.mlog.metrics.Samples;
-import io.mlog.core.access.AccessImage;
 import io.mlog.model.Principals;
 import io.mlog.services.Caller;
 import java.util.Map;

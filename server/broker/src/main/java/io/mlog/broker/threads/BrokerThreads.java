@@ -8,10 +8,10 @@ import java.util.concurrent.ThreadPoolExecutor;
 import java.util.concurrent.TimeUnit;
 
 /** The pools of threads that a broker starts. */
-final class BrokerThreads {
+public final class BrokerThreads {
     private BrokerThreads() {}
 
-    static ExecutorService forRecovery(StorageConfig storage) {
+    public static ExecutorService forRecovery(StorageConfig storage) {
         int threads =
                 storage.recoveryThreads() > 0
                         ? storage.recoveryThreads()
@@ -21,7 +21,7 @@ final class BrokerThreads {
     }
 
     /** At most one turn waits, and none is accepted after the close. */
-    static ExecutorService forReconciler() {
+    public static ExecutorService forReconciler() {
         return new ThreadPoolExecutor(
                 1,
                 1,
@@ -33,7 +33,7 @@ final class BrokerThreads {
     }
 
     /** Threads that exist only while there is work; work is refused when too much waits. */
-    static ExecutorService onDemand(String name, int count, int maxWaiting) {
+    public static ExecutorService onDemand(String name, int count, int maxWaiting) {
         ThreadPoolExecutor threads =
                 new ThreadPoolExecutor(
                         count,

@@ -10,7 +10,7 @@ import java.util.function.Consumer;
  * One thread that runs scheduled tasks, one after the other. Its queue is bounded by the number of
  * waiting requests.
  */
-final class ScheduledTimer implements Timer, AutoCloseable {
+public final class ScheduledTimer implements Timer, AutoCloseable {
     private final ScheduledThreadPoolExecutor executor;
     private final Consumer<Throwable> fatal;
 
@@ -20,7 +20,7 @@ final class ScheduledTimer implements Timer, AutoCloseable {
      * @param name of the thread
      * @param fatal called with an exception that a task throws
      */
-    ScheduledTimer(String name, Consumer<Throwable> fatal) {
+    public ScheduledTimer(String name, Consumer<Throwable> fatal) {
         this.fatal = fatal;
         executor =
                 new ScheduledThreadPoolExecutor(
@@ -43,7 +43,7 @@ final class ScheduledTimer implements Timer, AutoCloseable {
     }
 
     /** Runs {@code task} repeatedly, {@code periodMs} after the end of each run. */
-    void every(long periodMs, Runnable task) {
+    public void every(long periodMs, Runnable task) {
         executor.scheduleWithFixedDelay(() -> run(task), periodMs, periodMs, TimeUnit.MILLISECONDS);
     }
 
@@ -59,7 +59,7 @@ final class ScheduledTimer implements Timer, AutoCloseable {
      * Ends after the tasks that are due, without the interrupt that would close a file which one of
      * them uses.
      */
-    void finish() {
+    public void finish() {
         executor.shutdown();
     }
 

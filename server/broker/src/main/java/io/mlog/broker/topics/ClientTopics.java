@@ -1,12 +1,12 @@
 package io.mlog.broker.topics;
 
-import io.mlog.services.ConfigNames;
 import io.mlog.core.metadata.image.MetadataImage;
 import io.mlog.core.metadata.image.TopicConfigs;
 import io.mlog.core.metadata.image.TopicImage;
 import io.mlog.model.InternalTopics;
 import io.mlog.model.MlogException;
 import io.mlog.services.ConfigChange;
+import io.mlog.services.ConfigNames;
 import io.mlog.services.NewTopic;
 import io.mlog.services.TopicService;
 import java.util.Collection;

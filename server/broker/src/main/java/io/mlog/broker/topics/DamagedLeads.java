@@ -1,8 +1,5 @@
 package io.mlog.broker.topics;
 
-import io.mlog.partitions.HostedPartitions;
-import io.mlog.partitions.Partition;
-import io.mlog.services.Timer;
 import io.mlog.core.metadata.command.MetadataCommand.LogReport;
 import io.mlog.core.metadata.command.MetadataCommand.ReportLogs;
 import io.mlog.core.metadata.command.MetadataLog;
@@ -13,6 +10,9 @@ import io.mlog.core.metadata.image.TopicImage;
 import io.mlog.core.replication.IsrMember;
 import io.mlog.model.TopicIdPartition;
 import io.mlog.model.TopicPartition;
+import io.mlog.partitions.HostedPartitions;
+import io.mlog.partitions.Partition;
+import io.mlog.services.Timer;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;

@@ -1,11 +1,11 @@
 package io.mlog.broker.topics;
 
-import io.mlog.services.Timer;
 import io.mlog.core.metadata.command.CommandResult;
 import io.mlog.core.metadata.command.MetadataCommand;
 import io.mlog.core.metadata.command.MetadataLog;
 import io.mlog.core.metadata.image.MetadataLimits;
 import io.mlog.model.TopicIdPartition;
+import io.mlog.services.Timer;
 import java.util.ArrayList;
 import java.util.Iterator;
 import java.util.LinkedHashMap;

@@ -1,8 +1,5 @@
 package io.mlog.broker.topics;
 
-import io.mlog.partitions.HostedPartitions;
-import io.mlog.partitions.Partition;
-import io.mlog.partitions.UnopenedReplica;
 import io.mlog.core.metadata.image.ImageDelta;
 import io.mlog.core.metadata.image.MetadataImage;
 import io.mlog.core.metadata.image.PartitionImage;
@@ -10,6 +7,9 @@ import io.mlog.core.metadata.image.TopicImage;
 import io.mlog.core.metadata.image.TopicSettings;
 import io.mlog.core.replication.PartitionView;
 import io.mlog.model.TopicPartition;
+import io.mlog.partitions.HostedPartitions;
+import io.mlog.partitions.Partition;
+import io.mlog.partitions.UnopenedReplica;
 import io.mlog.storage.file.FileFailure;
 import java.io.IOException;
 import java.util.BitSet;

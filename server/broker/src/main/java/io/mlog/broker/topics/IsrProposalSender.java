@@ -1,7 +1,5 @@
 package io.mlog.broker.topics;
 
-import io.mlog.partitions.IsrProposals;
-import io.mlog.services.Timer;
 import io.mlog.core.metadata.command.CommandResult;
 import io.mlog.core.metadata.command.CommandResult.PartitionResult;
 import io.mlog.core.metadata.command.MetadataCommand.ChangePartitions;
@@ -13,6 +11,8 @@ import io.mlog.model.Plural;
 import io.mlog.model.TopicId;
 import io.mlog.model.TopicIdPartition;
 import io.mlog.model.TopicPartition;
+import io.mlog.partitions.IsrProposals;
+import io.mlog.services.Timer;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;

@@ -1,8 +1,5 @@
 package io.mlog.broker.topics;
 
-import io.mlog.partitions.HostedPartitions;
-import io.mlog.partitions.Partition;
-import io.mlog.services.Timer;
 import io.mlog.core.metadata.command.CommandResult;
 import io.mlog.core.metadata.command.MetadataCommand.LogReport;
 import io.mlog.core.metadata.command.MetadataCommand.ReportLogs;
@@ -15,6 +12,9 @@ import io.mlog.core.metadata.image.TopicImage;
 import io.mlog.core.replication.IsrMember;
 import io.mlog.model.Plural;
 import io.mlog.model.TopicIdPartition;
+import io.mlog.partitions.HostedPartitions;
+import io.mlog.partitions.Partition;
+import io.mlog.services.Timer;
 import io.mlog.storage.file.Damage;
 import io.mlog.storage.log.PartitionLog;
 import java.util.List;

@@ -1,7 +1,5 @@
 package io.mlog.broker.topics;
 
-import io.mlog.partitions.HostedPartitions;
-import io.mlog.partitions.UnopenedReplica;
 import io.mlog.core.metadata.MetadataMachine;
 import io.mlog.core.metadata.command.CommandResult;
 import io.mlog.core.metadata.command.MetadataCommand;
@@ -13,6 +11,8 @@ import io.mlog.model.ErrorCode;
 import io.mlog.model.MlogException;
 import io.mlog.model.TopicId;
 import io.mlog.model.TopicName;
+import io.mlog.partitions.HostedPartitions;
+import io.mlog.partitions.UnopenedReplica;
 import io.mlog.services.ConfigChange;
 import io.mlog.services.NewTopic;
 import io.mlog.services.TopicService;

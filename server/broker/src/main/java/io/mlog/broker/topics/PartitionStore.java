@@ -1,10 +1,10 @@
 package io.mlog.broker.topics;
 
-import io.mlog.partitions.Partition;
 import io.mlog.core.metadata.image.MetadataImage;
 import io.mlog.core.metadata.image.TopicImage;
 import io.mlog.core.metadata.image.TopicSettings;
 import io.mlog.model.TopicIdPartition;
+import io.mlog.partitions.Partition;
 import java.io.IOException;
 import java.util.List;
 import java.util.Map;

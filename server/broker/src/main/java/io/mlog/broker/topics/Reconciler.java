@@ -1,11 +1,11 @@
 package io.mlog.broker.topics;
 
-import io.mlog.partitions.HostedPartitions;
 import io.mlog.core.metadata.image.MetadataImage;
 import io.mlog.core.replication.IsrMember;
 import io.mlog.model.ErrorCode;
 import io.mlog.model.MlogException;
 import io.mlog.model.TopicIdPartition;
+import io.mlog.partitions.HostedPartitions;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.util.ArrayList;

@@ -1,9 +1,9 @@
 package io.mlog.broker.transactions;
 
-import io.mlog.services.Timer;
 import io.mlog.core.transaction.TransactionLimits;
 import io.mlog.services.MemoryBudget;
 import io.mlog.services.ProducerIdentity;
+import io.mlog.services.Timer;
 import java.time.InstantSource;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Supplier;

@@ -1,10 +1,10 @@
 package io.mlog.broker.transactions;
 
-import io.mlog.partitions.Enlister;
 import io.mlog.core.metadata.image.BrokerImage;
 import io.mlog.core.metadata.image.MetadataImage;
 import io.mlog.model.ErrorCode;
 import io.mlog.model.MlogException;
+import io.mlog.partitions.Enlister;
 import io.mlog.services.Enlistment;
 import java.util.concurrent.CompletableFuture;
 

@@ -1,11 +1,11 @@
 package io.mlog.broker.transactions;
 
-import io.mlog.partitions.HostedPartitions;
-import io.mlog.partitions.Partition;
 import io.mlog.model.ErrorCode;
 import io.mlog.model.InternalTopics;
 import io.mlog.model.MlogException;
 import io.mlog.model.TopicPartition;
+import io.mlog.partitions.HostedPartitions;
+import io.mlog.partitions.Partition;
 import io.mlog.services.MarkerCommand;
 import java.util.LinkedHashMap;
 import java.util.Optional;

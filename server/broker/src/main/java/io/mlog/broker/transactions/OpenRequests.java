@@ -1,10 +1,10 @@
 package io.mlog.broker.transactions;
 
-import io.mlog.services.Timer;
 import io.mlog.core.transaction.Step;
 import io.mlog.model.ErrorCode;
 import io.mlog.model.MlogException;
 import io.mlog.services.ProducerIdentity;
+import io.mlog.services.Timer;
 import java.util.LinkedHashMap;
 import java.util.LinkedHashSet;
 import java.util.List;

@@ -1,18 +1,18 @@
 package io.mlog.broker.transactions;
 
-import io.mlog.metrics.MetricSource;
-import io.mlog.partitions.HostedPartitions;
-import io.mlog.partitions.Partition;
-import io.mlog.partitions.PartitionWriter;
 import io.mlog.core.metadata.image.MetadataImage;
 import io.mlog.core.metadata.image.PartitionImage;
 import io.mlog.core.transaction.Transaction;
 import io.mlog.core.transaction.TransactionVersion;
 import io.mlog.core.transaction.TransactionalProducer;
+import io.mlog.metrics.MetricSource;
 import io.mlog.model.ErrorCode;
 import io.mlog.model.InternalTopics;
 import io.mlog.model.MlogException;
 import io.mlog.model.TopicPartition;
+import io.mlog.partitions.HostedPartitions;
+import io.mlog.partitions.Partition;
+import io.mlog.partitions.PartitionWriter;
 import io.mlog.services.Enlistment;
 import io.mlog.services.ProducerIdentity;
 import java.util.List;

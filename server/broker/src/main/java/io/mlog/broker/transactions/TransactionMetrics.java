@@ -1,9 +1,9 @@
 package io.mlog.broker.transactions;
 
-import io.mlog.metrics.MetricSource;
-import io.mlog.metrics.Samples;
 import io.mlog.core.transaction.Transaction;
 import io.mlog.core.transaction.TransactionState;
+import io.mlog.metrics.MetricSource;
+import io.mlog.metrics.Samples;
 import java.util.List;
 import java.util.concurrent.atomic.LongAdder;
 

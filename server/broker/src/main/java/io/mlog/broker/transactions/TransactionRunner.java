@@ -1,6 +1,5 @@
 package io.mlog.broker.transactions;
 
-import io.mlog.services.Timer;
 import io.mlog.broker.transactions.OpenRequests.Request;
 import io.mlog.core.metadata.image.MetadataImage;
 import io.mlog.core.transaction.Step;
@@ -14,6 +13,7 @@ import io.mlog.model.MlogException;
 import io.mlog.model.TopicPartition;
 import io.mlog.services.MemoryKind;
 import io.mlog.services.ProducerIdentity;
+import io.mlog.services.Timer;
 import java.util.Collection;
 import java.util.HashMap;
 import java.util.LinkedHashMap;

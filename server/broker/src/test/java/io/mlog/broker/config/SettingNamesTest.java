@@ -26,10 +26,13 @@ final class SettingNamesTest {
     void noMessageSpellsASettingWithDots() throws IOException {
         Path root = Path.of(Objects.requireNonNull(System.getProperty("mlog.root")));
         List<String> found = new ArrayList<>();
-        try (Stream<Path> files = Files.walk(root.resolve("server/broker/src/main/java"))) {
-            for (Path file : files.filter(Files::isRegularFile).toList()) {
-                for (String name : misspelledIn(Files.readString(file))) {
-                    found.add(file.getFileName() + ": " + name);
+        for (String module : List.of("broker", "inspection", "metrics", "partitions", "rpc")) {
+            try (Stream<Path> files =
+                    Files.walk(root.resolve("server/" + module + "/src/main/java"))) {
+                for (Path file : files.filter(Files::isRegularFile).toList()) {
+                    for (String name : misspelledIn(Files.readString(file))) {
+                        found.add(file.getFileName() + ": " + name);
+                    }
                 }
             }
         }

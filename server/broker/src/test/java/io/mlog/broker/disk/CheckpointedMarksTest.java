@@ -1,6 +1,5 @@
 package io.mlog.broker.disk;
 
-import io.mlog.broker.OneOfThreeBrokers;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.mlog.partitions.Partition;

@@ -1,8 +1,8 @@
 package io.mlog.broker.groups;
 
+import io.mlog.groups.CoordinatorLogs;
 import io.mlog.services.CoordinatorLog;
 import io.mlog.services.CoordinatorLog.Registration;
-import io.mlog.groups.CoordinatorLogs;
 import io.mlog.services.ProduceCommand;
 import java.nio.ByteBuffer;
 import java.util.Map;

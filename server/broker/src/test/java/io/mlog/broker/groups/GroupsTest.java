@@ -52,7 +52,7 @@ class GroupsTest {
                         throw new AssertionError(bug);
                     });
     private final Images images = new Images();
-    private final FakeTopics topics = new FakeTopics(images);
+    private final PendingTopics topics = new PendingTopics(images);
     private final Groups groups =
             new Groups(
                     SELF,

@@ -4,9 +4,9 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.mlog.broker.config.BrokerConfig;
+import io.mlog.broker.security.Security;
 import io.mlog.metrics.Metrics;
 import io.mlog.metrics.RequestMetrics;
-import io.mlog.broker.security.Security;
 import io.netty.buffer.ByteBuf;
 import io.netty.buffer.Unpooled;
 import io.netty.channel.embedded.EmbeddedChannel;

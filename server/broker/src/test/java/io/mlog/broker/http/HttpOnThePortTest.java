@@ -3,8 +3,6 @@ package io.mlog.broker.http;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.mlog.broker.config.BrokerConfig;
-import io.mlog.metrics.Metrics;
-import io.mlog.metrics.RequestMetrics;
 import io.mlog.broker.net.ConnectionLimits;
 import io.mlog.broker.net.Leaks;
 import io.mlog.broker.net.ListenAddress;
@@ -13,6 +11,8 @@ import io.mlog.broker.net.ListenerServices;
 import io.mlog.broker.net.Peer;
 import io.mlog.broker.net.Sockets;
 import io.mlog.broker.security.Security;
+import io.mlog.metrics.Metrics;
+import io.mlog.metrics.RequestMetrics;
 import io.mlog.model.HostPort;
 import io.mlog.services.MemoryBudget;
 import java.io.IOException;

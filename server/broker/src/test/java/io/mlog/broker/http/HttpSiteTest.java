@@ -4,14 +4,16 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.mlog.broker.config.BrokerConfig;
-import io.mlog.metrics.Metrics;
-import io.mlog.metrics.RequestMetrics;
-import io.mlog.broker.rpc.FakeBroker;
 import io.mlog.broker.security.Peer;
 import io.mlog.broker.security.Security;
 import io.mlog.core.access.AccessEdit;
 import io.mlog.core.access.AccessImage;
 import io.mlog.core.access.Credential;
+import io.mlog.fixtures.FakeBroker;
+import io.mlog.fixtures.FakeRecords;
+import io.mlog.fixtures.FakeTopics;
+import io.mlog.metrics.Metrics;
+import io.mlog.metrics.RequestMetrics;
 import io.mlog.model.ScramMechanism;
 import io.mlog.services.Health;
 import io.mlog.services.Pages;
@@ -250,6 +252,9 @@ class HttpSiteTest implements Pages {
         security.follow(() -> access);
         Readiness readiness = new Readiness();
         readiness.become(Readiness.Phase.READY, "");
+        FakeTopics topics = new FakeTopics();
+        topics.registerAll();
+        topics.add("elsewhere", 1);
         FakeBroker broker = new FakeBroker();
         broker.health =
                 new Health(
@@ -261,7 +266,7 @@ class HttpSiteTest implements Pages {
                         security,
                         readiness,
                         new Metrics(),
-                        () -> new HttpSite.Services(broker, broker, broker),
+                        () -> new HttpSite.Services(topics, new FakeRecords(topics), broker),
                         Optional.of(this));
     }
 

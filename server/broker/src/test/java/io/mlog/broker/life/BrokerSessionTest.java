@@ -2,19 +2,19 @@ package io.mlog.broker.life;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.mlog.partitions.HostedPartitions;
-import io.mlog.partitions.LocalRecords;
-import io.mlog.fixtures.ManualTimer;
 import io.mlog.broker.topics.InMemoryMetadataLog;
 import io.mlog.core.metadata.command.CommandResult;
 import io.mlog.core.metadata.command.MetadataCommand;
 import io.mlog.core.metadata.command.MetadataLog;
 import io.mlog.core.metadata.image.BrokerImage;
 import io.mlog.core.metadata.image.MetadataImage;
+import io.mlog.fixtures.ManualTimer;
 import io.mlog.model.ErrorCode;
 import io.mlog.model.HostPort;
 import io.mlog.model.MlogException;
 import io.mlog.model.PeerId;
+import io.mlog.partitions.HostedPartitions;
+import io.mlog.partitions.LocalRecords;
 import io.mlog.services.MemoryBudget;
 import java.util.List;
 import java.util.Objects;

@@ -1,5 +1,6 @@
 package io.mlog.broker.life;
 
+import static io.mlog.fixtures.Await.eventually;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.mlog.broker.replica.RealTimer;
@@ -20,9 +21,6 @@ import java.util.Objects;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.CopyOnWriteArrayList;
-import java.util.concurrent.TimeUnit;
-import java.util.concurrent.locks.LockSupport;
-import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
@@ -82,11 +80,11 @@ final class ControllerTest {
     @Test
     void aDeadLeaderIsFencedWhenItsConnectionBreaks() {
         controller.leadershipChanged(quorum.lead(2));
-        until(() -> Set.copyOf(probed).equals(Set.of(rpc(2), rpc(3))));
+        eventually(() -> Set.copyOf(probed).equals(Set.of(rpc(2), rpc(3))));
         dead.add(rpc(2));
         controller.connectionLost(NODE_2);
 
-        until(() -> fenced(2));
+        eventually(() -> fenced(2));
         assertThat(partition().leader()).isEqualTo(3);
         assertThat(partition().isr()).containsExactly(3, 1);
         assertThat(fenced(3)).isFalse();
@@ -97,7 +95,7 @@ final class ControllerTest {
         dead.add(rpc(3));
         controller.leadershipChanged(quorum.lead(2));
 
-        until(() -> fenced(3));
+        eventually(() -> fenced(3));
         assertThat(fenced(2)).isFalse();
     }
 
@@ -106,7 +104,7 @@ final class ControllerTest {
         controller.leadershipChanged(quorum.lead(2));
         quorum.silent(NODE_2, 5000);
 
-        until(() -> fenced(2));
+        eventually(() -> fenced(2));
         assertThat(fenced(3)).isFalse();
     }
 
@@ -121,7 +119,7 @@ final class ControllerTest {
         dead.clear();
         controller.leadershipChanged(quorum.lead(3));
 
-        until(() -> probed.contains(rpc(3)));
+        eventually(() -> probed.contains(rpc(3)));
         assertThat(fenced(2)).isFalse();
         assertThat(probed).doesNotHaveDuplicates();
     }
@@ -129,12 +127,12 @@ final class ControllerTest {
     @Test
     void aPeerOfAnotherDirectoryIsNotTheBroker() {
         controller.leadershipChanged(quorum.lead(2));
-        until(() -> Set.copyOf(probed).equals(Set.of(rpc(2), rpc(3))));
+        eventually(() -> Set.copyOf(probed).equals(Set.of(rpc(2), rpc(3))));
         dead.add(rpc(2));
         controller.connectionLost(new PeerId("node-2", "dir-of-old"));
         controller.connectionLost(NODE_3);
 
-        until(() -> probed.size() >= 3);
+        eventually(() -> probed.size() >= 3);
         assertThat(fenced(2)).isFalse();
         assertThat(fenced(3)).isFalse();
     }
@@ -145,12 +143,12 @@ final class ControllerTest {
         controller.leadershipChanged(quorum.lead(2));
         register(1, 200, MetadataLevel.told("1", ""));
         register(2, 200, MetadataLevel.told("1", ""));
-        until(() -> probed.contains(rpc(3)));
+        eventually(() -> probed.contains(rpc(3)));
         assertThat(log.image().level()).isEqualTo(2);
 
         register(3, 200, MetadataLevel.told("1", ""));
 
-        until(() -> log.image().level() == MetadataLevel.NEWEST);
+        eventually(() -> log.image().level() == MetadataLevel.NEWEST);
     }
 
     @Test
@@ -174,7 +172,7 @@ final class ControllerTest {
 
         controller.leadershipChanged(quorum.lead(2));
 
-        until(() -> logs().hasLeader());
+        eventually(() -> logs().hasLeader());
         assertThat(logs().leader()).isEqualTo(1);
     }
 
@@ -198,14 +196,6 @@ final class ControllerTest {
                                         0,
                                         endOffset,
                                         0))));
-    }
-
-    private static void until(BooleanSupplier condition) {
-        long deadline = System.nanoTime() + TimeUnit.SECONDS.toNanos(30);
-        while (!condition.getAsBoolean()) {
-            assertThat(System.nanoTime()).as("waited 30 s").isLessThan(deadline);
-            LockSupport.parkNanos(1_000_000);
-        }
     }
 
     private boolean fenced(int broker) {

@@ -1,12 +1,12 @@
 package io.mlog.broker.net;
 
-import io.mlog.rpc.JsonExchange;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static java.util.Objects.requireNonNull;
 
 import io.mlog.kafka.api.KafkaConnection;
 import io.mlog.kafka.api.KafkaReply;
 import io.mlog.kafka.api.ReplyPart;
+import io.mlog.rpc.JsonExchange;
 import io.mlog.services.WaitingFetch;
 import java.nio.ByteBuffer;
 import java.util.List;

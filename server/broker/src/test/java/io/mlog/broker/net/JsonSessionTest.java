@@ -1,5 +1,6 @@
 package io.mlog.broker.net;
 
+import static io.mlog.fixtures.Await.eventually;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 
@@ -48,7 +49,7 @@ class JsonSessionTest {
                 peer.sendFrame("{hold " + i + "}");
             }
             peer.sendFrame("{behind}");
-            Eventually.holds("taken", () -> listener.services.heldJson.size() == most);
+            eventually("taken", () -> listener.services.heldJson.size() == most);
             assertThat(peer.hasBytes()).isFalse();
 
             listener.services.answerJson("7");
@@ -76,7 +77,7 @@ class JsonSessionTest {
                             // The test is over before everything is taken.
                         }
                     });
-            Eventually.holds("taken", () -> listener.services.taken.get() == 8);
+            eventually("taken", () -> listener.services.taken.get() == 8);
             other.sendFrame("{x}");
             assertThat(other.readTextFrame()).isEqualTo("{x}");
 
@@ -93,7 +94,7 @@ class JsonSessionTest {
                 peer.sendFrame("{hold " + i + "}");
                 expected.add("{" + i + "}");
             }
-            Eventually.holds("taken", () -> listener.services.heldJson.size() == 100);
+            eventually("taken", () -> listener.services.heldJson.size() == 100);
             for (int i = 0; i < 100; i++) {
                 String name = String.valueOf(i);
                 Thread.ofVirtual().start(() -> listener.services.answerJson(name));
@@ -112,9 +113,9 @@ class JsonSessionTest {
         try (ListenerFixture listener = ListenerFixture.serving()) {
             try (Peer peer = listener.connect()) {
                 peer.sendFrame("{hold a}");
-                Eventually.holds("taken", () -> listener.services.heldJson.containsKey("a"));
+                eventually("taken", () -> listener.services.heldJson.containsKey("a"));
             }
-            Eventually.holds("given up", () -> listener.services.cancelled.contains("a"));
+            eventually("given up", () -> listener.services.cancelled.contains("a"));
 
             listener.services.answerJson("a");
         }

@@ -1,5 +1,6 @@
 package io.mlog.broker.net;
 
+import static io.mlog.fixtures.Await.eventually;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 
@@ -28,7 +29,7 @@ class KafkaSessionTest {
             send(peer, "hold a");
             send(peer, "hold b");
             send(peer, "c");
-            Eventually.holds("taken", () -> listener.services.taken.get() == 3);
+            eventually("taken", () -> listener.services.taken.get() == 3);
             listener.services.answerKafka("b");
             assertThat(peer.hasBytes()).isFalse();
 
@@ -58,7 +59,7 @@ class KafkaSessionTest {
             send(peer, "hold a");
             send(peer, "close");
             send(peer, "never answered");
-            Eventually.holds("taken", () -> listener.services.heldKafka.containsKey("a"));
+            eventually("taken", () -> listener.services.heldKafka.containsKey("a"));
             listener.services.answerKafka("a");
 
             assertThat(peer.readTextFrame()).isEqualTo("a");
@@ -72,7 +73,7 @@ class KafkaSessionTest {
                 Peer peer = listener.connect()) {
             send(peer, "hold a");
             send(peer, "first");
-            Eventually.holds("taken", () -> listener.services.heldKafka.containsKey("a"));
+            eventually("taken", () -> listener.services.heldKafka.containsKey("a"));
             listener.services.answerKafka("a");
             assertThat(peer.readTextFrame()).isEqualTo("a");
             assertThat(peer.readTextFrame()).isEqualTo("first");
@@ -93,15 +94,14 @@ class KafkaSessionTest {
             for (int i = 0; i < most + 50; i++) {
                 send(peer, "hold " + i);
             }
-            Eventually.holds("taken", () -> listener.services.taken.get() == most);
+            eventually("taken", () -> listener.services.taken.get() == most);
             send(other, "x");
             assertThat(other.readTextFrame()).isEqualTo("x");
             assertThat(listener.services.taken).hasValue(most + 1);
 
             for (int i = 0; i < most + 50; i++) {
                 String name = String.valueOf(i);
-                Eventually.holds(
-                        "taken in turn", () -> listener.services.heldKafka.containsKey(name));
+                eventually("taken in turn", () -> listener.services.heldKafka.containsKey(name));
                 listener.services.answerKafka(name);
                 assertThat(peer.readTextFrame()).isEqualTo(name);
             }
@@ -113,14 +113,14 @@ class KafkaSessionTest {
         try (ListenerFixture listener = ListenerFixture.serving()) {
             try (Peer peer = listener.connect()) {
                 send(peer, "hold a");
-                Eventually.holds("taken", () -> listener.services.heldKafka.containsKey("a"));
+                eventually("taken", () -> listener.services.heldKafka.containsKey("a"));
             }
-            Eventually.holds("given up", () -> listener.services.cancelled.contains("a"));
+            eventually("given up", () -> listener.services.cancelled.contains("a"));
 
             FakeSlice late = FakeSlice.inMemory(new byte[100]);
             listener.services.answerKafka("a", FakeServices.slice(late));
 
-            Eventually.holds("late slice is given back", () -> late.releases() == 1);
+            eventually("late slice is given back", () -> late.releases() == 1);
         }
     }
 
@@ -132,9 +132,9 @@ class KafkaSessionTest {
             try (Peer peer = listener.connect()) {
                 send(peer, "hold a");
                 send(peer, "slice");
-                Eventually.holds("taken", () -> listener.services.taken.get() == 2);
+                eventually("taken", () -> listener.services.taken.get() == 2);
             }
-            Eventually.holds("given back", () -> slice.releases() == 1);
+            eventually("given back", () -> slice.releases() == 1);
         }
     }
 
@@ -159,7 +159,7 @@ class KafkaSessionTest {
                         assertThat(Arrays.copyOfRange(frame, 4, frame.length)).isEqualTo(bytes);
                         assertThat(peer.readTextFrame()).isEqualTo("after");
                     }
-                    Eventually.holds("given back once", () -> slice.releases() == before + 1);
+                    eventually("given back once", () -> slice.releases() == before + 1);
                 }
             }
             assertThat(inFile.fileIsOpen()).isTrue();
@@ -178,7 +178,7 @@ class KafkaSessionTest {
             send(peer, "slice");
 
             assertThat(peer.readToEnd().length).isLessThanOrEqualTo(8);
-            Eventually.holds("given back", () -> slice.releases() == 1);
+            eventually("given back", () -> slice.releases() == 1);
         }
     }
 

@@ -3,9 +3,9 @@ package io.mlog.broker.net;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
 import io.mlog.broker.config.BrokerConfig;
+import io.mlog.broker.security.Security;
 import io.mlog.metrics.Metrics;
 import io.mlog.metrics.RequestMetrics;
-import io.mlog.broker.security.Security;
 import io.mlog.model.HostPort;
 import io.mlog.services.MemoryBudget;
 import io.netty.buffer.ByteBuf;

@@ -1,5 +1,6 @@
 package io.mlog.broker.net;
 
+import static io.mlog.fixtures.Await.eventually;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
@@ -102,7 +103,7 @@ class ListenerLifecycleTest {
         ListenerFixture listener = ListenerFixture.starting(ConnectionLimits.DEFAULT);
         try (Peer peer = listener.connect()) {
             peer.sendFrame(FakeServices.kafkaRequest("early"));
-            Eventually.holds("arrived", () -> listener.metric("mlog_network_in_bytes_total") > 0);
+            eventually("arrived", () -> listener.metric("mlog_network_in_bytes_total") > 0);
 
             listener.close();
 
@@ -114,6 +115,6 @@ class ListenerLifecycleTest {
     private static void askAndHold(ListenerFixture listener, Peer peer, String name)
             throws Exception {
         peer.sendFrame("{hold " + name + "}");
-        Eventually.holds("taken", () -> listener.services.heldJson.containsKey(name));
+        eventually("taken", () -> listener.services.heldJson.containsKey(name));
     }
 }

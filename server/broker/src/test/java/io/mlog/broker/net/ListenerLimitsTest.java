@@ -1,5 +1,6 @@
 package io.mlog.broker.net;
 
+import static io.mlog.fixtures.Await.eventually;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.netty.buffer.AdaptiveByteBufAllocator;
@@ -43,7 +44,7 @@ class ListenerLimitsTest {
                 assertThat(third.readToEnd()).isEmpty();
             }
             first.end();
-            Eventually.holds("a place is free", () -> listener.listener.connections() == 1);
+            eventually("a place is free", () -> listener.listener.connections() == 1);
             try (Peer fourth = listener.connect()) {
                 fourth.sendFrame("{4}");
                 assertThat(fourth.readTextFrame()).isEqualTo("{4}");
@@ -64,7 +65,7 @@ class ListenerLimitsTest {
                 peer.send(announced);
                 peers.add(peer);
             }
-            Eventually.holds(
+            eventually(
                     "all bytes read",
                     () -> listener.metric("mlog_network_in_bytes_total") == 100_000);
 
@@ -103,7 +104,7 @@ class ListenerLimitsTest {
             for (int i = 0; i < 2_000; i++) {
                 peer.sendFrame(FakeServices.kafkaRequest("slice"));
             }
-            Eventually.holds(
+            eventually(
                     "dropped",
                     () ->
                             listener.metric("mlog_connections_closed_total{reason=\"not_reading\"}")
@@ -111,7 +112,7 @@ class ListenerLimitsTest {
 
             int answered = listener.services.taken.get();
             assertThat(answered).isLessThan(100);
-            Eventually.holds("all slices back", () -> slice.releases() == answered);
+            eventually("all slices back", () -> slice.releases() == answered);
         }
     }
 
@@ -123,7 +124,7 @@ class ListenerLimitsTest {
             for (int i = 0; i < 40; i++) {
                 peer.sendFrame(FakeServices.kafkaRequest("slice"));
             }
-            Eventually.holds("paused", () -> listener.services.taken.get() >= 4);
+            eventually("paused", () -> listener.services.taken.get() >= 4);
 
             for (int i = 0; i < 40; i++) {
                 assertThat(peer.readFrame()).hasSize(4 + (1 << 20));

@@ -1,5 +1,6 @@
 package io.mlog.broker.net;
 
+import static io.mlog.fixtures.Await.eventually;
 import static java.nio.charset.StandardCharsets.ISO_8859_1;
 import static org.assertj.core.api.Assertions.assertThat;
 
@@ -32,7 +33,7 @@ class ProtocolDetectionTest {
         bystander.sendFrame("{after}");
         assertThat(bystander.readTextFrame()).isEqualTo("{after}");
         bystander.close();
-        Eventually.holds("all connections gone", () -> listener.listener.connections() == 0);
+        eventually("all connections gone", () -> listener.listener.connections() == 0);
         assertThat(listener.metric("mlog_partial_frame_bytes")).isZero();
         listener.close();
     }

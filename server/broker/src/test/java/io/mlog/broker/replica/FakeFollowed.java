@@ -1,13 +1,13 @@
 package io.mlog.broker.replica;
 
-import io.mlog.partitions.FetchPosition;
-import io.mlog.partitions.FetchTarget;
-import io.mlog.partitions.ReplicaData;
 import io.mlog.model.ErrorCode;
 import io.mlog.model.OffsetAndEpoch;
 import io.mlog.model.TopicId;
 import io.mlog.model.TopicIdPartition;
 import io.mlog.model.TopicPartition;
+import io.mlog.partitions.FetchPosition;
+import io.mlog.partitions.FetchTarget;
+import io.mlog.partitions.ReplicaData;
 import io.mlog.services.LeaderAnswer;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;

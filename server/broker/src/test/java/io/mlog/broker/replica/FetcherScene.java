@@ -2,9 +2,9 @@ package io.mlog.broker.replica;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.mlog.partitions.FetchTarget;
 import io.mlog.fixtures.ManualTimer;
 import io.mlog.model.HostPort;
+import io.mlog.partitions.FetchTarget;
 import io.mlog.services.ReplicaIdentity;
 import java.util.ArrayList;
 import java.util.List;

@@ -1,9 +1,9 @@
 package io.mlog.broker.replica;
 
+import static io.mlog.fixtures.Await.eventually;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.mlog.broker.config.BrokerConfig;
-import io.mlog.broker.net.Eventually;
 import io.mlog.broker.net.Leaks;
 import io.mlog.broker.net.PeerConnections;
 import io.mlog.broker.net.PeerSecurity;
@@ -103,7 +103,7 @@ final class KafkaReplicaLinkTest {
         fetch(2); // the memory of a frame is given back when the next one begins
         peer.sendFrame(answer(peer.readFrame(), 6));
         answered();
-        Eventually.holds("no memory is held", () -> lines.heldBytes() == 0);
+        eventually("no memory is held", () -> lines.heldBytes() == 0);
     }
 
     @Test
@@ -179,11 +179,11 @@ final class KafkaReplicaLinkTest {
         peer.accept();
         peer.readFrame();
         peer.send((byte) 0, (byte) 0, (byte) 1, (byte) 0, (byte) 7);
-        Eventually.holds("it has begun", () -> lines.heldBytes() > 0);
+        eventually("it has begun", () -> lines.heldBytes() > 0);
         awaitLoop();
         pass(GRACE_MS);
         assertThat(lost().cause()).isEqualTo(FetchOutcome.Cause.SILENT);
-        Eventually.holds("no memory is held", () -> lines.heldBytes() == 0);
+        eventually("no memory is held", () -> lines.heldBytes() == 0);
     }
 
     @Test
@@ -197,7 +197,7 @@ final class KafkaReplicaLinkTest {
             pass(GRACE_MS - 10);
             int before = looks.get();
             peer.send(whole.get(sent++));
-            Eventually.holds("the link has looked", () -> looks.get() > before);
+            eventually("the link has looked", () -> looks.get() > before);
         }
         assertThat(outcomes).isEmpty();
         byte[] rest = new byte[whole.remaining() - sent];
@@ -255,11 +255,11 @@ final class KafkaReplicaLinkTest {
         peer.send(
                 (byte) (length >> 24), (byte) (length >> 16), (byte) (length >> 8), (byte) length);
         peer.send(new byte[1000]);
-        Eventually.holds("it has begun", () -> lines.heldBytes() > 0);
+        eventually("it has begun", () -> lines.heldBytes() > 0);
         assertThat(lines.heldBytes()).isLessThan(100_000);
         peer.closeConnection();
         assertThat(lost().cause()).isEqualTo(FetchOutcome.Cause.UNREACHABLE);
-        Eventually.holds("no memory is held", () -> lines.heldBytes() == 0);
+        eventually("no memory is held", () -> lines.heldBytes() == 0);
     }
 
     @Test

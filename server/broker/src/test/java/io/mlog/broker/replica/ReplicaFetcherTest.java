@@ -2,8 +2,8 @@ package io.mlog.broker.replica;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.mlog.partitions.FetchPosition;
 import io.mlog.model.ErrorCode;
+import io.mlog.partitions.FetchPosition;
 import io.mlog.services.LeaderAnswer;
 import io.mlog.services.ReplicaFetchCommand;
 import io.mlog.services.ReplicaFetchPartition;

@@ -2,12 +2,12 @@ package io.mlog.broker.replica;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.mlog.fixtures.ManualTimer;
 import io.mlog.core.access.AccessImage;
 import io.mlog.core.metadata.image.BrokerImage;
 import io.mlog.core.metadata.image.MetadataImage;
 import io.mlog.core.metadata.image.PartitionImage;
 import io.mlog.core.metadata.image.TopicImage;
+import io.mlog.fixtures.ManualTimer;
 import io.mlog.model.ErrorCode;
 import io.mlog.model.HostPort;
 import io.mlog.services.ReplicaFetchPartition;

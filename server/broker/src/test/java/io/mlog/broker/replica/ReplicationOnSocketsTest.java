@@ -1,18 +1,18 @@
 package io.mlog.broker.replica;
 
+import static io.mlog.fixtures.Await.eventually;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.mlog.metrics.Metrics;
-import io.mlog.broker.net.Eventually;
 import io.mlog.broker.net.Leaks;
-import io.mlog.partitions.Partition;
-import io.mlog.partitions.ReplicaMetrics;
 import io.mlog.core.metadata.image.PartitionImage;
 import io.mlog.core.replication.HighWatermark.Durability;
+import io.mlog.metrics.Metrics;
 import io.mlog.model.Acks;
 import io.mlog.model.ErrorCode;
 import io.mlog.model.TopicPartition;
+import io.mlog.partitions.Partition;
+import io.mlog.partitions.ReplicaMetrics;
 import io.mlog.services.FetchCommand;
 import io.mlog.services.Isolation;
 import io.mlog.services.PartitionFetched;
@@ -133,7 +133,7 @@ final class ReplicationOnSocketsTest {
         cluster.create("orders", 1, 1);
         cluster.produced(1, Acks.ALL, "orders", "one", "two", "three");
         Partition follower = cluster.broker(2).partition("orders", 0);
-        Eventually.holds("the high watermark is told", () -> follower.highWatermark() == 3);
+        eventually("the high watermark is told", () -> follower.highWatermark() == 3);
 
         PartitionFetched read = read(2, true);
         assertThat(read.error()).isEqualTo(ErrorCode.NONE);
@@ -170,14 +170,14 @@ final class ReplicationOnSocketsTest {
         cluster.elect("orders", 0, 2);
         cluster.fence("orders", 0, 1);
         Partition second = cluster.broker(2).partition("orders", 0);
-        Eventually.holds("broker 2 leads", () -> second.position().isEmpty());
+        eventually("broker 2 leads", () -> second.position().isEmpty());
         PartitionProduced next = cluster.produced(2, Acks.ALL, "orders", "of the new leader");
         assertThat(next.baseOffset()).isEqualTo(1);
         assertThat(logEnd(1)).as("it hears nothing").isEqualTo(6);
 
         cluster.comeBack(1);
-        Eventually.holds("broker 1 follows", () -> logEnd(1) == 2);
-        Eventually.holds("it is in sync", () -> isr("orders").contains(1));
+        eventually("broker 1 follows", () -> logEnd(1) == 2);
+        eventually("it is in sync", () -> isr("orders").contains(1));
         cluster.produced(2, Acks.ALL, "orders", "of all");
         assertThat(cluster.log(1, "orders", 0, 3)).isEqualTo(cluster.log(2, "orders", 0, 3));
         assertThat(cluster.log(3, "orders", 0, 3)).isEqualTo(cluster.log(2, "orders", 0, 3));
@@ -190,7 +190,7 @@ final class ReplicationOnSocketsTest {
         for (int round = 0; round < 20; round++) {
             int leader = 1 + round % 3;
             cluster.elect("orders", 0, leader);
-            Eventually.holds("broker " + leader + " leads", () -> accepts(leader));
+            eventually("broker " + leader + " leads", () -> accepts(leader));
             for (int i = 0; i < 5; i++) {
                 PartitionProduced told =
                         cluster.produced(leader, Acks.ALL, "orders", "record of " + round);
@@ -205,8 +205,8 @@ final class ReplicationOnSocketsTest {
         cluster.create("orders", 1, 1);
         cluster.produced(1, Acks.ALL, "orders", "one");
         cluster.broker(1).goSilent();
-        Eventually.holds("broker 2 has a hint", () -> cluster.broker(2).hints.contains(1));
-        Eventually.holds("broker 3 has a hint", () -> cluster.broker(3).hints.contains(1));
+        eventually("broker 2 has a hint", () -> cluster.broker(2).hints.contains(1));
+        eventually("broker 3 has a hint", () -> cluster.broker(3).hints.contains(1));
     }
 
     @Test

@@ -2,12 +2,7 @@ package io.mlog.broker.replica;
 
 import static java.util.Objects.requireNonNull;
 
-import io.mlog.fixtures.Unused;
 import io.mlog.broker.config.BrokerConfig;
-import io.mlog.partitions.flush.FlushMeter;
-import io.mlog.partitions.flush.GroupFlusher;
-import io.mlog.metrics.Metrics;
-import io.mlog.metrics.RequestMetrics;
 import io.mlog.broker.net.ConnectionLimits;
 import io.mlog.broker.net.ListenAddress;
 import io.mlog.broker.net.Listener;
@@ -16,14 +11,6 @@ import io.mlog.broker.net.PeerConnections;
 import io.mlog.broker.net.PeerSecurity;
 import io.mlog.broker.net.RequestServices;
 import io.mlog.broker.net.Sockets;
-import io.mlog.partitions.HostedPartitions;
-import io.mlog.partitions.IsrProposals;
-import io.mlog.partitions.LocalRecords;
-import io.mlog.partitions.Partition;
-import io.mlog.partitions.PartitionContext;
-import io.mlog.partitions.ReplayedProducers;
-import io.mlog.partitions.ReplicaSessions;
-import io.mlog.partitions.TestSettings;
 import io.mlog.broker.security.Security;
 import io.mlog.core.metadata.image.BrokerImage;
 import io.mlog.core.metadata.image.MetadataImage;
@@ -34,13 +21,34 @@ import io.mlog.core.replication.HighWatermark.Durability;
 import io.mlog.core.replication.IsrLimits;
 import io.mlog.core.replication.IsrMember;
 import io.mlog.core.replication.PartitionView;
+import io.mlog.fixtures.FakeBroker;
+import io.mlog.fixtures.FakeTopics;
+import io.mlog.fixtures.TestSettings;
+import io.mlog.fixtures.Unused;
 import io.mlog.kafka.KafkaApi;
 import io.mlog.kafka.api.KafkaLimits;
+import io.mlog.metrics.Metrics;
+import io.mlog.metrics.RequestMetrics;
 import io.mlog.model.HostPort;
 import io.mlog.model.TopicPartition;
+import io.mlog.partitions.HostedPartitions;
+import io.mlog.partitions.IsrProposals;
+import io.mlog.partitions.LocalRecords;
+import io.mlog.partitions.Partition;
+import io.mlog.partitions.PartitionContext;
+import io.mlog.partitions.PartitionSettings;
+import io.mlog.partitions.ReplayedProducers;
+import io.mlog.partitions.ReplicaSessions;
+import io.mlog.partitions.flush.FlushMeter;
+import io.mlog.partitions.flush.GroupFlusher;
+import io.mlog.services.ConfigService;
+import io.mlog.services.GroupService;
 import io.mlog.services.MemoryBudget;
+import io.mlog.services.PlacementService;
+import io.mlog.services.RemoteOffsets;
 import io.mlog.services.ReplicaIdentity;
 import io.mlog.services.SecurityService;
+import io.mlog.services.Services;
 import io.mlog.services.TransactionService;
 import io.mlog.storage.DataDirectory;
 import io.mlog.storage.file.RealFileStore;
@@ -197,22 +205,29 @@ final class TestBroker implements AutoCloseable {
                                 new Security(BrokerConfig.ofFlags()),
                                 Optional.empty(),
                                 MemoryBudget.ofWholeHeap()));
-        ImageOnly services = new ImageOnly(id, () -> image);
+        FakeTopics topics =
+                new FakeTopics() {
+                    @Override
+                    public MetadataImage metadata() {
+                        return image;
+                    }
+                };
+        Services services =
+                new Services(
+                        records,
+                        sessions,
+                        topics,
+                        Unused.service(PlacementService.class),
+                        Unused.service(GroupService.class),
+                        Unused.service(RemoteOffsets.class),
+                        Unused.service(TransactionService.class),
+                        new FakeBroker(id, "node-" + id),
+                        Unused.service(ConfigService.class),
+                        Unused.service(SecurityService.class));
         bound.serve(
                 new RequestServices(
                         (request, exchange) -> exchange.replyNothing(),
-                        new KafkaApi(
-                                        records,
-                                        sessions,
-                                        services,
-                                        services,
-                                        services,
-                                        Unused.service(TransactionService.class),
-                                        services,
-                                        services,
-                                        Unused.service(SecurityService.class),
-                                        KafkaLimits.DEFAULTS,
-                                        MemoryBudget.ofWholeHeap())
+                        new KafkaApi(services, KafkaLimits.DEFAULTS, MemoryBudget.ofWholeHeap())
                                 ::handle));
         return bound;
     }
@@ -285,7 +300,7 @@ final class TestBroker implements AutoCloseable {
                             topic.id(),
                             log,
                             producers,
-                            TestSettings.of(durability),
+                            new PartitionSettings(TestSettings.of(durability)),
                             0,
                             context);
             hosted.add(fresh);

@@ -1,11 +1,9 @@
 package io.mlog.broker.replica;
 
+import static io.mlog.fixtures.Await.eventually;
 import static java.util.Objects.requireNonNull;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.mlog.broker.net.Eventually;
-import io.mlog.fixtures.ManualTimer;
-import io.mlog.partitions.Partition;
 import io.mlog.core.access.AccessImage;
 import io.mlog.core.metadata.image.BrokerImage;
 import io.mlog.core.metadata.image.MetadataImage;
@@ -15,9 +13,11 @@ import io.mlog.core.replication.FollowerStatus;
 import io.mlog.core.replication.HighWatermark.Durability;
 import io.mlog.core.replication.IsrMember;
 import io.mlog.core.replication.IsrProposal;
+import io.mlog.fixtures.ManualTimer;
 import io.mlog.model.Acks;
 import io.mlog.model.TopicId;
 import io.mlog.model.TopicPartition;
+import io.mlog.partitions.Partition;
 import io.mlog.records.BatchHeader;
 import io.mlog.records.Codec;
 import io.mlog.records.RecordBatchBuilder;
@@ -140,7 +140,7 @@ final class TestCluster implements AutoCloseable {
     void passUntilOut(String topic, int broker) throws InterruptedException {
         while (image(topic, 0).isr().contains(broker)) {
             clock.pass(TestBroker.LAG_MS / 2);
-            Eventually.holds(
+            eventually(
                     "the others are heard of",
                     () ->
                             followers(topic)

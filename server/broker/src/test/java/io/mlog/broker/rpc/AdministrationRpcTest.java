@@ -86,7 +86,7 @@ class AdministrationRpcTest {
 
     @Test
     void recordsAreDeletedUpToAnOffsetThatThereIs() throws Exception {
-        long end = rpc.broker.log("orders", 1).endOffset();
+        long end = rpc.broker.records.log("orders", 1).endOffset();
 
         assertThat(rpc.call(new DeleteRecords.Request("orders", 1, end)))
                 .isEqualTo(new DeleteRecords.Response(end));
@@ -104,7 +104,8 @@ class AdministrationRpcTest {
 
         assertThat(described.configs())
                 .containsExactly(
-                        new DescribeTopic.Config("retention.ms", Optional.of("1000"), "topic"));
+                        new DescribeTopic.Config("retention.ms", Optional.of("1000"), "topic"),
+                        new DescribeTopic.Config("segment.bytes", Optional.of("1000"), "default"));
         DescribeTopic.Partition partition = described.partitions().getFirst();
         assertThat(partition.leaderNodeId()).contains("node-1");
         assertThat(partition.leaderAddr()).contains(reachedBy());
@@ -186,7 +187,7 @@ class AdministrationRpcTest {
         DescribeCluster.Response cluster =
                 (DescribeCluster.Response) rpc.call(new DescribeCluster.Request());
 
-        assertThat(cluster.clusterId()).isEqualTo("c1");
+        assertThat(cluster.clusterId()).isEqualTo("fake-cluster");
         assertThat(cluster.nodes())
                 .containsExactly(
                         new DescribeCluster.Node(
@@ -244,7 +245,7 @@ class AdministrationRpcTest {
     @Test
     void producersGetAnIdentity() throws Exception {
         assertThat(rpc.call(new InitProducer.Request()))
-                .isEqualTo(new InitProducer.Response(1000, (short) 0));
+                .isEqualTo(new InitProducer.Response(4000, (short) 0));
     }
 
     @Test
@@ -273,9 +274,9 @@ class AdministrationRpcTest {
                 ErrorResponse.notCoordinator(
                         "broker 2 coordinates that group", new HostPort("10.0.0.2", 9094));
 
-        assertThat(rpc.call(new CommitOffset.Request("orders", 0, FakeGroups.ELSEWHERE, 12)))
+        assertThat(rpc.call(new CommitOffset.Request("orders", 0, TwoBrokers.GROUP_ELSEWHERE, 12)))
                 .isEqualTo(elsewhere);
-        assertThat(rpc.call(new FetchOffset.Request("orders", 0, FakeGroups.ELSEWHERE)))
+        assertThat(rpc.call(new FetchOffset.Request("orders", 0, TwoBrokers.GROUP_ELSEWHERE)))
                 .isEqualTo(elsewhere);
     }
 

@@ -2,11 +2,14 @@ package io.mlog.broker.rpc;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.mlog.core.metadata.image.ConfigOwner;
 import io.mlog.model.ErrorCode;
 import io.mlog.protocol.AlterConfigs;
 import io.mlog.protocol.DescribeConfigs;
 import io.mlog.protocol.ErrorResponse;
 import io.mlog.protocol.RpcResponse;
+import io.mlog.services.ConfigEntry;
+import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import org.junit.jupiter.api.AfterEach;
@@ -19,6 +22,19 @@ class ConfigRpcTest {
     @BeforeEach
     void start() throws Exception {
         rpc = RpcFixture.serving();
+        rpc.broker.configs.described.put(
+                ConfigOwner.Kind.GROUP,
+                List.of(entry("consumer.session.timeout.ms", ConfigEntry.Source.GROUP, false)));
+        rpc.broker.configs.described.put(
+                ConfigOwner.Kind.BROKER,
+                List.of(
+                        entry("retention-ms", ConfigEntry.Source.ALL_BROKERS, false),
+                        entry("log.retention.ms", ConfigEntry.Source.ALL_BROKERS, false),
+                        entry("rpc-port", ConfigEntry.Source.BROKER, true)));
+    }
+
+    private static ConfigEntry entry(String name, ConfigEntry.Source source, boolean readOnly) {
+        return new ConfigEntry(name, "5", source, readOnly, ConfigEntry.Type.LONG, "meaning");
     }
 
     @AfterEach
@@ -61,9 +77,9 @@ class ConfigRpcTest {
 
         assertThat(rpc.broker.configs.changes)
                 .containsExactly(
-                        "BROKER '' retention-ms=7",
-                        "BROKER '2' retention-ms=null",
-                        "GROUP 'billing' consumer.session.timeout.ms=9");
+                        "BROKER '' SET retention-ms=7",
+                        "BROKER '2' DELETE retention-ms=null",
+                        "GROUP 'billing' SET consumer.session.timeout.ms=9");
     }
 
     @Test

@@ -1,9 +1,10 @@
 package io.mlog.broker.rpc;
 
-import io.mlog.inspection.BatchIterator;
+import static io.mlog.fixtures.Await.eventually;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.mlog.broker.net.Eventually;
+import io.mlog.fixtures.FakeGroups;
+import io.mlog.inspection.BatchIterator;
 import io.mlog.model.Acks;
 import io.mlog.model.ErrorCode;
 import io.mlog.model.HostPort;
@@ -142,7 +143,7 @@ class FetchRpcTest {
     @Test
     void damagedBytesAreAnErrorAndWhatIsBeforeThemIsRead() throws Exception {
         fill(20, 10, "none");
-        rpc.broker.log("t", 0).damage(1);
+        rpc.broker.records.log("t", 0).damage(1);
 
         assertThat(fetch(0, 100, 1 << 20).entries()).hasSize(10);
 
@@ -156,7 +157,7 @@ class FetchRpcTest {
     @Test
     void gapsThatCompactionLeftArePassed() throws Exception {
         fill(30, 10, "none");
-        rpc.broker.log("t", 0).remove(1);
+        rpc.broker.records.log("t", 0).remove(1);
 
         assertThat(fetch(10, 1, 1 << 20).entries().getFirst().offset()).isEqualTo(20);
         assertThat(fetch(5, 100, 1 << 20).entries()).hasSize(15);
@@ -176,14 +177,15 @@ class FetchRpcTest {
         fill(1, 1, "none");
 
         rpc.broker
+                .records
                 .waitingFetches
                 .getFirst()
                 .accept(
                         List.of(
-                                rpc.broker.found(
+                                rpc.broker.records.found(
                                         FetchCommand.PartitionFetch.ofConsumer(
                                                 new TopicPartition("t", 0), 0, 1, -1),
-                                        rpc.broker.log("t", 0))));
+                                        rpc.broker.records.log("t", 0))));
 
         var response = rpc.receive();
         assertThat(response.id()).hasValue(waiting);
@@ -194,11 +196,11 @@ class FetchRpcTest {
     @Test
     void aWaitIsGivenUpWhenTheClientGoes() throws Exception {
         rpc.send(one(OptionalLong.of(0), Optional.empty(), 60_000));
-        Eventually.holds("waits", () -> rpc.broker.waitingFetches.size() == 1);
+        eventually("waits", () -> rpc.broker.records.waitingFetches.size() == 1);
 
         rpc.peer.end();
 
-        Eventually.holds("given up", () -> rpc.broker.cancelled.get() == 1);
+        eventually("given up", () -> rpc.broker.records.cancelled.get() == 1);
     }
 
     @Test
@@ -220,14 +222,18 @@ class FetchRpcTest {
 
         Fetch.Response found =
                 (Fetch.Response)
-                        rpc.call(one(OptionalLong.empty(), Optional.of(FakeGroups.ELSEWHERE), 0));
+                        rpc.call(
+                                one(
+                                        OptionalLong.empty(),
+                                        Optional.of(TwoBrokers.GROUP_ELSEWHERE),
+                                        0));
 
         assertThat(found.entry().orElseThrow().offset()).isEqualTo(FakeGroups.COMMITTED_ELSEWHERE);
     }
 
     @Test
     void refusalsArePassedOn() throws Exception {
-        assertThat(rpc.call(new FetchBatch.Request(FakeBroker.ELSEWHERE, 0, 0, 1, 1, 0, false)))
+        assertThat(rpc.call(new FetchBatch.Request(ManualRecords.ELSEWHERE, 0, 0, 1, 1, 0, false)))
                 .isEqualTo(
                         ErrorResponse.notLeader("node-2 leads it", new HostPort("10.0.0.2", 9094)));
         assertThat(rpc.call(new FetchBatch.Request("t", 0, 99, 1, 1, 0, false)))
@@ -267,7 +273,7 @@ class FetchRpcTest {
         int markers = 250_000;
         ByteBuffer marker = new MarkerBatch(7, (short) 0, true, 0).encode(1);
         for (int i = 0; i < markers; i++) {
-            rpc.broker.log("t", 0).append(marker);
+            rpc.broker.records.log("t", 0).append(marker);
         }
         fill(1, 1, "none");
 
@@ -282,7 +288,7 @@ class FetchRpcTest {
 
     @Test
     void aMarkerAtTheEndMovesTheReaderOnWithoutAWait() throws Exception {
-        rpc.broker.log("t", 0).append(new MarkerBatch(7, (short) 0, true, 0).encode(1));
+        rpc.broker.records.log("t", 0).append(new MarkerBatch(7, (short) 0, true, 0).encode(1));
 
         FetchBatch.Response found =
                 (FetchBatch.Response)
@@ -295,7 +301,7 @@ class FetchRpcTest {
     @Test
     void recordsThatDamageMakesLookLikeAMarkerAreNotPassedInSilence() throws Exception {
         fill(2, 1, "none");
-        rpc.broker.log("t", 0).batch(0)[BatchHeader.CRC_START + 1] ^= 0x20;
+        rpc.broker.records.log("t", 0).batch(0)[BatchHeader.CRC_START + 1] ^= 0x20;
 
         ErrorResponse refusal =
                 (ErrorResponse) rpc.call(one(OptionalLong.of(0), Optional.empty(), 0));

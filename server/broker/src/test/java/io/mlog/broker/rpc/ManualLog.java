@@ -1,14 +1,12 @@
 package io.mlog.broker.rpc;
 
+import io.mlog.fixtures.MemorySlice;
 import io.mlog.records.BatchHeader;
 import io.mlog.records.RecordsSlice;
-import java.io.IOException;
 import java.nio.ByteBuffer;
-import java.nio.channels.FileChannel;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.atomic.AtomicInteger;
-import org.jspecify.annotations.Nullable;
 
 /** One partition's batches in memory, with offsets assigned as a leader does. */
 final class ManualLog {
@@ -66,36 +64,6 @@ final class ManualLog {
         ByteBuffer joined = ByteBuffer.allocate(size);
         found.forEach(joined::put);
         slicesOut.incrementAndGet();
-        return new Slice(joined.array(), slicesOut);
-    }
-
-    private record Slice(byte[] bytes, AtomicInteger out) implements RecordsSlice {
-        @Override
-        public int sizeBytes() {
-            return bytes.length;
-        }
-
-        @Override
-        public @Nullable FileChannel fileChannel() {
-            return null;
-        }
-
-        @Override
-        public long filePosition() {
-            return 0;
-        }
-
-        @Override
-        public void read(int from, ByteBuffer target) throws IOException {
-            target.put(bytes, from, Math.min(target.remaining(), bytes.length - from));
-        }
-
-        @Override
-        public void load() {}
-
-        @Override
-        public void release() {
-            out.decrementAndGet();
-        }
+        return new MemorySlice(joined.array(), slicesOut::decrementAndGet, false);
     }
 }

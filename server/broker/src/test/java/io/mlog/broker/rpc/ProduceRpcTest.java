@@ -1,9 +1,8 @@
 package io.mlog.broker.rpc;
 
-import io.mlog.rpc.PartitionChoice;
+import static io.mlog.fixtures.Await.eventually;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.mlog.broker.net.Eventually;
 import io.mlog.model.Acks;
 import io.mlog.model.ErrorCode;
 import io.mlog.model.HostPort;
@@ -22,6 +21,7 @@ import io.mlog.records.BatchHeader;
 import io.mlog.records.Codec;
 import io.mlog.records.LogRecord;
 import io.mlog.records.RecordReader;
+import io.mlog.rpc.PartitionChoice;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 import java.util.HashSet;
@@ -92,7 +92,7 @@ class ProduceRpcTest {
                                 Acks.LEADER));
 
         assertThat(response).isEqualTo(new Produce.Response(0, 0, RpcFixture.NOW_MS));
-        ByteBuffer stored = ByteBuffer.wrap(rpc.broker.log("orders", 0).batch(0));
+        ByteBuffer stored = ByteBuffer.wrap(rpc.broker.records.log("orders", 0).batch(0));
         assertThat(BatchHeader.producerId(stored, 0)).isEqualTo(BatchHeader.NO_PRODUCER_ID);
         LogRecord record = RecordReader.open(stored, 0, 1_000).next();
         assertThat(record.timestampMs()).isEqualTo(RpcFixture.NOW_MS);
@@ -108,7 +108,7 @@ class ProduceRpcTest {
         NewRecord timeless = new NewRecord(null, Bytes.EMPTY, List.of(), OptionalLong.of(-1));
         rpc.call(batch("orders", List.of(timeless, NewRecord.of("new"), old), Optional.empty()));
 
-        ByteBuffer stored = ByteBuffer.wrap(rpc.broker.log("orders", 0).batch(1));
+        ByteBuffer stored = ByteBuffer.wrap(rpc.broker.records.log("orders", 0).batch(1));
         RecordReader reader = RecordReader.open(stored, 0, 1_000);
         assertThat(reader.next().timestampMs()).isEqualTo(-1);
         assertThat(reader.next().timestampMs()).isEqualTo(RpcFixture.NOW_MS);
@@ -131,7 +131,7 @@ class ProduceRpcTest {
                                 Optional.of(codec.name().toLowerCase(Locale.ROOT))));
 
         assertThat(response).isEqualTo(new ProduceBatch.Response(0, 0, 499));
-        ByteBuffer stored = ByteBuffer.wrap(rpc.broker.log("lines", 0).batch(0));
+        ByteBuffer stored = ByteBuffer.wrap(rpc.broker.records.log("lines", 0).batch(0));
         assertThat(BatchHeader.codecId(stored, 0)).isEqualTo(codec.id());
         RecordReader reader = RecordReader.open(stored, 0, 1 << 20);
         for (int i = 0; i < 500; i++) {
@@ -161,7 +161,7 @@ class ProduceRpcTest {
                         1_000,
                         Optional.of(new ProducerStamp(77, (short) 2, 5))));
 
-        ByteBuffer stored = ByteBuffer.wrap(rpc.broker.log("lines", 0).batch(0));
+        ByteBuffer stored = ByteBuffer.wrap(rpc.broker.records.log("lines", 0).batch(0));
         assertThat(BatchHeader.producerId(stored, 0)).isEqualTo(77);
         assertThat(BatchHeader.producerEpoch(stored, 0)).isEqualTo((short) 2);
         assertThat(BatchHeader.baseSequence(stored, 0)).isEqualTo(5);
@@ -217,21 +217,21 @@ class ProduceRpcTest {
     @Test
     void acksZeroIsAnsweredByNothingWhateverComesOfIt() throws Exception {
         rpc.send(produce("quiet", NewRecord.of("x"), Acks.NONE));
-        rpc.send(produce(FakeBroker.ELSEWHERE, NewRecord.of("x"), Acks.NONE));
+        rpc.send(produce(ManualRecords.ELSEWHERE, NewRecord.of("x"), Acks.NONE));
         rpc.send(produce("not/a/topic", NewRecord.of("x"), Acks.NONE));
 
         assertThat(rpc.call(new ListTopics.Request())).isInstanceOf(ListTopics.Response.class);
-        Eventually.holds("appended", () -> rpc.broker.log("quiet", 0).endOffset() == 1);
+        eventually("appended", () -> rpc.broker.records.log("quiet", 0).endOffset() == 1);
     }
 
     @Test
     void acksAllIsAnsweredWhenTheRecordsAreSafeAndHoldsNothingUp() throws Exception {
         createTopic("safe", 1);
-        rpc.broker.parkAll = true;
+        rpc.broker.records.parkAll = true;
         long first = rpc.send(produce("safe", NewRecord.of("x"), Acks.ALL));
         assertThat(rpc.call(new ListTopics.Request())).isInstanceOf(ListTopics.Response.class);
 
-        rpc.broker.waitingProduces.forEach(Runnable::run);
+        rpc.broker.records.waitingProduces.forEach(Runnable::run);
 
         assertThat(rpc.receive().id()).hasValue(first);
     }
@@ -239,12 +239,12 @@ class ProduceRpcTest {
     @Test
     void requestsForATopicThatIsBeingCreatedKeepTheirOrder() throws Exception {
         for (int i = 0; i < 5; i++) {
-            rpc.send(produce(FakeBroker.SLOW, NewRecord.of("before " + i), Acks.LEADER));
+            rpc.send(produce(TwoBrokers.SLOW, NewRecord.of("before " + i), Acks.LEADER));
         }
         assertThat(rpc.call(new ListTopics.Request())).isInstanceOf(ListTopics.Response.class);
         Thread creating = Thread.ofVirtual().start(rpc.broker::createSlowTopics);
         for (int i = 0; i < 5; i++) {
-            rpc.send(produce(FakeBroker.SLOW, NewRecord.of("after " + i), Acks.LEADER));
+            rpc.send(produce(TwoBrokers.SLOW, NewRecord.of("after " + i), Acks.LEADER));
         }
         creating.join();
 
@@ -252,7 +252,8 @@ class ProduceRpcTest {
             assertThat(rpc.receive().response()).isInstanceOf(Produce.Response.class);
         }
         for (int i = 0; i < 10; i++) {
-            ByteBuffer stored = ByteBuffer.wrap(rpc.broker.log(FakeBroker.SLOW, 0).batch(i));
+            ByteBuffer stored =
+                    ByteBuffer.wrap(rpc.broker.records.log(TwoBrokers.SLOW, 0).batch(i));
             assertThat(text(RecordReader.open(stored, 0, 1_000).next()))
                     .isEqualTo((i < 5 ? "before " : "after ") + i % 5);
         }
@@ -269,7 +270,7 @@ class ProduceRpcTest {
 
     @Test
     void whoDoesNotLeadSaysWhoDoes() throws Exception {
-        assertThat(rpc.call(produce(FakeBroker.ELSEWHERE, NewRecord.of("x"), Acks.LEADER)))
+        assertThat(rpc.call(produce(ManualRecords.ELSEWHERE, NewRecord.of("x"), Acks.LEADER)))
                 .isEqualTo(
                         ErrorResponse.notLeader("node-2 leads it", new HostPort("10.0.0.2", 9094)));
     }
@@ -277,7 +278,7 @@ class ProduceRpcTest {
     @Test
     void aRefusalCarriesCodeSentenceAndWhetherToRetry() throws Exception {
         createTopic("full", 1);
-        rpc.broker.produceError = ErrorCode.DISK_FULL;
+        rpc.broker.records.produceError = ErrorCode.DISK_FULL;
 
         assertThat(
                         rpc.callText(

@@ -1,14 +1,9 @@
 package io.mlog.broker.rpc;
 
-import io.mlog.rpc.RpcLimits;
-import io.mlog.rpc.NotReadyRpc;
-import io.mlog.rpc.JsonRpc;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.mlog.broker.config.BrokerConfig;
-import io.mlog.metrics.Metrics;
-import io.mlog.metrics.RequestMetrics;
 import io.mlog.broker.net.ConnectionLimits;
 import io.mlog.broker.net.ListenAddress;
 import io.mlog.broker.net.Listener;
@@ -18,11 +13,16 @@ import io.mlog.broker.net.RequestServices;
 import io.mlog.broker.net.Sockets;
 import io.mlog.broker.security.Security;
 import io.mlog.kafka.api.KafkaReply;
+import io.mlog.metrics.Metrics;
+import io.mlog.metrics.RequestMetrics;
 import io.mlog.model.HostPort;
 import io.mlog.protocol.RequestCodec;
 import io.mlog.protocol.ResponseCodec;
 import io.mlog.protocol.RpcRequest;
 import io.mlog.protocol.RpcResponse;
+import io.mlog.rpc.JsonRpc;
+import io.mlog.rpc.NotReadyRpc;
+import io.mlog.rpc.RpcLimits;
 import io.mlog.services.MemoryBudget;
 import io.mlog.services.WaitingFetch;
 import java.io.ByteArrayOutputStream;
@@ -34,11 +34,11 @@ import java.util.OptionalLong;
 import java.util.concurrent.Executor;
 import java.util.concurrent.LinkedBlockingQueue;
 
-/** The JSON RPC on a free port over a {@link FakeBroker}, and one client of it. */
+/** The JSON RPC on a free port over a {@link TwoBrokers}, and one client of it. */
 final class RpcFixture implements AutoCloseable {
     static final long NOW_MS = 1_764_000_000_000L;
 
-    final FakeBroker broker = new FakeBroker();
+    final TwoBrokers broker = new TwoBrokers();
     final RequestMetrics requests = new RequestMetrics();
 
     /** Work that was handed over by the event loop and is done when the test says so. */
@@ -131,6 +131,6 @@ final class RpcFixture implements AutoCloseable {
     public void close() throws IOException {
         peer.close();
         listener.close();
-        assertThat(broker.slicesOut).as("slices not given back").hasValue(0);
+        assertThat(broker.records.slicesOut).as("slices not given back").hasValue(0);
     }
 }

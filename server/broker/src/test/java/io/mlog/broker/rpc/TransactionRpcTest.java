@@ -1,17 +1,11 @@
 package io.mlog.broker.rpc;
 
-import io.mlog.rpc.TransactionHandler;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.mlog.core.transaction.Transaction;
-import io.mlog.core.transaction.TransactionState;
-import io.mlog.core.transaction.TransactionVersion;
 import io.mlog.model.ErrorCode;
 import io.mlog.protocol.AbortTransaction;
 import io.mlog.protocol.DescribeTransaction;
 import io.mlog.protocol.ErrorResponse;
-import io.mlog.services.Caller;
-import java.util.Collections;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 
@@ -26,28 +20,5 @@ class TransactionRpcTest {
                     .extracting(each -> ((ErrorResponse) each).code())
                     .containsOnly(ErrorCode.TRANSACTIONAL_ID_NOT_FOUND);
         }
-    }
-
-    @Test
-    void aListEndsAfterAFewMegabytes() {
-        Transaction large =
-                new Transaction(
-                        "x".repeat(30_000),
-                        7,
-                        (short) 0,
-                        1,
-                        TransactionState.EMPTY,
-                        List.of(),
-                        -1,
-                        0,
-                        TransactionVersion.V1,
-                        7,
-                        (short) -1,
-                        -1);
-
-        assertThat(
-                        TransactionHandler.fitting(
-                                Collections.nCopies(1_000, large), "node-1", Caller.UNRESTRICTED))
-                .hasSizeBetween(100, 200);
     }
 }

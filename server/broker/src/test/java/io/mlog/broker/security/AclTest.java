@@ -40,7 +40,7 @@ final class AclTest {
             broker.addAcls("ann", List.of("DENY WRITE TOPIC *"));
             assertThatThrownBy(() -> producer.send(record("orders")).get())
                     .hasCauseInstanceOf(TopicAuthorizationException.class);
-            assertThat(broker.audit.lines)
+            assertThat(broker.audit.lines())
                     .contains(line("refused", "ann", "WRITE", "topic orders"));
         }
     }
@@ -162,7 +162,7 @@ final class AclTest {
         try (var broker = withAnn("trial");
                 var producer = broker.producer("ann", Map.of())) {
             producer.send(record("fresh")).get();
-            assertThat(broker.audit.lines)
+            assertThat(broker.audit.lines())
                     .contains(
                             line("would-refuse", "ann", "CREATE", "topic fresh"),
                             line("would-refuse", "ann", "WRITE", "topic fresh"));
@@ -183,7 +183,7 @@ final class AclTest {
                     .all()
                     .get();
             admin.deleteTopics(List.of("fresh")).all().get();
-            assertThat(broker.audit.lines)
+            assertThat(broker.audit.lines())
                     .filteredOn(line -> line.contains("User:admin"))
                     .containsExactlyInAnyOrder(
                             line("changed", "admin", "set SCRAM-SHA-512", "user ann"),

@@ -79,7 +79,7 @@ final class BearerTest {
                                                 + signed(claims, key)
                                                 + "\";"))) {
             producer.send(new ProducerRecord<>("orders", new byte[1])).get();
-            assertThat(broker.audit.lines)
+            assertThat(broker.audit.lines())
                     .anyMatch(line -> line.contains("User:ann") && line.contains("topic orders"));
         } finally {
             issuer.stop(0);

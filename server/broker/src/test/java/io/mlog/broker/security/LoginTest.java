@@ -72,7 +72,7 @@ final class LoginTest {
                         .hasMessage("invalid user name or password");
             }
         }
-        assertThat(broker.audit.lines)
+        assertThat(broker.audit.lines())
                 .anyMatch(line ->
                         line.contains(
                                 "\"who\":\"User:nobody\",\"from\":\"127.0.0.1\",\"what\":\"login\""))

@@ -1,6 +1,5 @@
 package io.mlog.broker.security;
 
-import io.mlog.fixtures.LogLines;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.mlog.broker.BrokerServer;
@@ -8,6 +7,7 @@ import io.mlog.broker.config.BrokerConfig;
 import io.mlog.broker.life.LibrariesInMemory;
 import io.mlog.broker.net.Sockets;
 import io.mlog.core.metadata.image.TopicImage;
+import io.mlog.fixtures.LogLines;
 import io.mlog.storage.file.RealFileStore;
 import java.io.IOException;
 import java.net.InetAddress;
@@ -46,7 +46,7 @@ import org.jspecify.annotations.Nullable;
 final class SecuredBroker implements AutoCloseable {
     static final String CLUSTER_KEY = "a-key-of-22-characters-or-more";
 
-    final LogLines audit = new LogLines(AuditLog.class);
+    final LogLines audit = LogLines.of(AuditLog.class);
     final BrokerServer server;
     private final CompletableFuture<Throwable> bug = new CompletableFuture<>();
     private @Nullable Admin admin;

@@ -1,6 +1,5 @@
 package io.mlog.broker.security;
 
-import io.mlog.fixtures.LogLines;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
@@ -8,6 +7,7 @@ import io.mlog.broker.config.BrokerConfig;
 import io.mlog.broker.config.ConfigRefusedException;
 import io.mlog.broker.config.SettingFile;
 import io.mlog.broker.net.Certificates;
+import io.mlog.fixtures.LogLines;
 import io.netty.handler.ssl.OpenSslContext;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
@@ -97,12 +97,12 @@ final class SecurityConfigTest {
     void whileOnlyOneFileIsReplacedTheOldPairStays() throws Exception {
         Certificates certificates = certificates(own.certificatePem(), own.keyPem());
         var before = certificates.client();
-        try (var log = new LogLines(Certificates.class)) {
+        try (var log = LogLines.of(Certificates.class)) {
             Files.writeString(folder.resolve("key.pem"), SelfSigned.named("client").keyPem());
             certificates.refresh();
             certificates.refresh();
             assertThat(certificates.client()).isSameAs(before);
-            assertThat(log.lines).singleElement().asString().contains("remain in use");
+            assertThat(log.lines()).singleElement().asString().contains("remain in use");
         }
     }
 
@@ -110,13 +110,13 @@ final class SecurityConfigTest {
     void expiryIsWarnedOfDailyFromTwoWeeksBefore() throws Exception {
         Instant end = own.certificate().getNotAfter().toInstant();
         Certificates certificates = certificates(own.certificatePem(), own.keyPem());
-        try (var log = new LogLines(Certificates.class)) {
+        try (var log = LogLines.of(Certificates.class)) {
             for (now = end.minus(Duration.ofDays(20));
                     now.isBefore(end);
                     now = now.plus(Duration.ofHours(6))) {
                 certificates.refresh();
             }
-            assertThat(log.lines)
+            assertThat(log.lines())
                     .hasSize(14)
                     .allMatch(line -> line.startsWith("tls-certificate expires at " + end));
         }

@@ -2,23 +2,23 @@ package io.mlog.broker.security;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.mlog.fixtures.Unused;
 import io.mlog.broker.config.BrokerConfig;
-import io.mlog.metrics.Metrics;
-import io.mlog.metrics.RequestMetrics;
 import io.mlog.broker.net.Certificates;
 import io.mlog.broker.net.ConnectionLimits;
 import io.mlog.broker.net.HttpProtocol;
-import io.mlog.rpc.JsonService;
 import io.mlog.broker.net.ListenAddress;
 import io.mlog.broker.net.Listener;
 import io.mlog.broker.net.ListenerServices;
 import io.mlog.broker.net.RequestServices;
 import io.mlog.broker.net.Sockets;
+import io.mlog.fixtures.Unused;
 import io.mlog.kafka.api.KafkaReply;
 import io.mlog.kafka.api.ReplyPart;
+import io.mlog.metrics.Metrics;
+import io.mlog.metrics.RequestMetrics;
 import io.mlog.model.HostPort;
 import io.mlog.records.RecordsSlice;
+import io.mlog.rpc.JsonService;
 import io.mlog.services.MemoryBudget;
 import io.mlog.services.WaitingFetch;
 import java.net.Socket;

@@ -1,11 +1,11 @@
 package io.mlog.broker.security;
 
-import io.mlog.fixtures.LogLines;
+import static io.mlog.fixtures.Await.eventually;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.mlog.broker.net.Certificates;
-import io.mlog.broker.net.Eventually;
+import io.mlog.fixtures.LogLines;
 import io.mlog.protocol.InitProducer;
 import io.mlog.protocol.ListTopics;
 import io.mlog.protocol.RpcResponse;
@@ -111,8 +111,9 @@ final class TlsTest {
                 assertThatThrownBy(() -> wrong.ask(LIST)).isInstanceOf(IOException.class);
             }
             assertThat(right.ask(LIST)).isInstanceOf(ListTopics.Response.class);
-            Eventually.holds(
-                    "an audit line", () -> broker.audit.lines.toString().contains("TLS handshake"));
+            eventually(
+                    "an audit line",
+                    () -> broker.audit.lines().toString().contains("TLS handshake"));
         }
     }
 
@@ -140,13 +141,13 @@ final class TlsTest {
         SelfSigned next = SelfSigned.named("client");
         try (var broker = new SecuredBroker(folder);
                 Wire old = broker.tls();
-                var log = new LogLines(Certificates.class)) {
+                var log = LogLines.of(Certificates.class)) {
             RpcResponse before = old.ask(LIST);
             Files.writeString(folder.resolve("broker.pem"), next.certificatePem());
             Files.writeString(folder.resolve("broker.key"), next.keyPem());
-            Eventually.holds(
+            eventually(
                     "the new one is read",
-                    () -> log.lines.toString().contains("use the certificate of CN=client"));
+                    () -> log.lines().toString().contains("use the certificate of CN=client"));
             try (Wire fresh = broker.tls(next.trustedBy())) {
                 assertThat(fresh.ask(LIST)).isEqualTo(before).isEqualTo(old.ask(LIST));
             }

@@ -2,7 +2,6 @@ package io.mlog.broker.topics;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.mlog.fixtures.ManualTimer;
 import io.mlog.core.metadata.command.CommandResult;
 import io.mlog.core.metadata.command.MetadataCommand;
 import io.mlog.core.metadata.command.MetadataCommand.ChangePartitions;
@@ -10,6 +9,7 @@ import io.mlog.core.metadata.command.MetadataLog;
 import io.mlog.core.metadata.image.MetadataImage;
 import io.mlog.core.replication.IsrMember;
 import io.mlog.core.replication.IsrProposal;
+import io.mlog.fixtures.ManualTimer;
 import io.mlog.model.ErrorCode;
 import io.mlog.model.MlogException;
 import io.mlog.model.TopicId;

@@ -2,19 +2,19 @@ package io.mlog.broker.topics;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.mlog.partitions.HostedPartitions;
-import io.mlog.fixtures.ManualTimer;
-import io.mlog.partitions.Partition;
 import io.mlog.core.metadata.command.MetadataCommand;
 import io.mlog.core.metadata.image.MetadataImage;
 import io.mlog.core.metadata.image.TopicImage;
 import io.mlog.core.metadata.image.TopicSettings;
 import io.mlog.core.replication.IsrMember;
+import io.mlog.fixtures.ManualTimer;
 import io.mlog.model.ErrorCode;
 import io.mlog.model.HostPort;
 import io.mlog.model.MlogException;
 import io.mlog.model.TopicId;
 import io.mlog.model.TopicIdPartition;
+import io.mlog.partitions.HostedPartitions;
+import io.mlog.partitions.Partition;
 import io.mlog.services.NewTopic;
 import java.io.IOException;
 import java.util.ArrayDeque;

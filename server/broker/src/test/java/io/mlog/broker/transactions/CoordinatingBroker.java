@@ -1,11 +1,5 @@
 package io.mlog.broker.transactions;
 
-import io.mlog.partitions.HostedPartitions;
-import io.mlog.fixtures.ManualTimer;
-import io.mlog.partitions.Partition;
-import io.mlog.partitions.PartitionContext;
-import io.mlog.partitions.ReplayedProducers;
-import io.mlog.partitions.TestSettings;
 import io.mlog.core.access.AccessImage;
 import io.mlog.core.metadata.image.BrokerImage;
 import io.mlog.core.metadata.image.MetadataImage;
@@ -18,10 +12,17 @@ import io.mlog.core.replication.IsrLimits;
 import io.mlog.core.replication.IsrMember;
 import io.mlog.core.replication.PartitionView;
 import io.mlog.core.transaction.TransactionLimits;
+import io.mlog.fixtures.ManualTimer;
+import io.mlog.fixtures.TestSettings;
 import io.mlog.model.HostPort;
 import io.mlog.model.InternalTopics;
 import io.mlog.model.TopicId;
 import io.mlog.model.TopicPartition;
+import io.mlog.partitions.HostedPartitions;
+import io.mlog.partitions.Partition;
+import io.mlog.partitions.PartitionContext;
+import io.mlog.partitions.PartitionSettings;
+import io.mlog.partitions.ReplayedProducers;
 import io.mlog.services.Enlistment;
 import io.mlog.services.MarkerCommand;
 import io.mlog.services.MemoryBudget;
@@ -147,7 +148,7 @@ final class CoordinatingBroker implements TransactionPeers, AutoCloseable {
                                 LogConfig.DEFAULT,
                                 new ReplayedProducers(producers, time)),
                         producers,
-                        TestSettings.of(Durability.GROUP),
+                        new PartitionSettings(TestSettings.of(Durability.GROUP)),
                         0,
                         shared));
         lead(name, 0, 1);

@@ -1,5 +1,6 @@
 package io.mlog.cluster.gossip;
 
+import static io.mlog.fixtures.Await.eventually;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
@@ -184,7 +185,7 @@ class GossipMembershipTest {
             try (Gossiper again = Gossiper.start("node-2", first)) {
                 assertThat(again.self().bootEpoch()).isGreaterThan(old.bootEpoch());
                 first.awaitMembers(again);
-                Gossiper.eventually("the old boot is given up", () -> first.boots() == 1);
+                eventually("the old boot is given up", () -> first.boots() == 1);
                 first.awaitMembers(again);
                 MembershipEvent end = new Failed(again.self());
                 assertThat(first.events()).doesNotContain(end);
@@ -208,12 +209,12 @@ class GossipMembershipTest {
                             .start()) {
                 twin.membership.joined().get(30, TimeUnit.SECONDS);
                 assertThat(twin.membership.rivals()).containsExactly(second.self());
-                Gossiper.eventually(
+                eventually(
                         "the older one sees the younger",
                         () -> second.membership.rivals().equals(List.of(twin.self())));
                 first.awaitMembers(second);
             }
-            Gossiper.eventually("it is gone", () -> second.membership.rivals().isEmpty());
+            eventually("it is gone", () -> second.membership.rivals().isEmpty());
             assertThat(first.events())
                     .noneMatch(event -> event.member().directoryId().equals("another"));
         }
@@ -227,13 +228,13 @@ class GossipMembershipTest {
                 Gossiper undecided =
                         Gossiper.of("node-4").cluster("").peers(first, foreign).start()) {
             first.awaitMembers(second, undecided);
-            Gossiper.eventually("node-4 sees both", () -> undecided.boots() == 3);
+            eventually("node-4 sees both", () -> undecided.boots() == 3);
             undecided.membership.updateClusterId("C");
             undecided.awaitMembers(first, second);
             first.awaitMembers(second, undecided);
             second.awaitMembers(first, undecided);
             assertThat(first.events()).noneMatch(event -> event.member().nodeId().equals("node-3"));
-            Gossiper.eventually(
+            eventually(
                     "node-3 knows nobody",
                     () -> foreign.membership.members().equals(List.of(foreign.self())));
         }
@@ -286,7 +287,7 @@ class GossipMembershipTest {
         first.vanish();
         leaving.get(30, TimeUnit.SECONDS);
         second.vanish();
-        Gossiper.eventually(
+        eventually(
                 () -> "no thread of gossip among " + Thread.getAllStackTraces().keySet(),
                 () ->
                         Thread.getAllStackTraces().keySet().stream()

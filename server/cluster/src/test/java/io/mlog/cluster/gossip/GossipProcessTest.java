@@ -1,5 +1,6 @@
 package io.mlog.cluster.gossip;
 
+import static io.mlog.fixtures.Await.eventually;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.mlog.cluster.gossip.wire.MemberStatusRecord;
@@ -58,12 +59,12 @@ class GossipProcessTest {
 
             child.pause();
             gossip.forget();
-            Gossiper.eventually(
+            eventually(
                     "it is suspected", () -> newest(gossip.of(paused.id()), Status.SUSPECT) >= 0);
             int suspected = newest(gossip.of(paused.id()), Status.SUSPECT);
             child.resume();
             for (Gossiper each : List.of(first, second)) {
-                Gossiper.eventually(
+                eventually(
                         each.self().nodeId() + " believes it that it is alive",
                         () ->
                                 newest(gossip.believedBy(each.address(), paused.id()), Status.ALIVE)

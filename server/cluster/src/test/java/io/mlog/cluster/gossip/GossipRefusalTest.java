@@ -1,12 +1,13 @@
 package io.mlog.cluster.gossip;
 
+import static io.mlog.fixtures.Await.eventually;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
-import io.mlog.cluster.gossip.wire.Logged;
 import io.mlog.cluster.net.BoundPort;
 import io.mlog.core.membership.MembershipEvent.Left;
 import io.mlog.core.membership.OtherCluster;
+import io.mlog.fixtures.LogLines;
 import io.mlog.model.HostPort;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
@@ -35,12 +36,12 @@ class GossipRefusalTest {
 
     @Test
     void nodeWithAWrongKeyIsRefusedInALineOnBothSides() throws Exception {
-        try (Logged log = new Logged();
+        try (LogLines log = LogLines.warningsOf("io.mlog.cluster");
                 Gossiper first = Gossiper.of("node-1").keys(KEY).start();
                 Gossiper second = Gossiper.of("node-2").keys(KEY).peers(first).start();
                 Gossiper wrong = Gossiper.of("node-3").keys("wrong-" + KEY).peers(first).start()) {
             first.awaitMembers(second);
-            Gossiper.eventually(
+            eventually(
                     "both say so",
                     () ->
                             log.has(
@@ -75,16 +76,15 @@ class GossipRefusalTest {
 
     @Test
     void onlyHoldersOfTheKeyCanReportAnotherCluster() throws Exception {
-        try (Logged log = new Logged();
+        try (LogLines log = LogLines.warningsOf("io.mlog.cluster");
                 Gossiper node = Gossiper.of("node-1").keys(KEY).sealingOptional().start();
                 Gossiper _ = Gossiper.of("node-2").cluster("D").peers(node).start()) {
-            Gossiper.eventually("the rejection", () -> log.has("(D, but this node belongs to C)"));
+            eventually("the rejection", () -> log.has("(D, but this node belongs to C)"));
             assertThat(node.membership.otherCluster()).isEmpty();
 
             try (Gossiper holder =
                     Gossiper.of("node-3").cluster("E").keys(KEY).peers(node).start()) {
-                Gossiper.eventually(
-                        "the response", () -> holder.membership.otherCluster().isPresent());
+                eventually("the response", () -> holder.membership.otherCluster().isPresent());
                 assertThat(node.membership.otherCluster())
                         .contains(new OtherCluster("E", holder.address(), true));
             }
@@ -93,10 +93,10 @@ class GossipRefusalTest {
 
     @Test
     void peerThatIsNoNodeIsNamed() throws Exception {
-        try (Logged log = new Logged();
+        try (LogLines log = LogLines.warningsOf("io.mlog.cluster");
                 BoundPort mute = BoundPort.bind(new HostPort("127.0.0.1", 0), "--other");
                 Gossiper joiner = Gossiper.of("node-1").peers(mute.address()).start()) {
-            Gossiper.eventually(
+            eventually(
                     "it is named",
                     () ->
                             log.has(
@@ -109,14 +109,14 @@ class GossipRefusalTest {
 
     @Test
     void nodeThatCannotBeReachedWhereItSaysIsToldSo() throws Exception {
-        try (Logged log = new Logged();
+        try (LogLines log = LogLines.warningsOf("io.mlog.cluster");
                 Gossiper first = Gossiper.start("node-1");
                 Gossiper unreachable =
                         Gossiper.of("node-2")
                                 .advertised(new HostPort("127.0.0.1", 1))
                                 .peers(first)
                                 .start()) {
-            Gossiper.eventually(
+            eventually(
                     "it is told",
                     () ->
                             log.has(

@@ -1,5 +1,7 @@
 package io.mlog.cluster.gossip;
 
+import static io.mlog.fixtures.Await.eventually;
+
 import io.mlog.cluster.net.BoundPort;
 import io.mlog.cluster.net.ClusterKey;
 import io.mlog.cluster.net.Sealing;
@@ -25,9 +27,7 @@ import java.util.Set;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 import java.util.concurrent.atomic.AtomicLong;
-import java.util.function.BooleanSupplier;
 import java.util.function.Predicate;
-import java.util.function.Supplier;
 import java.util.stream.Collectors;
 
 /** A membership on loopback with what it told its listener. */
@@ -247,20 +247,6 @@ final class Gossiper implements AutoCloseable {
             }
         }
         return new HashSet<>(there.values());
-    }
-
-    static void eventually(String what, BooleanSupplier condition) throws Exception {
-        eventually(() -> what, condition);
-    }
-
-    static void eventually(Supplier<String> what, BooleanSupplier condition) throws Exception {
-        long deadline = System.nanoTime() + TimeUnit.SECONDS.toNanos(WITHIN_S);
-        while (!condition.getAsBoolean()) {
-            if (System.nanoTime() > deadline) {
-                throw new TimeoutException("not within %d s: %s".formatted(WITHIN_S, what.get()));
-            }
-            TimeUnit.MILLISECONDS.sleep(10);
-        }
     }
 
     /** Goes as a process does that is killed: without a word. */

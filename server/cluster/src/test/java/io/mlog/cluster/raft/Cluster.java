@@ -1,5 +1,7 @@
 package io.mlog.cluster.raft;
 
+import static io.mlog.fixtures.Await.eventually;
+
 import io.mlog.cluster.net.Sealing;
 import io.mlog.cluster.raft.rpc.RaftPort;
 import io.mlog.core.metadata.codec.ImageCodec;
@@ -26,9 +28,7 @@ import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.Future;
 import java.util.concurrent.TimeUnit;
-import java.util.concurrent.TimeoutException;
 import java.util.concurrent.atomic.AtomicInteger;
-import java.util.function.BooleanSupplier;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
@@ -347,16 +347,6 @@ final class Cluster implements AutoCloseable {
 
     QuorumView view(String name) {
         return log(name).view();
-    }
-
-    static void eventually(String what, BooleanSupplier condition) throws Exception {
-        long deadline = System.nanoTime() + TimeUnit.SECONDS.toNanos(30);
-        while (!condition.getAsBoolean()) {
-            if (System.nanoTime() > deadline) {
-                throw new TimeoutException("not within 30 s: " + what);
-            }
-            TimeUnit.MILLISECONDS.sleep(5);
-        }
     }
 
     /** The failure of a future, as ours. */

@@ -1,5 +1,6 @@
 package io.mlog.cluster.raft;
 
+import static io.mlog.fixtures.Await.eventually;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.mlog.core.metadata.command.CommandResult;
@@ -38,7 +39,7 @@ class LeaderLossTest {
                         member.name + " after " + (System.nanoTime() - start) / 1000000 + " ms");
             }
             for (Cluster.Member member : cluster.others(lost.name)) {
-                Cluster.eventually("a hint for the broker", () -> member.lost.contains(lost.peer));
+                eventually("a hint for the broker", () -> member.lost.contains(lost.peer));
             }
             cluster.restart(lost.name);
             cluster.done(lost.name, new AllocateProducerIds(1));
@@ -81,7 +82,7 @@ class LeaderLossTest {
             int told = leader.leaderships.size();
             leader.log().close();
             cluster.closed(leader.name);
-            Cluster.eventually(
+            eventually(
                     "the one that stopped knows whom it handed over to",
                     () ->
                             leader.leaderships.stream()
@@ -100,10 +101,10 @@ class LeaderLossTest {
             Cluster.Member leader = cluster.leader();
             Cluster.Member next = cluster.others(leader.name).getLast();
             leader.log().transferLeadership(next.peer).get(10, TimeUnit.SECONDS);
-            Cluster.eventually(
+            eventually(
                     next.name + " is told that it leads",
                     () -> !next.leaderships.isEmpty() && next.leaderships.getLast().leading());
-            Cluster.eventually(
+            eventually(
                     leader.name + " is told that it does not",
                     () -> {
                         QuorumLeadership last = leader.leaderships.getLast();
@@ -219,11 +220,11 @@ class LeaderLossTest {
                                                             .submit(new AllocateProducerIds(1))))
                                     .code())
                     .isIn(ErrorCode.NOT_CONTROLLER, ErrorCode.REQUEST_TIMED_OUT);
-            Cluster.eventually("a is silent", () -> cluster.log("a").silentMs() > 3000);
+            eventually("a is silent", () -> cluster.log("a").silentMs() > 3000);
             assertThat(((MlogException) Cluster.failureOf(cluster.log("a").barrier())).code())
                     .isEqualTo(ErrorCode.NOT_CONTROLLER);
             cluster.restart("c");
-            Cluster.eventually("a has company", () -> cluster.log("a").silentMs() < 1000);
+            eventually("a has company", () -> cluster.log("a").silentMs() < 1000);
             cluster.done("a", new AllocateProducerIds(1));
         }
     }

@@ -1,5 +1,6 @@
 package io.mlog.cluster.raft;
 
+import static io.mlog.fixtures.Await.eventually;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.mlog.core.metadata.command.MetadataCommand.AllocateProducerIds;
@@ -46,7 +47,7 @@ class ListenerTest {
             for (String voter : List.of("a", "b", "c")) {
                 cluster.kill(voter);
             }
-            Cluster.eventually("d hears nobody", () -> listener.log().silentMs() > 3000);
+            eventually("d hears nobody", () -> listener.log().silentMs() > 3000);
             assertThat(listener.log().quorumLeadership().leading()).isFalse();
             assertThat(listener.removed).isFalse();
             for (String voter : List.of("a", "b", "c")) {
@@ -85,7 +86,7 @@ class ListenerTest {
                         });
             }
             cluster.kill("d");
-            Cluster.eventually("d is missed", () -> cluster.silentMs(d) > 4000);
+            eventually("d is missed", () -> cluster.silentMs(d) > 4000);
             cluster.join("e");
             assertThat(cluster.listeners(cluster.leader().name)).containsExactly("d", "e");
             cluster.restart("d");
@@ -152,8 +153,7 @@ class ListenerTest {
             cluster.kill("b");
             cluster.kill("c");
             way.watch((relay, frame) -> {});
-            Cluster.eventually(
-                    "a leads no more", () -> !cluster.log("a").quorumLeadership().leading());
+            eventually("a leads no more", () -> !cluster.log("a").quorumLeadership().leading());
             cluster.restart("c");
             cluster.done("a", new AllocateProducerIds(1));
             assertThat(cluster.voters("c")).containsExactly("a", "b", "c");
@@ -187,7 +187,7 @@ class ListenerTest {
         QuorumView view = cluster.view("a");
         CompletableFuture<Void> change =
                 cluster.log("a").change(view, new QuorumChange.Promote(Set.of(b, c)));
-        Cluster.eventually("the change is stopped half-way", () -> stopped.get() == 2);
+        eventually("the change is stopped half-way", () -> stopped.get() == 2);
         for (String listener : List.of("b", "c")) {
             cluster.relay("a", listener).watch((relay, frame) -> {});
         }

@@ -1,5 +1,6 @@
 package io.mlog.cluster.raft;
 
+import static io.mlog.fixtures.Await.eventually;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
@@ -62,7 +63,7 @@ class QuorumTest {
             cluster.join("c");
             cluster.promoteAll();
             assertThat(cluster.voters("a")).containsExactly("a", "b", "c");
-            Cluster.eventually("c knows", () -> cluster.voters("c").size() == 3);
+            eventually("c knows", () -> cluster.voters("c").size() == 3);
 
             cluster.join("d");
             cluster.join("e");
@@ -131,7 +132,7 @@ class QuorumTest {
                         }
                     });
 
-            Cluster.eventually("there were 20 requests", () -> requests.get() >= 20);
+            eventually("there were 20 requests", () -> requests.get() >= 20);
             assertThat(far.log().image().nextProducerId()).isGreaterThan(5);
         }
     }
@@ -341,7 +342,7 @@ class QuorumTest {
             Cluster.Member out = cluster.others(cluster.leader().name).getFirst();
             cluster.change(new QuorumChange.Remove(out.peer));
 
-            Cluster.eventually(out.name + " is told", () -> out.removed);
+            eventually(out.name + " is told", () -> out.removed);
             assertThat(Cluster.failureOf(out.log().submit(new AllocateProducerIds(1))))
                     .isInstanceOfSatisfying(
                             MlogException.class,
@@ -402,7 +403,7 @@ class QuorumTest {
             cluster.done("a", new AllocateProducerIds(1));
             Cluster.Member leader = cluster.leader();
             Cluster.Member follower = cluster.others(leader.name).getFirst();
-            Cluster.eventually(
+            eventually(
                     "all have everything",
                     () ->
                             leader.log().view().members().stream()
@@ -414,7 +415,7 @@ class QuorumTest {
                     .allMatch(member -> member.matchIndex().isEmpty());
 
             cluster.isolate(follower.name);
-            Cluster.eventually(
+            eventually(
                     "its silence is seen",
                     () ->
                             leader.log()
@@ -425,7 +426,7 @@ class QuorumTest {
                                             .orElse(0)
                                     > 1000);
             cluster.heal(follower.name);
-            Cluster.eventually(
+            eventually(
                     "it is heard again",
                     () ->
                             leader.log()

@@ -1,5 +1,6 @@
 package io.mlog.cluster.raft;
 
+import static io.mlog.fixtures.Await.eventually;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
@@ -155,7 +156,7 @@ class RatisMetadataLogTest {
                     Node.settings(running)
                             .groupDirectory()
                             .resolveSibling("sm/snapshot.1_" + node.log.appliedIndex() + ".md5");
-            Cluster.eventually("there is a snapshot", () -> Files.exists(snapshot));
+            eventually("there is a snapshot", () -> Files.exists(snapshot));
             node.createTopic("later");
             before = ImageCodec.encode(node.log.image());
             copy(running, crashed);

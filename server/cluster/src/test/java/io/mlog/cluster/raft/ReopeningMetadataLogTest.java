@@ -1,5 +1,6 @@
 package io.mlog.cluster.raft;
 
+import static io.mlog.fixtures.Await.eventually;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.mlog.core.metadata.MetadataMachine;
@@ -129,16 +130,16 @@ class ReopeningMetadataLogTest {
     void anOpeningThatFailsIsTriedAgain() throws Exception {
         refusedOpenings.set(3);
         instances.getFirst().unwritable.complete(full);
-        Cluster.eventually("it was opened again", () -> instances.size() == 2);
-        Cluster.eventually("it is open again", () -> log.quorumLeadership().leading());
+        eventually("it was opened again", () -> instances.size() == 2);
+        eventually("it is open again", () -> log.quorumLeadership().leading());
         assertThat(refusedOpenings).hasValue(0);
     }
 
     @Test
     void aLifeThatEndedIsNotHeardAnyMore() throws Exception {
         instances.getFirst().unwritable.complete(full);
-        Cluster.eventually("it was opened again", () -> instances.size() == 2);
-        Cluster.eventually("the listener knows", () -> leaderships.size() == 3);
+        eventually("it was opened again", () -> instances.size() == 2);
+        eventually("the listener knows", () -> leaderships.size() == 3);
         instances.getFirst().tell(new QuorumLeadership(9, Optional.of(OTHER), false));
         instances.getLast().tell(new QuorumLeadership(2, Optional.of(OTHER), false));
         assertThat(leaderships.stream().map(QuorumLeadership::term))
@@ -168,7 +169,7 @@ class ReopeningMetadataLogTest {
         open();
         instances.getLast().unwritable.complete(full);
         awaitDown();
-        Cluster.eventually("it is silent", () -> log.silentMs() > 5);
+        eventually("it is silent", () -> log.silentMs() > 5);
     }
 
     @Test
@@ -203,7 +204,7 @@ class ReopeningMetadataLogTest {
 
     /** Until the listener was told, too, which is after the log says so. */
     private void awaitDown() throws Exception {
-        Cluster.eventually(
+        eventually(
                 "the listener knows that it is down",
                 () -> leaderships.getLast().leader().isEmpty());
         assertThat(log.leadership().leaderNodeId()).isEmpty();
@@ -211,8 +212,7 @@ class ReopeningMetadataLogTest {
 
     /** Likewise. */
     private void awaitToldThatItLeads() throws Exception {
-        Cluster.eventually(
-                "the listener knows that it leads", () -> leaderships.getLast().leading());
+        eventually("the listener knows that it leads", () -> leaderships.getLast().leading());
         assertThat(log.quorumLeadership().leading()).isTrue();
     }
 

@@ -1,15 +1,16 @@
 package io.mlog.cluster.raft;
 
+import static io.mlog.fixtures.Await.eventually;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import io.mlog.cluster.gossip.wire.Logged;
 import io.mlog.cluster.net.ClusterKey;
 import io.mlog.cluster.net.Sealing;
 import io.mlog.cluster.raft.rpc.NotSentException;
 import io.mlog.cluster.raft.rpc.PeerLines;
 import io.mlog.cluster.raft.rpc.QuorumClient;
+import io.mlog.fixtures.LogLines;
 import java.io.IOException;
 import java.net.Socket;
 import java.nio.file.Path;
@@ -30,7 +31,7 @@ class SealedRaftTest {
 
     @Test
     void everyKeyOfANodeOpensAndNothingElse() throws Exception {
-        try (Logged log = new Logged();
+        try (LogLines log = LogLines.warningsOf("io.mlog.cluster");
                 Node node = start(Sealing.required(List.of(KEY, OTHER)))) {
             ask(node, Sealing.required(List.of(KEY)));
             ask(node, Sealing.required(List.of(OTHER, KEY)));
@@ -38,7 +39,7 @@ class SealedRaftTest {
             assertThatThrownBy(() -> ask(node, Sealing.NONE)).isInstanceOf(IOException.class);
             Sealing wrong = Sealing.required(List.of(ClusterKey.of("a-key-of-another-cluster")));
             assertThatThrownBy(() -> ask(node, wrong)).isInstanceOf(NotSentException.class);
-            Cluster.eventually(
+            eventually(
                     "both are named",
                     () ->
                             log.has(

@@ -1,5 +1,6 @@
 package io.mlog.cluster.raft;
 
+import static io.mlog.fixtures.Await.eventually;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.mlog.core.metadata.command.MetadataCommand.AllocateProducerIds;
@@ -28,15 +29,15 @@ class VoterReconcilerTest {
                 keepers.add(keeper(cluster, node, belonging));
             }
             keepers.getFirst().wake();
-            Cluster.eventually("five vote", () -> cluster.voters("a").size() == 5);
-            Cluster.eventually("one listens", () -> cluster.listeners("a").size() == 1);
+            eventually("five vote", () -> cluster.voters("a").size() == 5);
+            eventually("one listens", () -> cluster.listeners("a").size() == 1);
             cluster.done("f", new AllocateProducerIds(1));
 
             Cluster.Member leader = cluster.leader();
             Cluster.Member leaving = voterBesides(cluster, leader);
             PeerId spare = leader.log().view().listeners().getFirst().id();
             belonging.remove(leaving.peer);
-            Cluster.eventually(
+            eventually(
                     "the spare takes its place",
                     () ->
                             leader.log().view().isVoter(spare)
@@ -48,7 +49,7 @@ class VoterReconcilerTest {
             keepers.add(keeper(cluster, back.name, belonging));
             belonging.add(back.peer);
             belonging.remove(former.peer);
-            Cluster.eventually(
+            eventually(
                     "the new disk takes the old one's place",
                     () ->
                             leader.log().view().isVoter(back.peer)

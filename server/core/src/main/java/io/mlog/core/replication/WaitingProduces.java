@@ -2,6 +2,7 @@ package io.mlog.core.replication;
 
 import java.util.ArrayDeque;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.Iterator;
 import java.util.List;
 import java.util.OptionalLong;
@@ -72,7 +73,7 @@ public final class WaitingProduces<T> {
         while (!waiting.isEmpty() && waiting.getFirst().endOffset <= highWatermark) {
             released.add(waiting.removeFirst().request);
         }
-        return released;
+        return Collections.unmodifiableList(released);
     }
 
     /** Takes out the requests whose deadline is at or before {@code nowMs}. */

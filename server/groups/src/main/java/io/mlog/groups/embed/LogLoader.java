@@ -1,11 +1,11 @@
 package io.mlog.groups.embed;
 
-import io.mlog.services.CoordinatorLog;
 import io.mlog.groups.CoordinatorLogs;
 import io.mlog.groups.embed.LoadEpochs.Tenure;
 import io.mlog.groups.memory.GroupMemory;
 import io.mlog.groups.memory.PartitionLedger;
 import io.mlog.model.MlogException;
+import io.mlog.services.CoordinatorLog;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
 import java.util.concurrent.LinkedBlockingQueue;

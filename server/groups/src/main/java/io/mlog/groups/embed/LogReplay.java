@@ -1,9 +1,9 @@
 package io.mlog.groups.embed;
 
-import io.mlog.services.CoordinatorLog;
 import io.mlog.groups.embed.LoadEpochs.Tenure;
 import io.mlog.groups.memory.PartitionLedger;
 import io.mlog.model.Plural;
+import io.mlog.services.CoordinatorLog;
 import java.nio.ByteBuffer;
 import java.util.HashMap;
 import java.util.Map;

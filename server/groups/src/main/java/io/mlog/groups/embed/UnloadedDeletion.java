@@ -1,6 +1,5 @@
 package io.mlog.groups.embed;
 
-import io.mlog.services.CoordinatorLog;
 import io.mlog.groups.CoordinatorLogs;
 import io.mlog.groups.OffsetsTopic;
 import io.mlog.groups.embed.LoadEpochs.Tenure;
@@ -8,6 +7,7 @@ import io.mlog.groups.memory.GroupMemory;
 import io.mlog.groups.memory.PartitionLedger;
 import io.mlog.model.ErrorCode;
 import io.mlog.model.MlogException;
+import io.mlog.services.CoordinatorLog;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Deque;

@@ -1,9 +1,9 @@
 package io.mlog.groups.coordinator;
 
-import io.mlog.services.CoordinatorLog;
-import io.mlog.services.CoordinatorLog.Registration;
 import io.mlog.model.ErrorCode;
 import io.mlog.model.MlogException;
+import io.mlog.services.CoordinatorLog;
+import io.mlog.services.CoordinatorLog.Registration;
 import io.mlog.services.ProduceCommand;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;

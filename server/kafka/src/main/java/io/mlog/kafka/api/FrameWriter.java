@@ -2,6 +2,7 @@ package io.mlog.kafka.api;
 
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.List;
 import org.apache.kafka.common.protocol.ApiMessage;
 import org.apache.kafka.common.protocol.ByteBufferAccessor;
@@ -86,7 +87,7 @@ final class FrameWriter extends ByteBufferAccessor {
             return List.of(new ReplyPart.Bytes(buffer.flip()));
         }
         cut();
-        return parts;
+        return Collections.unmodifiableList(parts);
     }
 
     private void cut() {

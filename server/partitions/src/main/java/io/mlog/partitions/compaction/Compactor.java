@@ -1,10 +1,10 @@
 package io.mlog.partitions.compaction;
 
-import io.mlog.partitions.HostedPartitions;
-import io.mlog.partitions.Partition;
 import io.mlog.model.MlogException;
 import io.mlog.model.Plural;
 import io.mlog.model.TopicPartition;
+import io.mlog.partitions.HostedPartitions;
+import io.mlog.partitions.Partition;
 import io.mlog.services.MemoryBudget;
 import io.mlog.services.MemoryKind;
 import io.mlog.services.WorkMemory;

@@ -1,27 +1,28 @@
 package io.mlog.partitions.compaction;
 
+import static io.mlog.fixtures.Await.eventually;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.mlog.metrics.Metrics;
-import io.mlog.partitions.HostedPartitions;
-import io.mlog.partitions.Partition;
-import io.mlog.partitions.PartitionContext;
-import io.mlog.partitions.PartitionSettings;
-import io.mlog.partitions.ReplayedProducers;
-import io.mlog.partitions.TestSettings;
-import io.mlog.services.Timer;
 import io.mlog.core.metadata.image.TopicSettings.Compaction;
 import io.mlog.core.producer.ProducerStates;
 import io.mlog.core.replication.HighWatermark.Durability;
 import io.mlog.core.replication.IsrLimits;
 import io.mlog.core.replication.IsrMember;
 import io.mlog.core.replication.PartitionView;
+import io.mlog.fixtures.TestSettings;
+import io.mlog.metrics.Metrics;
 import io.mlog.model.TopicId;
 import io.mlog.model.TopicPartition;
+import io.mlog.partitions.HostedPartitions;
+import io.mlog.partitions.Partition;
+import io.mlog.partitions.PartitionContext;
+import io.mlog.partitions.PartitionSettings;
+import io.mlog.partitions.ReplayedProducers;
 import io.mlog.records.Codec;
 import io.mlog.records.RecordBatchBuilder;
 import io.mlog.services.MemoryBudget;
+import io.mlog.services.Timer;
 import io.mlog.storage.DataDirectory;
 import io.mlog.storage.memory.MemoryFileStore;
 import io.mlog.storage.segment.LogConfig;
@@ -37,8 +38,6 @@ import java.util.Optional;
 import java.util.Random;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.TimeUnit;
-import java.util.function.BooleanSupplier;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -110,8 +109,8 @@ class CompactorTest {
 
     private static PartitionSettings settings(Optional<Compaction> compaction) {
         return compaction
-                .map(how -> TestSettings.compacted(Durability.GROUP, how))
-                .orElse(TestSettings.of(Durability.GROUP));
+                .map(how -> new PartitionSettings(TestSettings.compacted(Durability.GROUP, how)))
+                .orElse(new PartitionSettings(TestSettings.of(Durability.GROUP)));
     }
 
     private static final class NoTimer implements Timer {
@@ -142,12 +141,6 @@ class CompactorTest {
         partition.maintenance().flush();
     }
 
-    private static void await(BooleanSupplier condition) throws InterruptedException {
-        while (!condition.getAsBoolean()) {
-            TimeUnit.MILLISECONDS.sleep(2);
-        }
-    }
-
     private String page() {
         return new String(metrics.scrape(), UTF_8);
     }
@@ -164,8 +157,8 @@ class CompactorTest {
                 .contains("mlog_cleaner_seconds_since_last_run -1.0");
 
         compactor.look();
-        await(() -> due.log().cleanedOffset() == 100);
-        await(() -> compactor.figures().runs() == 1);
+        eventually(() -> due.log().cleanedOffset() == 100);
+        eventually(() -> compactor.figures().runs() == 1);
 
         assertThat(due.log().sizeBytes()).isLessThan(1000);
         assertThat(other.log().sizeBytes()).isEqualTo(before);
@@ -186,7 +179,7 @@ class CompactorTest {
         partition.update(settings(Optional.of(EAGER)), LogConfig.DEFAULT);
         assertThat(partition.maintenance().wantsCompaction()).isTrue();
         compactor.look();
-        await(() -> partition.log().cleanedOffset() == 100);
+        eventually(() -> partition.log().cleanedOffset() == 100);
         fill(partition, 20);
         partition.update(settings(Optional.empty()), LogConfig.DEFAULT);
         assertThat(partition.maintenance().wantsCompaction()).isFalse();
@@ -202,7 +195,7 @@ class CompactorTest {
         files.flipBit(ROOT.resolve("bad-0/00000000000000000000.log"), 300, 1);
 
         compactor.look();
-        await(() -> good.log().cleanedOffset() == 100 && compactor.figures().runs() == 2);
+        eventually(() -> good.log().cleanedOffset() == 100 && compactor.figures().runs() == 2);
 
         assertThat(bad.status().online()).isTrue();
         assertThat(bad.status().problem())
@@ -211,8 +204,8 @@ class CompactorTest {
         assertThat(compactor.figures().failedRuns()).isEqualTo(1);
         fill(good, 40);
         compactor.look();
-        await(() -> good.log().cleanedOffset() == 300);
-        await(() -> compactor.figures().runs() == 3);
+        eventually(() -> good.log().cleanedOffset() == 300);
+        eventually(() -> compactor.figures().runs() == 3);
         assertThat(good.status().problem()).isEmpty();
     }
 
@@ -239,8 +232,8 @@ class CompactorTest {
 
         compactor.look();
 
-        await(() -> one.log().cleanedOffset() == 100 && other.log().cleanedOffset() == 100);
-        await(() -> compactor.figures().runs() == 3);
+        eventually(() -> one.log().cleanedOffset() == 100 && other.log().cleanedOffset() == 100);
+        eventually(() -> compactor.figures().runs() == 3);
         assertThat(compactor.figures().failedRuns()).isEqualTo(1);
     }
 
@@ -261,7 +254,7 @@ class CompactorTest {
         assertThat(partition.log().offlineReason()).isEmpty();
         slow.look();
         compactor.look();
-        await(() -> partition.log().cleanedOffset() == 2000);
+        eventually(() -> partition.log().cleanedOffset() == 2000);
     }
 
     @Test

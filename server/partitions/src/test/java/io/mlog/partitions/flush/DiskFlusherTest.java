@@ -1,12 +1,12 @@
 package io.mlog.partitions.flush;
 
+import static io.mlog.fixtures.Await.eventually;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.mlog.storage.file.WholeDisk;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.concurrent.Callable;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Semaphore;
 import java.util.concurrent.atomic.AtomicInteger;
@@ -144,29 +144,22 @@ class DiskFlusherTest {
         Log first = new Log();
         first.holds = true;
         append(List.of(first));
-        await(() -> first.forced.get() == 1);
+        eventually(() -> first.forced.get() == 1);
         append(logs);
         first.held.release();
     }
 
     private static void awaitDurable(List<Log> logs) throws Exception {
-        await(() -> logs.stream().allMatch(log -> log.durable.get() == log.appended.get()));
+        eventually(() -> logs.stream().allMatch(log -> log.durable.get() == log.appended.get()));
     }
 
     private void appendUntilOneSharesASync(List<Log> logs) throws Exception {
-        await(() -> {
+        eventually(() -> {
             logs.forEach(log -> log.forced.set(0));
             append(logs);
             awaitDurable(logs);
             return logs.stream().anyMatch(log -> log.forced.get() == 0);
         });
-    }
-
-    private static void await(Callable<Boolean> holds) throws Exception {
-        for (long end = System.nanoTime() + 20_000_000_000L; !holds.call(); ) {
-            assertThat(System.nanoTime()).as("in time").isLessThan(end);
-            Thread.sleep(1);
-        }
     }
 
     @Test
@@ -276,7 +269,7 @@ class DiskFlusherTest {
         try (GroupFlusher files = new GroupFlusher(1, meter, bug::complete)) {
             FlushRound round = FlushRound.begin(List.copyOf(logs), files, files::add, meter);
             round.giveTo(files);
-            await(() -> logs.getFirst().forced.get() == 1);
+            eventually(() -> logs.getFirst().forced.get() == 1);
 
             if (!fails) {
                 round.synced();
@@ -297,10 +290,10 @@ class DiskFlusherTest {
         List<Log> piled = logs(2000);
         try {
             appendTogether(slow);
-            await(() -> slow.stream().allMatch(log -> log.forced.get() == 1));
+            eventually(() -> slow.stream().allMatch(log -> log.forced.get() == 1));
             append(piled);
 
-            await(() -> piled.getFirst().durable.get() == 1);
+            eventually(() -> piled.getFirst().durable.get() == 1);
 
             assertThat(piled.getFirst().forced).hasValue(0);
         } finally {

@@ -1,20 +1,11 @@
 package io.mlog.services.text;
 
-import io.mlog.broker.config.Settings;
-import io.mlog.broker.config.Setting;
 import java.util.List;
 import java.util.Optional;
 
 /** Finds the setting or config that a mistyped name most likely means. */
 public final class ClosestName {
-    private static final int MOST_EDITS = 3;
-
     private ClosestName() {}
-
-    /** The name within three edits of {@code typed}, the nearest one; empty when there is none. */
-    static Optional<String> to(String typed) {
-        return among(Settings.all().stream().map(Setting::name).toList(), typed, MOST_EDITS);
-    }
 
     /** The nearest of {@code names} within so many edits of {@code typed}. */
     public static Optional<String> among(List<String> names, String typed, int mostEdits) {

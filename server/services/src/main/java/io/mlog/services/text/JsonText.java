@@ -1,15 +1,21 @@
 package io.mlog.services.text;
 
-import java.math.BigDecimal;
+import io.mlog.model.HostPort;
+import io.mlog.model.TopicId;
+import java.lang.reflect.Method;
+import java.lang.reflect.RecordComponent;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.OptionalInt;
 import java.util.OptionalLong;
+import org.jspecify.annotations.Nullable;
 
 /**
- * Writes values as JSON: maps in their order, lists, texts, numbers, truth values, and null for
- * empty values. For the output for scripts; records on the wire have their own codec.
+ * Writes the JSON that commands print and that the console's pages load. Maps and records become
+ * objects, lists become arrays, and empty optionals become null. Any other value becomes its text.
+ * The JSON RPC has its own codec.
  */
 public final class JsonText {
     private JsonText() {}
@@ -21,8 +27,9 @@ public final class JsonText {
         return out.toString();
     }
 
-    private static void append(StringBuilder out, Object value) {
+    private static void append(StringBuilder out, @Nullable Object value) {
         switch (value) {
+            case null -> out.append("null");
             case Map<?, ?> object -> appendObject(out, object);
             case List<?> array -> appendArray(out, array);
             case Optional<?> optional when optional.isPresent() -> append(out, optional.get());
@@ -32,12 +39,25 @@ public final class JsonText {
             case OptionalLong optional when optional.isPresent() ->
                     out.append(optional.getAsLong());
             case OptionalLong _ -> out.append("null");
-            case Integer number -> out.append(number);
-            case Long number -> out.append(number);
-            case BigDecimal number -> out.append(number);
-            case Boolean truth -> out.append(truth);
+            case Number _, Boolean _ -> out.append(value);
+            case HostPort _, TopicId _ -> appendText(out, value.toString());
+            case Record record -> appendObject(out, components(record));
             default -> appendText(out, value.toString());
         }
+    }
+
+    private static Map<String, @Nullable Object> components(Record record) {
+        Map<String, @Nullable Object> components = new LinkedHashMap<>();
+        for (RecordComponent component : record.getClass().getRecordComponents()) {
+            try {
+                Method accessor = component.getAccessor();
+                accessor.setAccessible(true);
+                components.put(component.getName(), accessor.invoke(record));
+            } catch (ReflectiveOperationException e) {
+                throw new IllegalStateException("cannot read " + component, e);
+            }
+        }
+        return components;
     }
 
     private static void appendObject(StringBuilder out, Map<?, ?> object) {

@@ -280,11 +280,6 @@ public final class MemoryFileStore implements FileStore {
         return usedBytes(root);
     }
 
-    /** Whether everything written is durable: no byte and no name would be lost. */
-    public synchronized boolean isAllDurable() {
-        return isDurable(root);
-    }
-
     private static boolean isDurable(MemoryDirectory directory) {
         return directory.isSynced()
                 && directory.names().values().stream()

@@ -41,7 +41,24 @@ final class ArchitectureTest {
                     Map.entry("records", List.of("model")),
                     Map.entry("storage", List.of("model", "records")),
                     Map.entry("core", List.of("model")),
-                    Map.entry("services", List.of("model", "records", "core")),
+                    Map.entry("metrics", List.of()),
+                    Map.entry("services", List.of("model", "records", "core", "metrics")),
+                    Map.entry(
+                            "partitions",
+                            List.of("model", "records", "storage", "core", "metrics", "services")),
+                    Map.entry(
+                            "inspection",
+                            List.of("model", "records", "core", "services", "protocol")),
+                    Map.entry(
+                            "rpc",
+                            List.of(
+                                    "model",
+                                    "records",
+                                    "core",
+                                    "metrics",
+                                    "services",
+                                    "protocol",
+                                    "inspection")),
                     Map.entry("protocol", List.of("model")),
                     Map.entry("groups", List.of("model", "services")),
                     Map.entry("kafka", List.of("model", "records", "core", "services")),
@@ -59,7 +76,11 @@ final class ArchitectureTest {
                                     "protocol",
                                     "groups",
                                     "kafka",
-                                    "cluster")),
+                                    "cluster",
+                                    "metrics",
+                                    "partitions",
+                                    "inspection",
+                                    "rpc")),
                     Map.entry(
                             "cli",
                             List.of(
@@ -78,7 +99,14 @@ final class ArchitectureTest {
                     Map.entry("test", List.of()),
                     Map.entry(
                             "simulation",
-                            List.of("model", "records", "storage", "core", "services", "broker")));
+                            List.of(
+                                    "model",
+                                    "records",
+                                    "storage",
+                                    "core",
+                                    "services",
+                                    "partitions",
+                                    "broker")));
 
     private static final JavaClasses CLASSES =
             new ClassFileImporter()
@@ -203,12 +231,21 @@ final class ArchitectureTest {
                         "io.mlog.broker.http..",
                         "io.mlog.client.."),
                 onlyIn("com.fasterxml.jackson..", "io.mlog.protocol.."),
-                onlyIn("io.prometheus..", "io.mlog.broker.metrics.."),
+                onlyIn("io.prometheus..", "io.mlog.metrics.."),
                 onlyIn("org.jose4j..", "io.mlog.broker.security.."),
                 onlyIn("picocli..", "io.mlog.cli.."),
                 onlyIn("org.junit..", "io.mlog.test.."),
                 onlyIn("org.objectweb.asm..", "io.mlog.embedded.pack.."),
                 onlyIn("ch.qos.logback..", "io.mlog.cli.server.."));
+    }
+
+    @Test
+    void onlyTestsUseTheFixtures() {
+        noClasses()
+                .should()
+                .dependOnClassesThat()
+                .resideInAPackage("io.mlog.fixtures..")
+                .check(CLASSES);
     }
 
     /** Of Kafka's broker there is more in those jars than we have looked at. */

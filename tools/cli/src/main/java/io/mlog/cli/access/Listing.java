@@ -1,8 +1,8 @@
 package io.mlog.cli.access;
 
-import io.mlog.services.text.JsonText;
 import io.mlog.cli.terminal.OutputOption;
 import io.mlog.cli.terminal.Table;
+import io.mlog.services.text.JsonText;
 import java.io.PrintWriter;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;

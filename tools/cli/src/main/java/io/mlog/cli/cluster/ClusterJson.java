@@ -1,7 +1,7 @@
 package io.mlog.cli.cluster;
 
-import io.mlog.services.text.JsonText;
 import io.mlog.protocol.DescribeCluster;
+import io.mlog.services.text.JsonText;
 import java.util.LinkedHashMap;
 import java.util.Map;
 

@@ -1,9 +1,9 @@
 package io.mlog.cli.files;
 
-import io.mlog.services.text.JsonText;
 import io.mlog.cli.terminal.Output;
 import io.mlog.cli.terminal.Printable;
 import io.mlog.model.Plural;
+import io.mlog.services.text.JsonText;
 import io.mlog.storage.file.Damage;
 import io.mlog.storage.inspect.CheckListener;
 import io.mlog.storage.inspect.CheckTotals;

@@ -1,8 +1,8 @@
 package io.mlog.cli.files;
 
-import io.mlog.services.text.JsonText;
 import io.mlog.cli.terminal.Output;
 import io.mlog.cli.terminal.Printable;
+import io.mlog.services.text.JsonText;
 import io.mlog.storage.inspect.DumpLine;
 import java.io.BufferedWriter;
 import java.io.IOException;

@@ -1,9 +1,9 @@
 package io.mlog.cli.group;
 
-import io.mlog.services.text.JsonText;
 import io.mlog.client.why.GroupOverview;
 import io.mlog.protocol.DescribeGroup;
 import io.mlog.protocol.ListGroups;
+import io.mlog.services.text.JsonText;
 import java.util.LinkedHashMap;
 import java.util.Map;
 

@@ -1,7 +1,6 @@
 package io.mlog.cli.group;
 
 import io.mlog.cli.terminal.ConnectOptions;
-import io.mlog.services.text.JsonText;
 import io.mlog.cli.terminal.Output;
 import io.mlog.cli.terminal.PointInTime;
 import io.mlog.cli.terminal.Printable;
@@ -9,6 +8,7 @@ import io.mlog.cli.terminal.Table;
 import io.mlog.client.AdminClient;
 import io.mlog.client.SeekPlan;
 import io.mlog.client.StartAt;
+import io.mlog.services.text.JsonText;
 import java.io.PrintWriter;
 import java.time.Instant;
 import java.util.ArrayList;

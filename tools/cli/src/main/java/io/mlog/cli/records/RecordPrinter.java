@@ -1,9 +1,9 @@
 package io.mlog.cli.records;
 
-import io.mlog.services.text.JsonText;
 import io.mlog.client.ConsumedRecord;
 import io.mlog.protocol.Bytes;
 import io.mlog.protocol.RecordHeader;
+import io.mlog.services.text.JsonText;
 import java.io.IOException;
 import java.io.OutputStream;
 import java.nio.ByteBuffer;

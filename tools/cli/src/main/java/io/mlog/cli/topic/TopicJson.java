@@ -1,11 +1,11 @@
 package io.mlog.cli.topic;
 
-import io.mlog.services.text.JsonText;
 import io.mlog.protocol.CreateTopic;
 import io.mlog.protocol.DescribeTopic;
 import io.mlog.protocol.ListReassignments;
 import io.mlog.protocol.ListTopics;
 import io.mlog.protocol.Refusal;
+import io.mlog.services.text.JsonText;
 import java.util.LinkedHashMap;
 import java.util.Map;
 

@@ -1,9 +1,9 @@
 package io.mlog.cli.transaction;
 
-import io.mlog.services.text.JsonText;
 import io.mlog.cli.terminal.Printable;
 import io.mlog.cli.terminal.Table;
 import io.mlog.protocol.TransactionStatus;
+import io.mlog.services.text.JsonText;
 import java.time.Instant;
 import java.time.temporal.ChronoUnit;
 import java.util.LinkedHashMap;

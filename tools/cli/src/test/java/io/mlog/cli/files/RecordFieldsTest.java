@@ -2,12 +2,12 @@ package io.mlog.cli.files;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.mlog.services.text.JsonText;
 import io.mlog.core.metadata.command.MetadataCommand.SetTopicConfigs;
 import io.mlog.core.metadata.image.ConfigEdit;
 import io.mlog.core.metadata.image.MetadataRecord.ConfigChanged;
 import io.mlog.core.metadata.image.MetadataRecord.LeaderChange;
 import io.mlog.model.TopicPartition;
+import io.mlog.services.text.JsonText;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 

@@ -2,7 +2,6 @@ package io.mlog.cli.files;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.mlog.partitions.ReplayedProducers;
 import io.mlog.cli.Mlog;
 import io.mlog.core.producer.ProducerStates;
 import io.mlog.core.transaction.Transaction;
@@ -11,6 +10,7 @@ import io.mlog.core.transaction.TransactionState;
 import io.mlog.core.transaction.TransactionVersion;
 import io.mlog.model.TopicId;
 import io.mlog.model.TopicPartition;
+import io.mlog.partitions.ReplayedProducers;
 import io.mlog.records.BatchHeader;
 import io.mlog.records.MarkerBatch;
 import io.mlog.records.RecordBatchBuilder;

@@ -62,11 +62,6 @@ record LoggedQuorum(long lastTerm, long lastCovered, List<LogEntryProto> voters)
         return entries;
     }
 
-    /** The entry at that index, if it sets the voters. */
-    Optional<LogEntryProto> votersAt(long index) {
-        return voters.stream().filter(entry -> entry.getIndex() == index).findFirst();
-    }
-
     /** The last entry about the voters that is certainly committed. */
     Optional<LogEntryProto> committedVoters() {
         return voters.stream()

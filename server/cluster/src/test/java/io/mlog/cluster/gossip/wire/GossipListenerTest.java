@@ -1,10 +1,12 @@
 package io.mlog.cluster.gossip.wire;
 
+import static io.mlog.fixtures.Await.eventually;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.mlog.cluster.net.AesGcmSealing;
 import io.mlog.cluster.net.AesGcmSealing.Purpose;
 import io.mlog.cluster.net.ClusterKey;
+import io.mlog.fixtures.LogLines;
 import java.io.ByteArrayOutputStream;
 import java.io.DataInputStream;
 import java.io.DataOutputStream;
@@ -43,7 +45,7 @@ class GossipListenerTest {
     @ParameterizedTest
     @ValueSource(strings = {"", KEY})
     void otherProtocolsAreRefusedInALine(String key) throws Exception {
-        try (Logged log = new Logged();
+        try (LogLines log = LogLines.warningsOf("io.mlog.cluster");
                 RecordingTransport post = post(key)) {
             for (byte[] first :
                     List.of(
@@ -125,7 +127,7 @@ class GossipListenerTest {
                                         GossipMessageCodec.encode(
                                                 TestMessages.ofAllKinds().getFirst()));
                 Frames.write(recorded.out, frame);
-                RecordingTransport.await("the message is taken", () -> post.messages.size() == 1);
+                eventually("the message is taken", () -> post.messages.size() == 1);
                 Frames.write(recorded.out, frame);
                 assertThat(recorded.refusal()).isEqualTo(Refusal.WRONG_KEY);
             }
@@ -140,7 +142,7 @@ class GossipListenerTest {
 
     @Test
     void strangersAreFewAndHaveLittleTime() throws Exception {
-        try (Logged log = new Logged();
+        try (LogLines log = LogLines.warningsOf("io.mlog.cluster");
                 RecordingTransport post = RecordingTransport.of("C")) {
             List<Socket> silent = new ArrayList<>();
             silent.add(new Socket("127.0.0.1", post.address().port()));
@@ -149,8 +151,7 @@ class GossipListenerTest {
             while (silent.size() < GossipListener.MAX_STRANGERS + 10) {
                 silent.add(new Socket("127.0.0.1", post.address().port()));
             }
-            RecordingTransport.await(
-                    "the crowd is noticed", () -> log.has("from unidentified peers"));
+            eventually("the crowd is noticed", () -> log.has("from unidentified peers"));
             for (Socket socket : silent) {
                 assertThat(isEnded(socket, drip)).isTrue();
                 socket.close();

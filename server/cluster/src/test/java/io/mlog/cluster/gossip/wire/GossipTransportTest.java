@@ -1,8 +1,10 @@
 package io.mlog.cluster.gossip.wire;
 
+import static io.mlog.fixtures.Await.eventually;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.mlog.fixtures.LogLines;
 import io.mlog.model.HostPort;
 import io.scalecube.cluster.transport.api.Message;
 import java.io.DataInputStream;
@@ -38,7 +40,7 @@ class GossipTransportTest {
                                                 new Packet.TagsRequest(sender.boot()))))
                         .block();
             }
-            RecordingTransport.await("500 messages", () -> receiver.messages.size() == 500);
+            eventually("500 messages", () -> receiver.messages.size() == 500);
             for (int i = 0; i < 500; i++) {
                 assertThat(receiver.messages.get(i).correlation()).isEqualTo("c" + i);
             }
@@ -48,7 +50,7 @@ class GossipTransportTest {
 
     @Test
     void wrongMissingAndUnknownKeysAreToldToBothSides() throws Exception {
-        try (Logged log = new Logged();
+        try (LogLines log = LogLines.warningsOf("io.mlog.cluster");
                 RecordingTransport keyed = RecordingTransport.of("C", KEY);
                 RecordingTransport otherwise = RecordingTransport.of("C", OTHER_KEY);
                 RecordingTransport clear = RecordingTransport.of("C")) {
@@ -60,7 +62,7 @@ class GossipTransportTest {
 
     @Test
     void otherClusterIsToldToBothSidesAndUndecidedNodesAreHeard() throws Exception {
-        try (Logged log = new Logged();
+        try (LogLines log = LogLines.warningsOf("io.mlog.cluster");
                 RecordingTransport ours = RecordingTransport.of("C");
                 RecordingTransport theirs = RecordingTransport.of("D");
                 RecordingTransport undecided = RecordingTransport.of("")) {
@@ -77,7 +79,7 @@ class GossipTransportTest {
     }
 
     private static void assertRefused(
-            RecordingTransport sender, RecordingTransport receiver, Refusal refusal, Logged log)
+            RecordingTransport sender, RecordingTransport receiver, Refusal refusal, LogLines log)
             throws Exception {
         sender.sendInVain(receiver.address());
         sender.awaitRefusal(refusal);
@@ -112,7 +114,7 @@ class GossipTransportTest {
 
     @Test
     void ownAddressUnderAnotherNameIsFoundOutSilently() throws Exception {
-        try (Logged log = new Logged();
+        try (LogLines log = LogLines.warningsOf("io.mlog.cluster");
                 RecordingTransport post = RecordingTransport.of("C")) {
             post.sendInVain(new HostPort("localhost", post.address().port()));
             post.awaitRefusal(Refusal.OURSELVES);
@@ -131,7 +133,7 @@ class GossipTransportTest {
                 sender.sendTo(receiver);
                 receiver.awaitLetterOf(sender);
             }
-            RecordingTransport.await("the end is told", () -> sender.broken.contains(address));
+            eventually("the end is told", () -> sender.broken.contains(address));
             try (RecordingTransport again = RecordingTransport.at(address, "C")) {
                 sender.sendTo(again);
                 again.awaitLetterOf(sender);
@@ -180,7 +182,7 @@ class GossipTransportTest {
                 }
                 AtomicBoolean heard = new AtomicBoolean();
                 Thread again = Thread.ofVirtual().start(() -> heard.set(isHeardAgain(mute)));
-                RecordingTransport.await(
+                eventually(
                         "an introduction on another connection",
                         () -> {
                             var _ = sender.transport.contact(address, large);

@@ -1,5 +1,6 @@
 package io.mlog.cluster.gossip.wire;
 
+import static io.mlog.fixtures.Await.eventually;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.mlog.cluster.gossip.GossipMembership;
@@ -33,7 +34,7 @@ class IntroducedIncarnationTest {
                                         Sealing.NONE,
                                         GossipTiming.local()),
                                 event -> {})) {
-            RecordingTransport.await("an introduction", () -> hasSightingOf(other, suspect, 0));
+            eventually("an introduction", () -> hasSightingOf(other, suspect, 0));
             var _ =
                     other.transport.contact(
                             port.address(),
@@ -52,8 +53,7 @@ class IntroducedIncarnationTest {
                                                     new BootIdentity("node-2", 1, other.address()),
                                                     Status.ALIVE,
                                                     0))));
-            RecordingTransport.await(
-                    "the next introduction", () -> hasSightingOf(other, suspect, 42));
+            eventually("the next introduction", () -> hasSightingOf(other, suspect, 42));
             assertThat(node.members()).hasSize(1);
         }
     }

@@ -1,5 +1,6 @@
 package io.mlog.cluster.gossip.wire;
 
+import static io.mlog.fixtures.Await.eventually;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.mlog.cluster.net.Sealing;
@@ -49,8 +50,7 @@ class PeerLinkTest {
             link.close();
             peer.join();
             writeUntilItFails(link);
-            RecordingTransport.await(
-                    "the connection is forgotten", () -> kept.greetings.get() == 0);
+            eventually("the connection is forgotten", () -> kept.greetings.get() == 0);
             assertThat(kept.told).isEmpty();
         }
     }

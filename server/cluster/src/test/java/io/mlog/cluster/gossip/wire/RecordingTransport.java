@@ -1,5 +1,7 @@
 package io.mlog.cluster.gossip.wire;
 
+import static io.mlog.fixtures.Await.eventually;
+
 import io.mlog.cluster.net.BoundPort;
 import io.mlog.cluster.net.ClusterKey;
 import io.mlog.cluster.net.Sealing;
@@ -15,8 +17,6 @@ import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.TimeUnit;
-import java.util.concurrent.TimeoutException;
-import java.util.function.BooleanSupplier;
 
 /** A transport on a free port of loopback, with all that came to it. */
 final class RecordingTransport implements TransportListener, AutoCloseable {
@@ -70,7 +70,7 @@ final class RecordingTransport implements TransportListener, AutoCloseable {
     }
 
     void awaitLetterOf(RecordingTransport sender) throws Exception {
-        await(
+        eventually(
                 "a message of " + sender.address(),
                 () ->
                         messages.stream()
@@ -78,7 +78,7 @@ final class RecordingTransport implements TransportListener, AutoCloseable {
     }
 
     void awaitRefusal(Refusal refusal) throws Exception {
-        await(refusal + " among " + refusals, () -> refusals.contains(refusal));
+        eventually(refusal + " among " + refusals, () -> refusals.contains(refusal));
     }
 
     /** The next connection to a port that only greets as a transport does. */
@@ -87,16 +87,6 @@ final class RecordingTransport implements TransportListener, AutoCloseable {
         Handshake.of(false).write(socket.getOutputStream());
         var _ = Handshake.read(new DataInputStream(socket.getInputStream()));
         return socket;
-    }
-
-    static void await(String what, BooleanSupplier condition) throws Exception {
-        long deadline = System.nanoTime() + TimeUnit.SECONDS.toNanos(30);
-        while (!condition.getAsBoolean()) {
-            if (System.nanoTime() > deadline) {
-                throw new TimeoutException("not within 30 s: " + what);
-            }
-            TimeUnit.MILLISECONDS.sleep(5);
-        }
     }
 
     @Override

@@ -2,27 +2,22 @@ package io.mlog.broker.groups;
 
 import io.mlog.core.metadata.image.MetadataImage;
 import io.mlog.core.metadata.image.TopicImage;
+import io.mlog.fixtures.FakeTopics;
 import io.mlog.model.ErrorCode;
 import io.mlog.model.InternalTopics;
 import io.mlog.model.MlogException;
-import io.mlog.services.ConfigChange;
 import io.mlog.services.NewTopic;
-import io.mlog.services.TopicService;
 import java.util.ArrayDeque;
-import java.util.ArrayList;
 import java.util.Deque;
-import java.util.List;
-import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 
 /** Topics whose creation ends as and when a test says. */
-final class FakeTopics implements TopicService {
-    final List<NewTopic> asked = new ArrayList<>();
+final class PendingTopics extends FakeTopics {
     private final Deque<CompletableFuture<TopicImage>> creations = new ArrayDeque<>();
     private final Images images;
     private MetadataImage image;
 
-    FakeTopics(Images images) {
+    PendingTopics(Images images) {
         this.images = images;
         this.image = images.image();
     }
@@ -62,42 +57,5 @@ final class FakeTopics implements TopicService {
         CompletableFuture<TopicImage> created = new CompletableFuture<>();
         creations.add(created);
         return created;
-    }
-
-    private static AssertionError notHere() {
-        return new AssertionError("groups only create their topic");
-    }
-
-    @Override
-    public CompletableFuture<Long> actedOn(long index, long timeoutMs) {
-        return CompletableFuture.completedFuture(index);
-    }
-
-    @Override
-    public CompletableFuture<TopicImage> ensureExists(String topic) {
-        throw notHere();
-    }
-
-    @Override
-    public CompletableFuture<Void> delete(String topic) {
-        throw notHere();
-    }
-
-    @Override
-    public CompletableFuture<TopicImage> createPartitions(
-            String topic, int total, List<List<Integer>> assignments, boolean validateOnly) {
-        throw notHere();
-    }
-
-    @Override
-    public CompletableFuture<TopicImage> alterConfigs(
-            String topic, List<ConfigChange> changes, boolean validateOnly) {
-        throw notHere();
-    }
-
-    @Override
-    public CompletableFuture<TopicImage> replaceConfigs(
-            String topic, Map<String, String> configs, boolean validateOnly) {
-        throw notHere();
     }
 }

@@ -1,12 +1,10 @@
-package io.mlog.broker;
+package io.mlog.broker.disk;
 
-import io.mlog.broker.disk.UnpromisedFlushes;
-import io.mlog.broker.disk.RestingLogs;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.mlog.partitions.flush.FlushTarget;
-import io.mlog.partitions.Partition;
 import io.mlog.model.TopicId;
+import io.mlog.partitions.Partition;
+import io.mlog.partitions.flush.FlushTarget;
 import io.mlog.storage.segment.LogConfig;
 import java.util.ArrayList;
 import java.util.List;

@@ -1,14 +1,14 @@
-package io.mlog.broker;
+package io.mlog.broker.disk;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.mlog.partitions.Partition;
 import io.mlog.core.metadata.command.MetadataCommand;
 import io.mlog.core.replication.IsrMember;
 import io.mlog.core.replication.IsrProposal;
 import io.mlog.model.TopicId;
 import io.mlog.model.TopicIdPartition;
 import io.mlog.model.TopicPartition;
+import io.mlog.partitions.Partition;
 import io.mlog.storage.FoundPartition;
 import io.mlog.storage.memory.MemoryFileStore.Crash;
 import java.io.IOException;

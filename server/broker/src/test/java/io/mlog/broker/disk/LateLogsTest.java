@@ -1,4 +1,4 @@
-package io.mlog.broker;
+package io.mlog.broker.disk;
 
 import static org.assertj.core.api.Assertions.assertThat;
 

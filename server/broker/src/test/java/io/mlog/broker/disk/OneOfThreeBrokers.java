@@ -1,11 +1,5 @@
-package io.mlog.broker;
+package io.mlog.broker.disk;
 
-import io.mlog.broker.disk.DiskPartitionStore;
-import io.mlog.partitions.HostedPartitions;
-import io.mlog.fixtures.ManualTimer;
-import io.mlog.partitions.Partition;
-import io.mlog.partitions.PartitionContext;
-import io.mlog.partitions.ProducerBudget;
 import io.mlog.broker.topics.InMemoryMetadataLog;
 import io.mlog.broker.topics.LogReports;
 import io.mlog.broker.topics.Reconciler;
@@ -16,10 +10,15 @@ import io.mlog.core.metadata.image.PartitionImage;
 import io.mlog.core.replication.IsrLimits;
 import io.mlog.core.replication.IsrMember;
 import io.mlog.core.replication.IsrProposal;
+import io.mlog.fixtures.ManualTimer;
 import io.mlog.model.HostPort;
 import io.mlog.model.TopicId;
 import io.mlog.model.TopicIdPartition;
 import io.mlog.model.TopicPartition;
+import io.mlog.partitions.HostedPartitions;
+import io.mlog.partitions.Partition;
+import io.mlog.partitions.PartitionContext;
+import io.mlog.partitions.ProducerBudget;
 import io.mlog.records.Codec;
 import io.mlog.records.RecordBatchBuilder;
 import io.mlog.services.MemoryBudget;

@@ -1,0 +1,81 @@
+package io.mlog.broker;
+
+import io.mlog.core.metadata.image.MetadataImage;
+import io.mlog.metrics.Metrics;
+import io.mlog.services.Feature;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.function.BiConsumer;
+import java.util.function.Consumer;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Connects each {@link Feature} of a broker to the metadata, the metrics page and the shutdown. The
+ * thread that starts the broker adds features; any thread may deliver images.
+ */
+final class Features {
+    private final Consumer<MetadataImage> settings;
+    private final Metrics metrics;
+    private final CloseStack closing;
+    private final Listeners published = new Listeners(Feature::published);
+    private final Listeners acted = new Listeners(Feature::acted);
+
+    /** Has no feature yet. {@code settings} takes each published image before any feature. */
+    Features(Consumer<MetadataImage> settings, Metrics metrics, CloseStack closing) {
+        this.settings = settings;
+        this.metrics = metrics;
+        this.closing = closing;
+    }
+
+    /** Connects a feature and returns it. */
+    <T extends Feature> T add(T feature) {
+        closing.begun(feature);
+        metrics.add(feature);
+        published.add(feature);
+        acted.add(feature);
+        return feature;
+    }
+
+    /**
+     * Delivers a new image. The reconciler takes it last, so that, for example, the fetchers know a
+     * leader's address before a partition starts to follow that leader.
+     */
+    void published(MetadataImage image, Consumer<MetadataImage> reconciler) {
+        settings.accept(image);
+        published.deliver(image);
+        reconciler.accept(image);
+    }
+
+    /** Delivers an image on which the partitions have acted. */
+    void acted(MetadataImage image) {
+        acted.deliver(image);
+    }
+
+    /** The features that listen to one kind of event. Guarded by its monitor. */
+    private static final class Listeners {
+        private final BiConsumer<Feature, MetadataImage> event;
+        private final List<Feature> features = new ArrayList<>();
+        private @Nullable MetadataImage latest;
+
+        Listeners(BiConsumer<Feature, MetadataImage> event) {
+            this.event = event;
+        }
+
+        synchronized void add(Feature feature) {
+            features.add(feature);
+            if (latest != null) {
+                event.accept(feature, latest);
+            }
+        }
+
+        /**
+         * At startup, two threads deliver images, so an older image can arrive after a newer one.
+         */
+        synchronized void deliver(MetadataImage image) {
+            if (latest == null || image.appliedIndex() >= latest.appliedIndex()) {
+                latest = image;
+                features.forEach(feature -> event.accept(feature, image));
+            }
+        }
+    }
+}

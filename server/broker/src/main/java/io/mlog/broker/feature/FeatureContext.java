@@ -1,0 +1,45 @@
+package io.mlog.broker.feature;
+
+import io.mlog.broker.config.BrokerConfig;
+import io.mlog.broker.config.LiveConfig;
+import io.mlog.broker.life.FencingRecordService;
+import io.mlog.broker.net.PeerSecurity;
+import io.mlog.broker.net.Sockets;
+import io.mlog.broker.threads.ScheduledTimer;
+import io.mlog.core.metadata.command.MetadataLog;
+import io.mlog.core.metadata.quorum.MetadataQuorum;
+import io.mlog.core.replication.IsrMember;
+import io.mlog.partitions.HostedPartitions;
+import io.mlog.partitions.flush.FlushMeter;
+import io.mlog.partitions.flush.Flusher;
+import io.mlog.services.MemoryBudget;
+import io.mlog.storage.DataDirectory;
+import java.util.function.Consumer;
+
+/**
+ * The parts of a broker that any feature may use. The broker owns and closes them.
+ *
+ * @param self this incarnation of the broker
+ * @param timer shared by all features; its tasks must not block
+ * @param fatal called with an error after which the broker cannot continue
+ */
+public record FeatureContext(
+        LiveConfig live,
+        IsrMember self,
+        MetadataLog log,
+        MetadataQuorum quorum,
+        DataDirectory directory,
+        HostedPartitions hosted,
+        FencingRecordService records,
+        Flusher flusher,
+        FlushMeter flushes,
+        ScheduledTimer timer,
+        MemoryBudget memory,
+        Sockets sockets,
+        PeerSecurity peers,
+        Consumer<Throwable> fatal) {
+    /** The current settings. Use {@link #live} to follow their changes. */
+    public BrokerConfig config() {
+        return live.now();
+    }
+}

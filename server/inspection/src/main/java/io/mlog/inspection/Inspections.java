@@ -1,0 +1,129 @@
+package io.mlog.inspection;
+
+import io.mlog.core.metadata.image.PartitionImage;
+import io.mlog.core.metadata.image.TopicImage;
+import io.mlog.model.ErrorCode;
+import io.mlog.model.MlogException;
+import io.mlog.protocol.DescribeLag;
+import io.mlog.protocol.DescribeLoad;
+import io.mlog.protocol.DescribeVolume;
+import io.mlog.protocol.ListFindings;
+import io.mlog.protocol.Search;
+import io.mlog.services.Caller;
+import io.mlog.services.LogSummary;
+import io.mlog.services.MemoryBudget;
+import io.mlog.services.Services;
+import java.time.InstantSource;
+import java.util.concurrent.ArrayBlockingQueue;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.Executor;
+import java.util.concurrent.RejectedExecutionException;
+import java.util.concurrent.ThreadPoolExecutor;
+import java.util.concurrent.TimeUnit;
+import java.util.function.Supplier;
+
+/**
+ * Runs searches and lookups on threads that exist only while there is work. Each kind of work has
+ * its own thread, so that a search does not delay an overview. The threads are never interrupted,
+ * which would close the files of a log.
+ *
+ * <p>Any thread may call the methods, which do not block. They throw {@link MlogException}
+ * REQUEST_TIMED_OUT when too much work is pending.
+ */
+public final class Inspections {
+    private static final int MAX_WAITING_SEARCHES = 8;
+    private static final int MAX_WAITING_LOOKUPS = 64;
+
+    private final Services services;
+    private final InstantSource clock;
+    private final LedLogs logs;
+    private final MemoryBudget memory;
+    private final Executor searches = thread("mlog-search", MAX_WAITING_SEARCHES);
+    private final Executor lookups = thread("mlog-lookup", MAX_WAITING_LOOKUPS);
+    private final Executor sums = thread("mlog-sums", MAX_WAITING_LOOKUPS);
+
+    /** Starts no thread yet. */
+    public Inspections(Services services, InstantSource clock, MemoryBudget memory) {
+        this.services = services;
+        this.clock = clock;
+        this.logs = new LedLogs(services);
+        this.memory = memory;
+    }
+
+    /** Runs one step of a record search. */
+    public CompletableFuture<Search.Response> search(Search.Request request) {
+        return on(searches, () -> new SearchStep(logs, request, memory).run());
+    }
+
+    /** Looks up the offsets at the requested times. */
+    public CompletableFuture<DescribeVolume.Response> volume(DescribeVolume.Request request) {
+        return on(lookups, () -> new VolumeLookup(logs, request).run());
+    }
+
+    /** Looks up the lag at the requested offsets. */
+    public CompletableFuture<DescribeLag.Response> lag(DescribeLag.Request request, Caller caller) {
+        return on(lookups, () -> new LagLookup(logs, memory).run(request, caller));
+    }
+
+    /** Lists the problems that this broker knows of. */
+    public CompletableFuture<ListFindings.Response> findings(
+            ListFindings.Request request, Caller caller) {
+        return on(sums, () -> new NodeFindings(services, request, clock.millis()).run(caller));
+    }
+
+    /** Adds up the size of each topic that the caller may see. */
+    public CompletableFuture<DescribeLoad.Response> load(Caller caller) {
+        return on(
+                sums,
+                () ->
+                        new DescribeLoad.Response(
+                                services.topics().metadata().topicsByName().values().stream()
+                                        .filter(topic -> caller.sees(topic.name()))
+                                        .map(this::sizeOf)
+                                        .toList()));
+    }
+
+    private DescribeLoad.Topic sizeOf(TopicImage topic) {
+        int led = 0;
+        long records = 0;
+        long written = 0;
+        long bytes = 0;
+        for (PartitionImage partition : topic.partitions()) {
+            LogSummary log = logs.summary(topic, partition.partition()).orElse(null);
+            if (log != null) {
+                led++;
+                records += Math.max(0, log.highWatermark() - log.logStartOffset());
+                written += log.highWatermark();
+                bytes += log.sizeBytes();
+            }
+        }
+        return new DescribeLoad.Topic(
+                topic.name(),
+                topic.partitions().size(),
+                topic.replicationFactor(),
+                led,
+                records,
+                written,
+                bytes);
+    }
+
+    private static <T> CompletableFuture<T> on(Executor thread, Supplier<T> work) {
+        try {
+            return CompletableFuture.supplyAsync(work, thread);
+        } catch (RejectedExecutionException full) {
+            throw new MlogException(
+                    ErrorCode.REQUEST_TIMED_OUT,
+                    "too many searches or lookups are pending on this broker; retry later");
+        }
+    }
+
+    private static Executor thread(String name, int maxWaiting) {
+        return new ThreadPoolExecutor(
+                0,
+                1,
+                5,
+                TimeUnit.SECONDS,
+                new ArrayBlockingQueue<>(maxWaiting),
+                Thread.ofPlatform().daemon().name(name).factory());
+    }
+}

@@ -1,0 +1,30 @@
+package io.mlog.services;
+
+import io.mlog.core.metadata.image.MetadataImage;
+import io.mlog.metrics.MetricSource;
+import io.mlog.metrics.Samples;
+
+/**
+ * A part of a broker that follows the metadata, reports metrics or has resources to release. The
+ * broker calls these methods; a feature overrides those that it needs.
+ *
+ * <p>Features receive each image in the order in which they were added, and are closed in the
+ * reverse order. A feature that is added to a running broker first receives the latest images.
+ */
+public interface Feature extends MetricSource, AutoCloseable {
+    /**
+     * Takes a new image after the broker's settings have followed it, and before any partition acts
+     * on it. Must not block.
+     */
+    default void published(MetadataImage image) {}
+
+    /** Takes an image after the broker's partitions have acted on it. Must not block. */
+    default void acted(MetadataImage image) {}
+
+    @Override
+    default void collect(Samples samples) {}
+
+    /** Releases the feature's resources. Images may still arrive afterwards. */
+    @Override
+    default void close() {}
+}
