@@ -55,12 +55,11 @@
     <project.build.sourceEncoding>UTF-8</project.build.sourceEncoding>
     <project.build.outputTimestamp>2026-11-24T00:00:00Z</project.build.outputTimestamp>
 
-    <!-- 4.2.19 and later lack the native jars in the registry we build from. -->
-    <netty.version>4.2.18.Final</netty.version>
-    <jackson.version>2.20.1</jackson.version>
+    <netty.version>4.2.22.Final</netty.version>
+    <jackson.version>2.23.1</jackson.version>
     <picocli.version>4.7.7</picocli.version>
     <slf4j.version>2.0.20</slf4j.version>
-    <logback.version>1.5.20</logback.version>
+    <logback.version>1.6.10</logback.version>
     <prometheus.version>1.10.0</prometheus.version>
     <!-- Corrected by the cluster module: decision 5 says how to raise it. -->
     <ratis.version>3.3.0</ratis.version>
@@ -74,18 +73,18 @@
     <re2j.version>1.8</re2j.version>
     <jose4j.version>0.9.7</jose4j.version>
     <pcollections.version>4.0.2</pcollections.version>
-    <!-- Kafka's tools, Streams and Connect are published only up to this version; tests and benchmarks use them. -->
+    <!-- The version of Kafka's tools, Streams and Connect that the tests and benchmarks use. -->
     <kafka.tools.version>4.3.1</kafka.tools.version>
     <!-- What Kafka's coordinator of transactions asks for, in the tests of the oracle module. -->
     <scala.version>2.13.18</scala.version>
     <scala.logging.version>3.9.6</scala.logging.version>
     <jspecify.version>1.0.1</jspecify.version>
-    <errorprone.version>2.52.0</errorprone.version>
-    <nullaway.version>0.14.3</nullaway.version>
+    <errorprone.version>2.54.0</errorprone.version>
+    <nullaway.version>0.14.4</nullaway.version>
     <junit.version>6.1.3</junit.version>
     <assertj.version>3.27.7</assertj.version>
-    <archunit.version>1.5.0</archunit.version>
-    <asm.version>9.9.1</asm.version>
+    <archunit.version>1.5.1</archunit.version>
+    <asm.version>9.11.1</asm.version>
     <jmh.version>1.37</jmh.version>
 
     <!-- Whether a module is for us alone; the others are published. -->
@@ -180,21 +179,21 @@
         <artifactId>kafka-clients</artifactId>
         <version>${kafka.version}</version>
       </dependency>
-      <!-- The codecs: the versions kafka-clients itself asks for. -->
+      <!-- The compression codecs, in newer versions than kafka-clients asks for. -->
       <dependency>
         <groupId>com.github.luben</groupId>
         <artifactId>zstd-jni</artifactId>
-        <version>1.5.7-17</version>
+        <version>1.5.7-29</version>
       </dependency>
       <dependency>
         <groupId>at.yawk.lz4</groupId>
         <artifactId>lz4-java</artifactId>
-        <version>1.11.2</version>
+        <version>1.16.0</version>
       </dependency>
       <dependency>
         <groupId>org.xerial.snappy</groupId>
         <artifactId>snappy-java</artifactId>
-        <version>1.1.10.7</version>
+        <version>1.1.10.12</version>
       </dependency>
       <dependency>
         <groupId>org.jspecify</groupId>
@@ -297,6 +296,7 @@
               junit.jupiter.execution.parallel.enabled = true
               junit.jupiter.execution.parallel.mode.default = same_thread
               junit.jupiter.execution.parallel.mode.classes.default = ${test.classes}
+              junit.jupiter.execution.parallel.config.dynamic.factor = 2
               junit.jupiter.execution.timeout.default = 60 s
               junit.jupiter.execution.timeout.lifecycle.method.default = 300 s
               junit.jupiter.execution.timeout.thread.mode.default = SEPARATE_THREAD
@@ -398,6 +398,11 @@
   </build>
 
   <profiles>
+    <profile>
+      <!-- make test-system: only the modules that have a profile of this name run tests. -->
+      <id>system</id>
+      <properties><skipTests>true</skipTests></properties>
+    </profile>
     <profile>
       <!-- make check: compiles everything again with Error Prone and NullAway. scripts/check sets the JVM options that they need. -->
       <id>check</id>

@@ -14,7 +14,6 @@ public final class AbortInPartition {
      */
     public record Request(String topic, @Default int partition, long firstOffset)
             implements RpcRequest<Response> {
-
         @Override
         public Class<Response> responseType() {
             return Response.class;

@@ -9,7 +9,6 @@ public final class AbortTransaction {
 
     /** The request. */
     public record Request(String transactionalId) implements RpcRequest<Response> {
-
         @Override
         public Class<Response> responseType() {
             return Response.class;

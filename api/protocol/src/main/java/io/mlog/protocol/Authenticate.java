@@ -36,7 +36,6 @@ public final class Authenticate {
     public record Request(
             String mechanism, Bytes token, @RejectNull Optional<OnBehalfOf> onBehalfOf)
             implements RpcRequest<Response> {
-
         @Override
         public Class<Response> responseType() {
             return Response.class;

@@ -6,7 +6,6 @@ public final class DeleteGroup {
 
     /** The request. */
     public record Request(String group) implements RpcRequest<Response> {
-
         @Override
         public Class<Response> responseType() {
             return Response.class;

@@ -6,7 +6,6 @@ public final class DeleteTopic {
 
     /** The request. */
     public record Request(String topic) implements RpcRequest<Response> {
-
         @Override
         public Class<Response> responseType() {
             return Response.class;

@@ -13,7 +13,6 @@ public final class DescribeConfigs {
      * @param group the group, empty for the broker's settings
      */
     public record Request(Optional<String> group) implements RpcRequest<Response> {
-
         @Override
         public Class<Response> responseType() {
             return Response.class;

@@ -11,7 +11,6 @@ public final class DescribeGroup {
 
     /** The request. */
     public record Request(String group) implements RpcRequest<Response> {
-
         @Override
         public Class<Response> responseType() {
             return Response.class;

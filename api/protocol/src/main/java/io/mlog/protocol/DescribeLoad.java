@@ -9,7 +9,6 @@ public final class DescribeLoad {
 
     /** The request; it has no fields. */
     public record Request() implements RpcRequest<Response> {
-
         @Override
         public Class<Response> responseType() {
             return Response.class;

@@ -15,7 +15,6 @@ public final class DescribeQuorum {
      *     otherwise it forwards the request to the controller
      */
     public record Request(@OmitDefault boolean leaderOnly) implements RpcRequest<Response> {
-
         @Override
         public Class<Response> responseType() {
             return Response.class;

@@ -18,7 +18,6 @@ public final class DescribeTopic {
      */
     public record Request(String topic, @OmitDefault boolean autoCreate)
             implements RpcRequest<Response> {
-
         @Override
         public Class<Response> responseType() {
             return Response.class;

@@ -6,7 +6,6 @@ public final class DescribeTransaction {
 
     /** The request. */
     public record Request(String transactionalId) implements RpcRequest<Response> {
-
         @Override
         public Class<Response> responseType() {
             return Response.class;

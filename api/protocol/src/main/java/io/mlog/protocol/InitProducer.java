@@ -6,11 +6,14 @@ public final class InitProducer {
 
     /** The request; it has no fields. */
     public record Request() implements RpcRequest<Response> {
-
         @Override
         public Class<Response> responseType() {
             return Response.class;
         }
+
+        // The released signature has no throws clause.
+        @Override
+        public void writeFields(JsonWriter out) {}
     }
 
     /**

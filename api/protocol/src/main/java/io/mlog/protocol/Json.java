@@ -14,7 +14,10 @@ final class Json {
     /** Deepest nesting that is accepted; our own messages need 5. */
     static final int MAX_DEPTH = 32;
 
-    /** Longest string, in characters, base64 included. */
+    /**
+     * Longest text, in characters. {@link JsonReader} checks it, because the parser would also
+     * apply it to base64, which only the size of a frame limits.
+     */
     static final int MAX_STRING_CHARS = 64 << 20;
 
     static final JsonFactory FACTORY =
@@ -22,7 +25,7 @@ final class Json {
                     .streamReadConstraints(
                             StreamReadConstraints.builder()
                                     .maxNestingDepth(MAX_DEPTH)
-                                    .maxStringLength(MAX_STRING_CHARS)
+                                    .maxStringLength(Integer.MAX_VALUE)
                                     .maxNameLength(256)
                                     .maxNumberLength(32)
                                     .build())

@@ -81,6 +81,11 @@ final class JsonReader {
     @Codec
     String string() throws IOException {
         expect(JsonToken.VALUE_STRING, "a string");
+        if (parser.getTextLength() > Json.MAX_STRING_CHARS) {
+            throw refuse(
+                    "field '%s' has %d characters, more than the limit of %d"
+                            .formatted(path(), parser.getTextLength(), Json.MAX_STRING_CHARS));
+        }
         return parser.getText();
     }
 

@@ -50,7 +50,6 @@ public final class LeaveCluster {
      */
     public record Request(String node, @OmitDefault boolean fewerReplicas)
             implements RpcRequest<Response> {
-
         @Override
         public Class<Response> responseType() {
             return Response.class;

@@ -9,11 +9,14 @@ public final class ListAcls {
 
     /** The request. */
     public record Request() implements RpcRequest<Response> {
-
         @Override
         public Class<Response> responseType() {
             return Response.class;
         }
+
+        // The released signature has no throws clause.
+        @Override
+        public void writeFields(JsonWriter out) {}
     }
 
     /** All ACLs, and whether the responding broker evaluates them, including in trial mode. */

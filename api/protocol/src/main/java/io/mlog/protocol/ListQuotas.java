@@ -18,11 +18,14 @@ public final class ListQuotas {
 
     /** The request. */
     public record Request() implements RpcRequest<Response> {
-
         @Override
         public Class<Response> responseType() {
             return Response.class;
         }
+
+        // The released signature has no throws clause.
+        @Override
+        public void writeFields(JsonWriter out) {}
     }
 
     /** The quotas, by user and client id. */

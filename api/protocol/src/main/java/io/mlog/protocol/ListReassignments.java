@@ -13,7 +13,6 @@ public final class ListReassignments {
      * @param topic empty: all topics
      */
     public record Request(Optional<String> topic) implements RpcRequest<Response> {
-
         @Override
         public Class<Response> responseType() {
             return Response.class;

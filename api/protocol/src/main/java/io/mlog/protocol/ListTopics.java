@@ -10,11 +10,14 @@ public final class ListTopics {
 
     /** The request; it has no fields. */
     public record Request() implements RpcRequest<Response> {
-
         @Override
         public Class<Response> responseType() {
             return Response.class;
         }
+
+        // The released signature has no throws clause.
+        @Override
+        public void writeFields(JsonWriter out) {}
     }
 
     /** Every topic, by name. */

@@ -13,7 +13,6 @@ public final class ListTransactions {
      * @param all whether ids without an open transaction are listed, too
      */
     public record Request(@OmitDefault boolean all) implements RpcRequest<Response> {
-
         @Override
         public Class<Response> responseType() {
             return Response.class;

@@ -16,11 +16,14 @@ public final class ListUsers {
 
     /** The request. */
     public record Request() implements RpcRequest<Response> {
-
         @Override
         public Class<Response> responseType() {
             return Response.class;
         }
+
+        // The released signature has no throws clause.
+        @Override
+        public void writeFields(JsonWriter out) {}
     }
 
     /** The users, by name. */

@@ -174,7 +174,7 @@ class RequestCodecTest {
 
     @Test
     void aValueOfManyMebibytesIsRead() throws IOException {
-        byte[] value = new byte[40 << 20];
+        byte[] value = new byte[50 << 20];
         new Random(1).nextBytes(value);
         FetchBatch.Response response =
                 new FetchBatch.Response(
@@ -186,6 +186,20 @@ class RequestCodecTest {
         ResponseCodec.encode(OptionalLong.of(1), response, out);
 
         assertThat(ResponseCodec.decode(out.toByteArray()).response()).isEqualTo(response);
+    }
+
+    @Test
+    void textBeyondTheLimitIsRefusedWithItsField() {
+        String text = "x".repeat(Json.MAX_STRING_CHARS + 1);
+
+        RequestCodec.Refused refused =
+                refused(
+                        "{\"id\":1,\"type\":\"Produce\",\"topic\":\"t\",\"text\":\""
+                                + text
+                                + "\"}");
+
+        assertThat(refused.error().code()).isEqualTo(ErrorCode.INVALID_REQUEST);
+        assertThat(refused.error().message()).contains("field 'text'", "limit of 67108864");
     }
 
     private static RequestCodec.Refused refused(String payload) {

@@ -5,6 +5,7 @@ import io.mlog.model.Plural;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.Iterator;
 import java.util.List;
 import java.util.NoSuchElementException;
@@ -171,6 +172,6 @@ public final class RecordReader implements Iterator<LogRecord>, AutoCloseable {
                             StandardCharsets.UTF_8.decode(key).toString(),
                             bytes(body, "header value")));
         }
-        return headers;
+        return Collections.unmodifiableList(headers);
     }
 }

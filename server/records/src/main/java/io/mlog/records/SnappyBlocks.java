@@ -115,16 +115,14 @@ final class SnappyBlocks extends InputStream {
     }
 
     private void decompress(int size) throws IOException {
-        byte[] head = new byte[Math.min(size, MOST_LENGTH_BYTES)];
-        rest.get(rest.position(), head);
-        int length = Snappy.uncompressedLength(head, 0, head.length);
-        if (length < 0 || length > maxBytes) {
+        long length = declaredLength(size);
+        if (length > maxBytes) {
             throw new MlogException(
                     ErrorCode.MESSAGE_TOO_LARGE,
                     "a snappy block of "
                             + size
                             + " bytes would decompress to "
-                            + (length & 0xFFFF_FFFFL)
+                            + length
                             + " bytes, more than the limit of "
                             + maxBytes);
         }
@@ -137,13 +135,26 @@ final class SnappyBlocks extends InputStream {
         }
         close();
         room.take(length);
-        block = new byte[length];
+        block = new byte[(int) length];
         int written = uncompress(size);
         if (written != length) {
             throw new IOException(
                     "a snappy block decompressed to " + written + " bytes instead of " + length);
         }
         rest.position(rest.position() + size);
+    }
+
+    /** The library's method for this needs the whole block on the heap, before any check. */
+    private long declaredLength(int size) throws IOException {
+        long length = 0;
+        for (int i = 0; i < Math.min(size, MOST_LENGTH_BYTES); i++) {
+            byte next = rest.get(rest.position() + i);
+            length |= (next & 0x7FL) << (7 * i);
+            if (next >= 0) {
+                return length;
+            }
+        }
+        throw new IOException("a snappy block does not begin with a valid length");
     }
 
     private int uncompress(int size) throws IOException {
