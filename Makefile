@@ -15,7 +15,7 @@ SOURCES := pom.xml $(wildcard $(addsuffix /*/pom.xml,api server tools)) $(shell 
 .DELETE_ON_ERROR:
 .PHONY: help tools build dist package-files build-server build-producer build-consumer build-topic run demo local-cluster-start \
 	local-cluster-stop cluster-up cluster-down cluster-restart cluster-logs create-topic delete-topic \
-	list-topics producer-connect consumer-connect test test-coverage test-one test-slow simulate chaos bench format check api publish clean
+	list-topics producer-connect consumer-connect test test-system test-coverage test-one test-slow simulate chaos bench format check api publish clean
 
 help: ## show this list
 	@sed -n 's/^\([a-z-]*\):.*## /  make \1: /p' Makefile | awk '{ end = index($$0, ": "); printf "%-28s%s\n", substr($$0, 1, end - 1), substr($$0, end + 2) }'
@@ -29,9 +29,12 @@ dist/.built: $(SOURCES)
 	@echo "building mlog, which takes about half a minute"
 	@scripts/compile
 	@scripts/assemble dist tools/cli/target/lib/*.jar tools/cli/target/mlog-cli-*.jar
+	@scripts/build-name >$@
+
+dist/.trained: dist/.built
 	@echo "  creating the ahead-of-time caches for fast startup"
 	@bin/aot-cache make
-	@scripts/build-name >$@
+	@touch $@
 
 dist: package-files ## build mlog-VERSION.tar.gz, the Debian package and the container image files in target/
 	@scripts/package archives
@@ -46,12 +49,14 @@ target/runtime/release: dist/.built scripts/runtime
 	@echo "creating the Java runtime for the distribution"
 	@scripts/runtime target/runtime dist/lib
 
-build: dist/.built ## compile the jars that bin/mlog runs into dist/lib
+build: dist/.trained ## compile the jars that bin/mlog runs into dist/lib, and create their startup caches
 
 # One set of jars serves every executable; each has its target all the same.
 build-server build-producer build-consumer build-topic: build
 
-run: build ## run a broker on port 9094; pass flags in ARGS, such as ARGS='--rpc-port 9194'
+# The broker does not wait for the startup caches, which only make later starts faster.
+run: dist/.built ## run a broker on port 9094; pass flags in ARGS, such as ARGS='--rpc-port 9194'
+	@(nice bin/aot-cache make </dev/null >/dev/null &)
 	@exec bin/server $(ARGS)
 
 demo: build ## kill one of three brokers under load and verify that no record is lost (about a minute)
@@ -78,29 +83,32 @@ cluster-restart: ## delete the Docker cluster's data and start it again
 cluster-logs: ## follow the logs of the Docker cluster
 	@$(COMPOSE) logs --follow
 
-create-topic: build ## create a topic; topic=NAME [replicas=N] [partitions=N]
+create-topic: dist/.built ## create a topic; topic=NAME [replicas=N] [partitions=N]
 	@$(call need,topic) bin/topic create $(if $(ADDRS),--addrs $(ADDRS)) --topic '$(topic)' $(if $(replicas),--replicas $(replicas)) $(if $(partitions),--partitions $(partitions))
 
-delete-topic: build ## delete a topic and its records; topic=NAME
+delete-topic: dist/.built ## delete a topic and its records; topic=NAME
 	@$(call need,topic) bin/topic delete $(if $(ADDRS),--addrs $(ADDRS)) --topic '$(topic)'
 
-list-topics: build ## list topics; ADDRS=HOST:PORT selects the broker
+list-topics: dist/.built ## list topics; ADDRS=HOST:PORT selects the broker
 	@bin/topic list $(if $(ADDRS),--addrs $(ADDRS))
 
-producer-connect: build ## produce each line that you type as a record; topic=NAME
+producer-connect: dist/.built ## produce each line that you type as a record; topic=NAME
 	@$(call need,topic) bin/producer connect $(if $(ADDRS),--addrs $(ADDRS)) --topic '$(topic)' $(ARGS)
 
-consumer-connect: build ## print a topic's records, resuming from the committed offsets; topic=NAME
+consumer-connect: dist/.built ## print a topic's records, resuming from the committed offsets; topic=NAME
 	@$(call need,topic) bin/consumer connect $(if $(ADDRS),--addrs $(ADDRS)) --topic '$(topic)' --id console $(ARGS)
 
-test: build ## run all tests except the slow ones
-	@scripts/run-tests test
+test: build ## run the module tests, a short simulation and a smoke test
+	@scripts/run-tests test -Pquick $(OPTS)
 
-test-one: build ## run one test class; CLASS=NAME
-	@$(call need,CLASS) scripts/run-tests test -Dtest='$(CLASS)' -Dsurefire.failIfNoSpecifiedTests=false -Dtest.excludedGroups=
+test-system: build ## run the tests with real processes and clients, and a longer simulation
+	@scripts/run-tests test -Psystem $(OPTS)
 
-test-slow: build ## run the slow tests, which take minutes each
-	@scripts/run-tests test -Dtest.excludedGroups= -Dgroups=slow -Dtest.timeoutSeconds=7200
+test-one: build ## run one test class; CLASS=NAME [OPTS='MAVEN OPTIONS']
+	@$(call need,CLASS) scripts/run-tests test -Dtest='$(CLASS)' -Dsurefire.failIfNoSpecifiedTests=false -Dtest.excludedGroups= $(OPTS)
+
+test-slow: build ## run the slow tests; PART=NAME runs one of the parts in testing/slow-parts
+	@scripts/test-slow $(PART)
 
 simulate: tools ## simulate clusters with injected faults; SEEDS=100000 sets the number of runs, SEED=N repeats one run
 	@scripts/run-tests test -pl testing/simulation -am -Dtest=SimulationTest#freshSeedsKeepEveryPromise -Dsurefire.failIfNoSpecifiedTests=false \
@@ -112,8 +120,8 @@ chaos: build ## inject faults into three brokers under load; DURATION=2m [SEED=N
 	  -Dtest.excludedGroups= -Dtest.timeoutSeconds=0 $(if $(DURATION),-Dmlog.chaos.duration=$(DURATION)) $(if $(SEED),-Dmlog.chaos.seed=$(SEED)) \
 	  $(if $(FAULTS),-Dmlog.chaos.faults=$(FAULTS)) $(if $(SECURE),-Dmlog.chaos.secure=true)
 
-test-coverage: build ## run the same tests as make test and report the coverage of each module
-	@scripts/run-tests test -Pcoverage
+test-coverage: build ## run the tests of make test and make test-system, and report the coverage of each module
+	@scripts/run-tests test -Pcoverage $(OPTS)
 	@scripts/coverage
 
 bench: build ## benchmark mlog and Apache Kafka on this machine
@@ -122,7 +130,7 @@ bench: build ## benchmark mlog and Apache Kafka on this machine
 format: tools ## format the source code
 	@$(MVN) -q spotless:apply
 
-check: tools ## check formatting, compiler warnings, module dependencies and Java API compatibility
+check: tools ## check formatting, Error Prone, NullAway, module dependencies and Java API compatibility
 	@scripts/check
 	@scripts/run-tests test -pl testing/system-tests -am -Dtest=ArchitectureTest,PublicApiTest -Dsurefire.failIfNoSpecifiedTests=false
 

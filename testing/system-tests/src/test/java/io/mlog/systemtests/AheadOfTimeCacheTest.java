@@ -31,7 +31,7 @@ class AheadOfTimeCacheTest {
         assertThat(classesLoadedWithCache("on"))
                 .contains("io.mlog.cli.Mlog source: shared objects file")
                 .contains("io.mlog.client.AdminClient source: shared objects file")
-                .contains("picocli.CommandLine source: shared objects file")
+                .contains("io.netty.channel.Channel source: shared objects file")
                 .doesNotContain("org.apache.ratis", "io.mlog.storage.log");
         assertThat(classesLoadedWithCache("off")).contains("io.mlog.cli.Mlog source: file:");
     }

@@ -2,9 +2,9 @@ package io.mlog.systemtests;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.mlog.fixtures.Await;
 import io.mlog.systemtests.disk.FailingFileStore;
 import io.mlog.systemtests.disk.FailingFileStore.State;
-import io.mlog.fixtures.Await;
 import io.mlog.systemtests.harness.BrokerProcess;
 import io.mlog.systemtests.harness.ClusterProcesses;
 import io.mlog.systemtests.harness.ClusterView;

@@ -2,9 +2,9 @@ package io.mlog.systemtests;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.mlog.fixtures.Await;
 import io.mlog.systemtests.faults.FaultyCluster;
 import io.mlog.systemtests.faults.FaultyNetwork.Port;
-import io.mlog.fixtures.Await;
 import io.mlog.systemtests.harness.ClusterView;
 import io.mlog.systemtests.harness.CopyReader;
 import io.mlog.systemtests.harness.JsonRpc;

@@ -3,8 +3,8 @@ package io.mlog.systemtests;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.mlog.client.AdminClient;
-import io.mlog.protocol.DescribeQuorum;
 import io.mlog.fixtures.Await;
+import io.mlog.protocol.DescribeQuorum;
 import io.mlog.systemtests.harness.BrokerProcess;
 import io.mlog.systemtests.harness.Checkout;
 import io.mlog.systemtests.harness.ClusterProcesses;

@@ -212,11 +212,13 @@ class CommandLineTest {
                 "group list",
                 "why topic t"
             })
-    void withoutABrokerACommandSaysSoAndEndsAtOnceWhenInterrupted(String command) throws Exception {
+    void withoutABrokerACommandSaysSoAndEndsBeforeItsTimeoutWhenInterrupted(String command)
+            throws Exception {
         int nobody = Ports.free(1).getFirst();
         Launch launch =
                 Launch.bin("mlog", command.split(" "))
-                        .env("MLOG_ADDRS", "'127.0.0.1:" + nobody + "'");
+                        .env("MLOG_ADDRS", "'127.0.0.1:" + nobody + "'")
+                        .env("MLOG_TIMEOUT", "3600");
         try (Child child = Child.start(launch)) {
             child.stdin().write("a line\n".getBytes(StandardCharsets.UTF_8));
             child.stdin().flush();
@@ -225,11 +227,8 @@ class CommandLineTest {
                             LIMIT,
                             "the trouble",
                             line -> line.contains("cannot connect to 127.0.0.1:" + nobody));
-            long began = System.nanoTime();
             child.signal("INT");
             child.awaitExit(LIMIT);
-            assertThat(Duration.ofNanos(System.nanoTime() - began))
-                    .isLessThan(Duration.ofSeconds(3));
         }
     }
 

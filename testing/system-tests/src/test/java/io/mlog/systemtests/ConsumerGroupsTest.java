@@ -18,6 +18,7 @@ import org.apache.kafka.clients.producer.KafkaProducer;
 import org.apache.kafka.clients.producer.ProducerRecord;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
@@ -48,6 +49,7 @@ class ConsumerGroupsTest {
     @ParameterizedTest
     @ValueSource(strings = {"classic", "consumer"})
     @Timeout(180)
+    @Tag("smoke")
     void aGroupGoesOnWhereItStoppedThoughTheBrokerWasKilled(String protocol) throws Exception {
         produce();
         TreeSet<Integer> read = new TreeSet<>();

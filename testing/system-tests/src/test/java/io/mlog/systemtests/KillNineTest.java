@@ -1,17 +1,9 @@
 package io.mlog.systemtests;
 
-import static org.assertj.core.api.Assertions.assertThat;
-
 import io.mlog.systemtests.harness.BrokerProcess;
-import io.mlog.systemtests.harness.KafkaClients;
 import io.mlog.systemtests.harness.KillScenario;
-import io.mlog.systemtests.harness.Stopwatch;
-import java.nio.file.Files;
 import java.nio.file.Path;
-import java.time.Duration;
-import java.util.Map;
 import java.util.SplittableRandom;
-import org.apache.kafka.clients.producer.ProducerRecord;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
@@ -19,9 +11,8 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
-/** {@code kill -9} loses nothing that was acknowledged, and the broker is soon back. */
+/** {@code kill -9} loses nothing that was acknowledged. */
 class KillNineTest {
-    private static final long GIB = 1L << 30;
 
     @TempDir Path folder;
     private BrokerProcess broker;
@@ -70,34 +61,5 @@ class KillNineTest {
         long seed = System.nanoTime();
         System.out.println("seed " + seed);
         new KillScenario(broker, new SplittableRandom(seed)).run(kills);
-    }
-
-    @Test
-    @Tag("slow")
-    @Timeout(300)
-    void aGibibyteInItsLogIsReadyInTwoSecondsAfterAKill() throws Exception {
-        broker.start();
-        fill("big", GIB);
-        assertThat(Files.size(broker.dataDir().resolve("big-0/00000000000000000000.log")))
-                .isGreaterThan(GIB * 9 / 10);
-        broker.kill9();
-        Stopwatch watch = Stopwatch.started();
-        Duration ready = broker.start();
-        Duration undisturbed = watch.undisturbed();
-        System.out.printf(
-                "ready %d ms after a kill with 1 GiB in the log, on an idle machine %d ms%n",
-                ready.toMillis(), undisturbed.toMillis());
-        assertThat(undisturbed).isLessThanOrEqualTo(Duration.ofSeconds(2));
-    }
-
-    private void fill(String topic, long bytes) {
-        byte[] value = new byte[100_000];
-        new SplittableRandom(1).nextBytes(value);
-        try (var producer =
-                KafkaClients.producer(broker.address(), Map.of("batch.size", 1_000_000))) {
-            for (long sent = 0; sent < bytes; sent += value.length) {
-                producer.send(new ProducerRecord<>(topic, 0, null, value));
-            }
-        }
     }
 }

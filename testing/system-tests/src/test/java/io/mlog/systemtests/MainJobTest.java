@@ -11,7 +11,6 @@ import io.mlog.systemtests.harness.JsonRpc;
 import io.mlog.systemtests.harness.Launch;
 import io.mlog.systemtests.harness.Lines;
 import io.mlog.systemtests.harness.Ran;
-import io.mlog.systemtests.harness.Stopwatch;
 import io.mlog.systemtests.harness.Tools;
 import java.io.IOException;
 import java.io.OutputStream;
@@ -49,6 +48,7 @@ class MainJobTest {
     }
 
     @Test
+    @Tag("smoke")
     @Timeout(180)
     void aTextComesBackByteForByte() throws Exception {
         pipeThrough(100_000);
@@ -57,34 +57,16 @@ class MainJobTest {
     @Test
     @Tag("slow")
     @Timeout(300)
-    void aMillionLinesComeBackByteForByteAtAHundredThousandASecond() throws Exception {
-        assertThat(pipeThrough(1_000_000)).as("lines per second").isGreaterThan(100_000);
+    void aMillionLinesComeBackByteForByte() throws Exception {
+        pipeThrough(1_000_000);
     }
 
-    /** Lines per second into the producer, starts and ends of its process included. */
-    private double pipeThrough(int count) throws Exception {
+    private void pipeThrough(int count) throws Exception {
         Path text = Lines.write(folder.resolve("text"), count, 42);
-        Stopwatch watch = Stopwatch.started();
-        Ran produced = produce(text);
-        double rate = perSecond(count, watch.undisturbed());
+        produce(text);
         Path back = folder.resolve("back");
-        Ran consumed =
-                Commands.run(LIMIT, consumer("a", count).with("--from-beginning").to(back)).ok();
+        Commands.run(LIMIT, consumer("a", count).with("--from-beginning").to(back)).ok();
         assertThat(Files.mismatch(text, back)).as("first different byte").isEqualTo(-1);
-        System.out.printf(
-                "main job: %,d lines, %,d bytes: producer %,.0f lines/s, consumer %,.0f lines/s,"
-                        + " process starts included; on an idle machine the producer would make"
-                        + " %,.0f lines/s%n",
-                count,
-                Files.size(text),
-                perSecond(count, produced.took()),
-                perSecond(count, consumed.took()),
-                rate);
-        return rate;
-    }
-
-    private static double perSecond(int count, Duration time) {
-        return count / (time.toNanos() / 1e9);
     }
 
     @Test

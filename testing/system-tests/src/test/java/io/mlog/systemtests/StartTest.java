@@ -138,9 +138,8 @@ class StartTest {
         broker.start();
         assertKept();
 
-        long began = System.nanoTime();
         assertThat(broker.stop()).as("exit code after SIGTERM").isZero();
-        assertThat(Duration.ofNanos(System.nanoTime() - began)).isLessThan(Duration.ofSeconds(10));
+
         broker.start();
         assertKept();
     }

@@ -1,7 +1,7 @@
 package io.mlog.systemtests.chaos;
 
-import io.mlog.systemtests.faults.FaultyCluster;
 import io.mlog.fixtures.Await;
+import io.mlog.systemtests.faults.FaultyCluster;
 import io.mlog.systemtests.harness.KafkaClients;
 import io.mlog.systemtests.harness.ObservedTopic;
 import io.mlog.systemtests.history.JobHistory;

@@ -1,8 +1,8 @@
 package io.mlog.systemtests.chaos;
 
+import io.mlog.fixtures.Await;
 import io.mlog.systemtests.chaos.Fault.Neighbour;
 import io.mlog.systemtests.faults.FaultyCluster;
-import io.mlog.fixtures.Await;
 import io.mlog.systemtests.harness.ObservedTopic;
 import java.time.Duration;
 import java.util.List;

@@ -16,7 +16,8 @@ import java.util.regex.Pattern;
  * testing/system-tests/programs} gathers their jars.
  */
 final class KafkaPrograms {
-    private static final Path BUILT = Checkout.root().resolve("testing/system-tests/programs/target");
+    private static final Path BUILT =
+            Checkout.root().resolve("testing/system-tests/programs/target");
 
     private KafkaPrograms() {}
 

@@ -19,7 +19,8 @@ import java.util.regex.Pattern;
  * later runs take what is there and need no network. Any thread.
  */
 public final class NodeModules {
-    private static final Path SOURCES = Checkout.root().resolve("testing/system-tests/src/test/node");
+    private static final Path SOURCES =
+            Checkout.root().resolve("testing/system-tests/src/test/node");
     private static final Path FOLDER = Checkout.root().resolve("testing/system-tests/target/node");
     private static final Duration INSTALL_LIMIT = Duration.ofMinutes(2);
     private static final ReentrantLock ONE_AT_A_TIME = new ReentrantLock();

@@ -93,7 +93,8 @@ record SecureTrip(SecureFiles files, String address, SecureWay way, String topic
         Client.KAFKA_PYTHON.requireOrSkip();
         return script(
                 Launch.of(
-                        "/usr/bin/python3", "testing/system-tests/src/test/python/kafka_python_secure.py"));
+                        "/usr/bin/python3",
+                        "testing/system-tests/src/test/python/kafka_python_secure.py"));
     }
 
     String mlog() {

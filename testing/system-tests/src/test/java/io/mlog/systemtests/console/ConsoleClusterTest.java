@@ -1,8 +1,8 @@
 package io.mlog.systemtests.console;
 
 import io.mlog.client.AdminClient;
-import io.mlog.protocol.RecordFilter;
 import io.mlog.fixtures.Await;
+import io.mlog.protocol.RecordFilter;
 import io.mlog.systemtests.harness.ClusterProcesses;
 import java.nio.file.Path;
 import java.time.Duration;

@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.mlog.client.AdminClient;
 import io.mlog.client.SearchProgress;
+import io.mlog.fixtures.Await;
 import io.mlog.model.InternalTopics;
 import io.mlog.model.TopicPartition;
 import io.mlog.protocol.Bytes;
@@ -17,7 +18,6 @@ import io.mlog.protocol.NewRecord;
 import io.mlog.protocol.PartitionOffset;
 import io.mlog.protocol.RecordFilter;
 import io.mlog.protocol.RecordHeader;
-import io.mlog.fixtures.Await;
 import io.mlog.systemtests.harness.BrokerProcess;
 import io.mlog.systemtests.harness.Checkout;
 import io.mlog.systemtests.harness.Commands;
@@ -595,6 +595,8 @@ final class ConsoleTest {
     }
 
     private static String picture(String name) {
-        return Checkout.root().resolve("testing/system-tests/target/console-" + name + ".png").toString();
+        return Checkout.root()
+                .resolve("testing/system-tests/target/console-" + name + ".png")
+                .toString();
     }
 }

@@ -4,16 +4,15 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.mlog.systemtests.harness.Checkout;
 import io.mlog.systemtests.harness.Commands;
+import io.mlog.systemtests.harness.Jdks;
 import io.mlog.systemtests.harness.Launch;
 import io.mlog.systemtests.harness.Ran;
-import io.mlog.systemtests.harness.Tools;
 import java.io.File;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
-import java.util.Optional;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
@@ -31,7 +30,8 @@ import org.junit.jupiter.params.provider.CsvSource;
 class ExampleTest {
     private static final Path EXAMPLE =
             Checkout.root().resolve("examples/mlog-test/src/test/java/example");
-    private static final Path OTHERS = Checkout.root().resolve("testing/system-tests/programs/target/jars");
+    private static final Path OTHERS =
+            Checkout.root().resolve("testing/system-tests/programs/target/jars");
     private static final Path PACKED = Checkout.root().resolve("api/mlog-test/target");
     private static final Duration LIMIT = Duration.ofMinutes(2);
 
@@ -75,7 +75,7 @@ class ExampleTest {
                 Commands.run(
                                 LIMIT,
                                 Launch.of(
-                                        javaOf(java).toString(),
+                                        Jdks.java(java).toString(),
                                         "-XX:TieredStopAtLevel=1",
                                         "-XX:+UseSerialGC",
                                         "-cp",
@@ -116,35 +116,6 @@ class ExampleTest {
                     .filter(file -> file.toString().endsWith(".jar"))
                     .findFirst()
                     .orElseThrow(() -> new IllegalStateException("no " + name + " in " + folder));
-        }
-    }
-
-    /**
-     * The launcher of a JDK of that version: the one that runs this, one beside it, or the one that
-     * a variable such as {@code JAVA_HOME_21} names.
-     */
-    private static Path javaOf(String version) throws IOException {
-        Path own = Path.of(System.getProperty("java.home"));
-        Stream<Path> named = Stream.ofNullable(System.getenv("JAVA_HOME_" + version)).map(Path::of);
-        try (Stream<Path> beside = Files.list(own.resolve(".."))) {
-            Optional<Path> home =
-                    Stream.concat(named, Stream.concat(Stream.of(own), beside))
-                            .filter(folder -> isJava(version, folder))
-                            .findFirst();
-            Tools.requireOrSkip(
-                    home.isPresent(),
-                    "no Java %s is beside %s or in JAVA_HOME_%s".formatted(version, own, version));
-            return home.orElseThrow().resolve("bin/java");
-        }
-    }
-
-    private static boolean isJava(String version, Path home) {
-        try {
-            return Files.isExecutable(home.resolve("bin/java"))
-                    && Files.readString(home.resolve("release"))
-                            .contains("JAVA_VERSION=\"" + version + ".");
-        } catch (IOException _) {
-            return false;
         }
     }
 

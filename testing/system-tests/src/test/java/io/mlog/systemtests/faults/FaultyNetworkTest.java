@@ -3,8 +3,8 @@ package io.mlog.systemtests.faults;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import io.mlog.systemtests.faults.FaultyNetwork.Port;
 import io.mlog.fixtures.Await;
+import io.mlog.systemtests.faults.FaultyNetwork.Port;
 import io.mlog.systemtests.harness.Ports;
 import io.mlog.systemtests.harness.RawConnection;
 import java.io.IOException;

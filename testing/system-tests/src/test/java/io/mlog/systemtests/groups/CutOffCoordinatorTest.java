@@ -2,8 +2,8 @@ package io.mlog.systemtests.groups;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.mlog.systemtests.faults.FaultyCluster;
 import io.mlog.fixtures.Await;
+import io.mlog.systemtests.faults.FaultyCluster;
 import io.mlog.systemtests.harness.JsonRpc;
 import java.nio.file.Path;
 import java.time.Duration;

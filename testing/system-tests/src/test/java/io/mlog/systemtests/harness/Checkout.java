@@ -1,7 +1,10 @@
 package io.mlog.systemtests.harness;
 
+import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.List;
+import java.util.regex.Pattern;
 
 /** The checkout under test: where its launchers are. */
 public final class Checkout {
@@ -12,6 +15,15 @@ public final class Checkout {
     /** The folder that holds {@code bin/} and the root pom. */
     public static Path root() {
         return ROOT;
+    }
+
+    /** The directories of the Maven modules. */
+    public static List<Path> modules() throws IOException {
+        return Pattern.compile("<module>(.*)</module>")
+                .matcher(Files.readString(ROOT.resolve("pom.xml")))
+                .results()
+                .map(module -> ROOT.resolve(module.group(1)))
+                .toList();
     }
 
     /** A launcher by its name, for example {@code server}. */

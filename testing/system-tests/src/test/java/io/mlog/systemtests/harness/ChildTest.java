@@ -1,9 +1,9 @@
 package io.mlog.systemtests.harness;
 
-import io.mlog.fixtures.Await;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.mlog.fixtures.Await;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;

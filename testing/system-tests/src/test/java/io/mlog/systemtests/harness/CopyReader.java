@@ -1,8 +1,8 @@
 package io.mlog.systemtests.harness;
 
-import io.mlog.fixtures.Await;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
+import io.mlog.fixtures.Await;
 import io.mlog.systemtests.history.History;
 import io.mlog.systemtests.history.RecordId;
 import java.io.IOException;

@@ -6,8 +6,8 @@ import java.nio.file.Path;
 import java.time.Duration;
 
 /**
- * The product as an earlier commit built it, in {@code testing/system-tests/target/builds}: made from the
- * history of the checkout when it is not there, which takes minutes.
+ * The product as an earlier commit built it, in {@code testing/system-tests/target/builds}: made
+ * from the history of the checkout when it is not there, which takes minutes.
  */
 public final class EarlierBuild {
     private static final Duration LIMIT = Duration.ofMinutes(20);

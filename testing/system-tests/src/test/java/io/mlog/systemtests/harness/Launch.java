@@ -47,6 +47,7 @@ public record Launch(
         return Launch.of(
                         java.toString(),
                         "-XX:+UseSerialGC",
+                        "-XX:TieredStopAtLevel=1",
                         "-Xmx256m",
                         "-XX:MaxDirectMemorySize=512m",
                         "--enable-native-access=ALL-UNNAMED",

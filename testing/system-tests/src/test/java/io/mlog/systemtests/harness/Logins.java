@@ -1,10 +1,10 @@
 package io.mlog.systemtests.harness;
 
-import io.mlog.fixtures.Await;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
 import io.mlog.broker.pki.Identity;
 import io.mlog.client.ConnectionConfig;
+import io.mlog.fixtures.Await;
 import java.io.IOException;
 import java.io.InputStream;
 import java.net.Socket;

@@ -48,7 +48,9 @@ public record PythonSpeaker(Library library) implements Speaker {
     /** Another command of the library's script. */
     public Launch script(String... arguments) {
         Path script =
-                Checkout.root().resolve("testing/system-tests/src/test/python").resolve(library.script);
+                Checkout.root()
+                        .resolve("testing/system-tests/src/test/python")
+                        .resolve(library.script);
         return Launch.of(PYTHON, script.toString()).with(arguments);
     }
 

@@ -1,11 +1,11 @@
 package io.mlog.systemtests.harness;
 
-import io.mlog.fixtures.Await;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.mlog.broker.pki.Identity;
 import io.mlog.client.ClientSettings;
 import io.mlog.client.ConnectionConfig;
+import io.mlog.fixtures.Await;
 import java.io.IOException;
 import java.io.InputStream;
 import java.nio.file.Files;

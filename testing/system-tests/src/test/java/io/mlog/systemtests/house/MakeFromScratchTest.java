@@ -19,8 +19,8 @@ import org.junit.jupiter.api.io.TempDir;
 
 /**
  * The make targets that compile, run one after the other on a copy of the checkout in which nothing
- * is built. The targets that run tests are narrowed to a few classes by the copy's own {@code
- * .mvn/maven.config}, since this test would else run itself.
+ * is built. The targets that run tests are narrowed to a few classes because this test would
+ * otherwise run itself.
  */
 @Tag("slow")
 @TestMethodOrder(MethodOrderer.OrderAnnotation.class)
@@ -28,6 +28,7 @@ class MakeFromScratchTest {
     static final List<String> TARGETS =
             List.of(
                     "test",
+                    "test-system",
                     "test-one",
                     "test-slow",
                     "test-coverage",
@@ -40,7 +41,8 @@ class MakeFromScratchTest {
                     "clean");
 
     private static final Duration LIMIT = Duration.ofMinutes(40);
-    private static final String FEW_TESTS = "PeerIdTest,FrameTest,VarintTest,LinesTest";
+    private static final String FEW_TESTS =
+            "OPTS=-Dtest=FrameTest,VarintTest,LinesTest,SlowPartsTest -Dsurefire.failIfNoSpecifiedTests=false";
 
     @TempDir static Path folder;
     private static CheckoutCopy copy;
@@ -48,23 +50,25 @@ class MakeFromScratchTest {
     @BeforeAll
     static void copyCheckout() throws Exception {
         copy = CheckoutCopy.fresh(folder.resolve("mlog"));
-        narrowTo(FEW_TESTS);
-    }
-
-    private static void narrowTo(String classes) throws Exception {
-        Path config = Files.createDirectories(copy.root().resolve(".mvn")).resolve("maven.config");
-        Files.writeString(
-                config, "-Dtest=" + classes + "\n-Dsurefire.failIfNoSpecifiedTests=false\n");
     }
 
     @Test
     @Order(1)
     @Timeout(2_500)
     void testBuildsWhatIsMissingAndRunsTheTests() throws Exception {
-        Ran ran = make("test");
-        assertThat(ran.out()).contains("building mlog", "LinesTest", " tests in ", " 0 failed");
+        Ran ran = make("test", FEW_TESTS);
+        assertThat(ran.out())
+                .contains("building mlog", "FrameTest", "SlowPartsTest", " in 3 classes: 0 failed");
         assertThat(copy.root().resolve("dist/lib")).isNotEmptyDirectory();
         assertThat(make("build").out()).as("built once").doesNotContain("building mlog");
+    }
+
+    @Test
+    @Order(2)
+    @Timeout(2_500)
+    void testSystemRunsWhatTestLeavesOut() throws Exception {
+        assertThat(make("test-system", FEW_TESTS).out())
+                .contains("LinesTest", " in 1 class: 0 failed");
     }
 
     @Test
@@ -78,14 +82,18 @@ class MakeFromScratchTest {
     @Test
     @Order(3)
     @Timeout(2_500)
-    void testSlowRunsTheSlowOnesOnly() throws Exception {
-        narrowTo("LinesTest,DiskFullTest");
+    void testSlowRunsTheSlowTestsOfEveryPart() throws Exception {
+        Path parts = copy.root().resolve("testing/slow-parts");
+        String all = Files.readString(parts);
+        Files.writeString(parts, "disk LinesTest DiskFullTest\n");
         try {
             assertThat(make("test-slow").out())
-                    .contains("DiskFullTest", " 0 failed")
+                    .contains("DiskFullTest", " 0 failed", "disk: passed in ")
                     .doesNotContain("Running io.mlog.systemtests.harness.LinesTest");
+            assertThat(Commands.run(LIMIT, copy.make("test-slow", "PART=dsik")).err())
+                    .contains("there is no part 'dsik'", "use one of disk");
         } finally {
-            narrowTo(FEW_TESTS);
+            Files.writeString(parts, all);
         }
     }
 
@@ -108,7 +116,8 @@ class MakeFromScratchTest {
     @Order(6)
     @Timeout(2_500)
     void testCoverageTellsEachModulesShare() throws Exception {
-        assertThat(make("test-coverage").out()).containsPattern("(?m)^records +[0-9. ]+% of instr");
+        assertThat(make("test-coverage", FEW_TESTS).out())
+                .containsPattern("(?m)^records +[0-9. ]+% of instr");
     }
 
     @Test

@@ -25,7 +25,8 @@ final class PowerCuts {
     private static final int AT_ONCE = 2;
 
     /** Disks with something wrong, as files for {@code mount -o loop}. */
-    private static final Path KEPT = Checkout.root().resolve("testing/system-tests/target/power-cuts");
+    private static final Path KEPT =
+            Checkout.root().resolve("testing/system-tests/target/power-cuts");
 
     private final RecordedLoad load;
     private final Path folder;

@@ -71,12 +71,8 @@ class ManualLinksTest {
     @Test
     void pagesThatTheProductNamesExist() throws IOException {
         List<Path> files = new ArrayList<>();
-        for (String group : List.of("api", "server", "tools", "testing")) {
-            try (Stream<Path> modules = Files.list(ROOT.resolve(group))) {
-                for (Path module : modules.toList()) {
-                    files.addAll(filesIn(module.resolve("src/main/java")));
-                }
-            }
+        for (Path module : Checkout.modules()) {
+            files.addAll(filesIn(module.resolve("src/main/java")));
         }
         for (String folder : List.of("bin", "infra", "scripts")) {
             files.addAll(filesIn(ROOT.resolve(folder)));

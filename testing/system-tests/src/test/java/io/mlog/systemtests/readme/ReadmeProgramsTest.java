@@ -5,31 +5,39 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.mlog.systemtests.harness.BrokerProcess;
 import io.mlog.systemtests.harness.Checkout;
 import io.mlog.systemtests.harness.Commands;
+import io.mlog.systemtests.harness.Jdks;
 import io.mlog.systemtests.harness.Launch;
 import io.mlog.systemtests.harness.Ran;
+import java.io.File;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
 import java.util.regex.Pattern;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
 /**
  * Compiles and runs the programs of docs/guides/java-client.md as a reader would: each as a file of
- * its own.
+ * its own, on Java 17, with only the jars of the client.
  */
 final class ReadmeProgramsTest {
     private static final Duration LIMIT = Duration.ofSeconds(50);
     private static final Pattern JAVA_BLOCK = Pattern.compile("```java\n(.*?)```", Pattern.DOTALL);
 
+    private static final Pattern CLIENT_JAR =
+            Pattern.compile(
+                    "mlog-(client|model|protocol)|jackson-core|jspecify|slf4j-api|netty-(buffer|codec-base|common|handler|resolver|transport)");
+
     @TempDir Path dir;
 
     @Test
     @Timeout(180)
-    void programsCompileAndDoWhatTheySay() throws Exception {
+    void programsCompileAndDoWhatTheySayOnJava17() throws Exception {
         List<String> programs = programs("docs/guides/java-client.md", "## Example programs");
         assertThat(programs).hasSize(3);
         try (BrokerProcess broker = BrokerProcess.in(dir.resolve("data"))) {
@@ -51,6 +59,14 @@ final class ReadmeProgramsTest {
         return JAVA_BLOCK.matcher(section).results().map(block -> block.group(1)).toList();
     }
 
+    private static String clientJars() throws IOException {
+        try (Stream<Path> jars = Files.list(Checkout.root().resolve("dist/lib"))) {
+            return jars.filter(jar -> CLIENT_JAR.matcher(jar.getFileName().toString()).lookingAt())
+                    .map(Path::toString)
+                    .collect(Collectors.joining(File.pathSeparator));
+        }
+    }
+
     /** Runs a program in source form, which compiles it first, and returns what it printed. */
     private String run(String program, BrokerProcess broker)
             throws IOException, InterruptedException {
@@ -63,11 +79,10 @@ final class ReadmeProgramsTest {
                 Commands.run(
                         LIMIT,
                         Launch.of(
-                                Path.of(System.getProperty("java.home"), "bin", "java").toString(),
-                                "--enable-native-access=ALL-UNNAMED",
+                                Jdks.java("17").toString(),
                                 "-XX:TieredStopAtLevel=1",
                                 "-cp",
-                                Checkout.root().resolve("dist/lib") + "/*",
+                                clientJars(),
                                 file.toString()));
         assertThat(ran.exit()).as(ran.toString()).isZero();
         return ran.out();

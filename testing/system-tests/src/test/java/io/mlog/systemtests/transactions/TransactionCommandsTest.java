@@ -6,10 +6,10 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.mlog.client.AdminClient;
 import io.mlog.client.TransactionList;
+import io.mlog.fixtures.Await;
 import io.mlog.model.TopicPartition;
 import io.mlog.protocol.ListOffsets;
 import io.mlog.protocol.TransactionStatus;
-import io.mlog.fixtures.Await;
 import io.mlog.systemtests.harness.BrokerProcess;
 import io.mlog.systemtests.harness.ClusterProcesses;
 import io.mlog.systemtests.harness.Commands;
