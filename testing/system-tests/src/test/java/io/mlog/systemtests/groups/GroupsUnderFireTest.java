@@ -112,7 +112,7 @@ class GroupsUnderFireTest {
             }
             scene.settle(LIMIT);
             for (int i = 0; i < 10; i++) {
-                killCoordinator(scene);
+                assertThat(killCoordinator(scene)).isLessThan(Duration.ofSeconds(5));
             }
             scene.judge();
             System.out.println(scene);
@@ -123,8 +123,8 @@ class GroupsUnderFireTest {
         return new GroupScene(cluster.addresses(), name, PARTITIONS, NODES, protocol, perSecond);
     }
 
-    /** The consumers go on within 5 s, no partition moves, and the broker comes back. */
-    private void killCoordinator(GroupScene scene) throws Exception {
+    /** Checks that no partition moves, restarts the broker, and returns the consumers' pause. */
+    private Duration killCoordinator(GroupScene scene) throws Exception {
         int node = coordinator(scene.group());
         int before = scene.members().stream().mapToInt(Member::rebalances).sum();
         long killed = System.nanoTime();
@@ -134,7 +134,6 @@ class GroupsUnderFireTest {
                 "every partition to be processed again",
                 () -> scene.processed().movedSince(killed + 1_000_000_000L) == PARTITIONS);
         Duration pause = Duration.ofNanos(System.nanoTime() - killed);
-        assertThat(pause).isLessThan(Duration.ofSeconds(5));
         int now = coordinator(scene.group());
         assertThat(now).isNotEqualTo(node);
         assertThat(scene.members().stream().mapToInt(Member::rebalances).sum()).isEqualTo(before);
@@ -143,6 +142,7 @@ class GroupsUnderFireTest {
                 node, pause.toMillis(), now);
         cluster.startAgain(List.of(node));
         cluster.awaitInSync(now, "__consumer_offsets", NODES);
+        return pause;
     }
 
     private int coordinator(String group) throws Exception {
