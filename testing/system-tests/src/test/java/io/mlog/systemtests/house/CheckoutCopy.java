@@ -10,6 +10,7 @@ import java.nio.file.SimpleFileVisitor;
 import java.nio.file.StandardCopyOption;
 import java.nio.file.attribute.BasicFileAttributes;
 import java.util.Arrays;
+import java.util.List;
 import java.util.Set;
 import java.util.stream.Stream;
 
@@ -19,6 +20,10 @@ import java.util.stream.Stream;
  */
 final class CheckoutCopy {
     private static final Set<String> NOT_SOURCE = Set.of(".git", "target", "dist");
+
+    /** The make that runs the tests passes these on in the environment. */
+    private static final List<String> OF_OUTER_MAKE =
+            List.of("MAKEFLAGS", "MAKELEVEL", "MFLAGS", "CLASS", "OPTS", "PART");
 
     private final Path root;
 
@@ -47,20 +52,12 @@ final class CheckoutCopy {
     /** Runs make in the copy; of the surroundings' make nothing is known to it. */
     Launch make(String... arguments) {
         String[] command =
-                Stream.concat(
-                                Stream.of(
-                                        "env",
-                                        "-u",
-                                        "MAKEFLAGS",
-                                        "-u",
-                                        "MAKELEVEL",
-                                        "-u",
-                                        "MFLAGS",
-                                        "make",
-                                        "-C",
-                                        root.toString(),
-                                        "--no-print-directory"),
+                Stream.of(
+                                Stream.of("env"),
+                                OF_OUTER_MAKE.stream().flatMap(name -> Stream.of("-u", name)),
+                                Stream.of("make", "-C", root.toString(), "--no-print-directory"),
                                 Arrays.stream(arguments))
+                        .flatMap(words -> words)
                         .toArray(String[]::new);
         return Launch.of(command);
     }

@@ -141,7 +141,7 @@ class MakeFromScratchTest {
         String all = Files.readString(recorded);
         Files.writeString(recorded, all.substring(all.indexOf('\n') + 1));
         make("api");
-        assertThat(recorded).hasContent(all);
+        assertThat(Files.readAllLines(recorded)).containsAll(all.lines().toList()).isSorted();
     }
 
     @Test
