@@ -5,15 +5,15 @@ import java.net.BindException;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.net.ServerSocket;
-import java.util.LinkedHashSet;
+import java.util.ArrayList;
 import java.util.List;
-import java.util.Set;
 import java.util.concurrent.ThreadLocalRandom;
 
-/** Finds ports that nobody listens on. */
+/**
+ * Finds ports that nobody listens on. A port is handed out again only after all the others, so
+ * brokers that have not started yet never get the same one.
+ */
 public final class Ports {
-    private Ports() {}
-
     /**
      * Below the ports that the system gives to outgoing connections, so none of these takes one.
      */
@@ -21,10 +21,18 @@ public final class Ports {
 
     private static final int LAST = 32_000;
 
+    /** mlog security init rejects client ports of one host that are closer to each other. */
+    private static final int SPACING = 3;
+
+    private static int next = ThreadLocalRandom.current().nextInt(FIRST, LAST);
+
+    private Ports() {}
+
     /** The first of so many free ports in a row, under the same reserve as {@link #free}. */
-    public static int firstOfFree(int count) throws IOException {
+    public static synchronized int firstOfFree(int count) throws IOException {
         for (int attempt = 0; attempt < 100; attempt++) {
-            int first = ThreadLocalRandom.current().nextInt(FIRST, LAST);
+            int first = next + count > LAST ? FIRST : next;
+            next = first + Math.max(count, SPACING);
             if (areFree(first, count)) {
                 return first;
             }
@@ -48,13 +56,9 @@ public final class Ports {
      * program may still take one before it is used.
      */
     public static List<Integer> free(int count) throws IOException {
-        Set<Integer> free = new LinkedHashSet<>();
+        List<Integer> free = new ArrayList<>();
         while (free.size() < count) {
-            int port = firstOfFree(1);
-            // mlog security init refuses client ports of one host that are closer to each other.
-            if (port % 3 == 0) {
-                free.add(port);
-            }
+            free.add(firstOfFree(1));
         }
         return List.copyOf(free);
     }
