@@ -57,7 +57,7 @@ class OperationsBenchmark {
                     });
             Thread.sleep(IDLE); // for the compiler and the first checkpoints
             double before = cluster.node(1).stat().cpuSeconds();
-            Thread.sleep(IDLE);
+            Thread.sleep(IDLE); // the measured interval
             double used = cluster.node(1).stat().cpuSeconds() - before;
             System.out.printf(
                     "| Idle CPU of one of those brokers | %.1f %% of a core |%n",
