@@ -10,7 +10,7 @@ import io.mlog.broker.config.TopicDefaults;
 import io.mlog.broker.disk.DiskHealth;
 import io.mlog.broker.disk.DiskPartitionStore;
 import io.mlog.broker.disk.FileCacheMetrics;
-import io.mlog.broker.disk.FlushChoice;
+import io.mlog.broker.disk.JournalMaintenance;
 import io.mlog.broker.disk.LogCompaction;
 import io.mlog.broker.disk.LogMaintenance;
 import io.mlog.broker.disk.LogMetrics;
@@ -224,6 +224,7 @@ final class BrokerStart {
             Features features, FeatureContext broker, Member member, Providers providers) {
         LogCompaction compaction = features.add(new LogCompaction(broker));
         features.add(new LogMaintenance(broker, compaction));
+        features.add(new JournalMaintenance(broker));
         DiskHealth disk = features.add(new DiskHealth(broker, providers.replication()));
         return features.add(
                 new SelfCheck(
@@ -280,10 +281,10 @@ final class BrokerStart {
         return new Member(registration, participation);
     }
 
-    private FeatureContext context(DataDirectory directory, Member member, Executor scans)
-            throws IOException {
+    private FeatureContext context(DataDirectory directory, Member member, Executor scans) {
         FlushMeter flushes = new FlushMeter();
-        Flusher flusher = closing.begun(FlushChoice.begin(storage, flushes, fatal));
+        Flusher flusher =
+                closing.begun(BrokerThreads.flusher(storage, directory.journal(), flushes, fatal));
         ScheduledTimer timer = closing.begun(new ScheduledTimer("mlog-timer", fatal));
         metrics.add(new LogMetrics(hosted, flushes));
         metrics.add(new ReplicaMetrics(hosted));

@@ -2,19 +2,18 @@ package io.mlog.partitions;
 
 import io.mlog.core.producer.ProducerStates;
 import io.mlog.model.MlogException;
-import io.mlog.partitions.flush.FlushShare;
 import io.mlog.partitions.flush.FlushTarget;
 import io.mlog.partitions.flush.FlushTicket;
+import io.mlog.partitions.flush.JournaledFlush;
 import io.mlog.storage.compaction.CompactionBacklog;
 import io.mlog.storage.compaction.CompactionConfig;
 import io.mlog.storage.compaction.CompactionRun;
 import io.mlog.storage.file.Damage;
+import io.mlog.storage.journal.JournalRound;
 import io.mlog.storage.log.RetentionLimits;
-import io.mlog.storage.log.SharedFlush;
 import java.util.List;
 import java.util.Optional;
 import java.util.function.Consumer;
-import java.util.function.LongSupplier;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -28,8 +27,14 @@ public final class PartitionMaintenance implements FlushTarget {
     private final FlushTicket ticket = new FlushTicket();
     private final ReplicaState replica;
 
+    /**
+     * After a failed checkpoint of the journal, a flush fails too and takes the replica offline.
+     */
+    private final Runnable flushSoon;
+
     PartitionMaintenance(ReplicaState replica) {
         this.replica = replica;
+        this.flushSoon = replica::flushSoon;
     }
 
     @Override
@@ -37,19 +42,16 @@ public final class PartitionMaintenance implements FlushTarget {
         return ticket;
     }
 
-    /** Forces the log to disk, then continues the requests that wait for that. */
+    /** Forces the log's segments to disk, then continues the requests that wait for that. */
     @Override
     public long flush() {
-        return replica.stopped() == null
-                ? flushed(replica.log().flushedOffset(), replica.log()::flush)
-                : 0;
-    }
-
-    /** Ends a flush that began at {@code before}; returns how many records became durable. */
-    private long flushed(long before, LongSupplier flush) {
+        if (replica.stopped() != null) {
+            return 0;
+        }
+        long before = replica.log().flushedOffset();
         long now;
         try {
-            now = flush.getAsLong();
+            now = replica.log().flush();
         } catch (MlogException failure) {
             failed(failure);
             return 0;
@@ -58,44 +60,41 @@ public final class PartitionMaintenance implements FlushTarget {
         return Math.max(0, now - before);
     }
 
-    /** Begins {@link #flush} as a part of a shared sync of the whole disk. */
+    /** No request waits for a topic with {@code flush=os}, so it is not written twice. */
     @Override
-    public @Nullable FlushShare share() {
-        if (replica.stopped() != null) {
+    public @Nullable JournaledFlush addTo(JournalRound round) {
+        if (replica.stopped() != null || !replica.flushesBeforeItCounts()) {
             return null;
         }
         long before = replica.log().flushedOffset();
-        SharedFlush begun = replica.log().shareFlush();
-        return begun == null ? null : new Share(begun, before);
+        Runnable durable = replica.log().addTo(round, flushSoon);
+        return durable == null ? null : new InRound(before, durable);
     }
 
-    private final class Share implements FlushShare {
-        private final SharedFlush begun;
+    private final class InRound implements JournaledFlush {
         private final long before;
+        private final Runnable durable;
 
-        Share(SharedFlush begun, long before) {
-            this.begun = begun;
+        InRound(long before, Runnable durable) {
             this.before = before;
-        }
-
-        @Override
-        public boolean needsDisk() {
-            return begun.needsDisk();
-        }
-
-        @Override
-        public boolean endWaits() {
-            return begun.endWaits();
-        }
-
-        @Override
-        public void force() {
-            begun.force();
+            this.durable = durable;
         }
 
         @Override
         public long end() {
-            return flushed(before, begun::end);
+            durable.run();
+            replica.lock();
+            try {
+                replica.flushed();
+            } finally {
+                replica.unlock();
+            }
+            return Math.max(0, replica.log().flushedOffset() - before);
+        }
+
+        @Override
+        public void wakeRequests() {
+            replica.runDeferred();
         }
     }
 

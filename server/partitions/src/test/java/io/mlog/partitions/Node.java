@@ -289,8 +289,7 @@ final class Node implements AutoCloseable {
                                             config,
                                             new ReplayedProducers(producers, time))),
                             Runnable::run,
-                            (done, total, log) -> {},
-                            null);
+                            (done, total, log) -> {});
             if (!(opened.getFirst() instanceof OpenedLog.Ready ready)) {
                 throw new AssertionError(opened.toString());
             }

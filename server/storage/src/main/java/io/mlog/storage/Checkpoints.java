@@ -7,6 +7,7 @@ import io.mlog.storage.file.CheckedFile;
 import io.mlog.storage.file.DamagedFileException;
 import io.mlog.storage.file.FileKind;
 import io.mlog.storage.file.FileStore;
+import io.mlog.storage.file.PartitionName;
 import io.mlog.storage.log.PartitionLog;
 import io.mlog.storage.recovery.LogPosition;
 import io.mlog.storage.recovery.RecoveryPoint;
@@ -171,11 +172,6 @@ public final class Checkpoints {
     void remove(PartitionLog log) {
         logs.remove(name(log), log);
         forget(name(log));
-    }
-
-    /** A log that cannot be used after all: its point stays as the life before left it. */
-    void leaveAsRead(PartitionLog log) {
-        logs.remove(name(log), log);
     }
 
     private synchronized void forget(PartitionName name) {

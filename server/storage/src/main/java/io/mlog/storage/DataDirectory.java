@@ -6,8 +6,10 @@ import io.mlog.model.TopicPartition;
 import io.mlog.storage.file.DescriptorWait;
 import io.mlog.storage.file.DiskSpace;
 import io.mlog.storage.file.FileStore;
-import io.mlog.storage.file.HeldLockException;
-import io.mlog.storage.file.WholeDisk;
+import io.mlog.storage.file.PartitionName;
+import io.mlog.storage.file.SyncedMark;
+import io.mlog.storage.journal.Journal;
+import io.mlog.storage.journal.JournalDirectory;
 import io.mlog.storage.log.PartitionLog;
 import io.mlog.storage.log.ProducerState;
 import io.mlog.storage.segment.LogConfig;
@@ -45,6 +47,9 @@ public final class DataDirectory implements AutoCloseable {
     private final DirectoryMetadata metadata;
     private final PartitionDirectories directories;
     private final Checkpoints checkpoints;
+    private final Journal journal;
+    private final JournalReplay replay;
+    private final SyncedMark synced;
     private final LogOpener opener;
     private final DiskSpace diskSpace;
     private final ScanBuffers buffers = new ScanBuffers();
@@ -82,13 +87,54 @@ public final class DataDirectory implements AutoCloseable {
         this.children = store.list(root);
         boolean fresh = !directories.any(children);
         this.identity = metadata.identity(random, !fresh);
+        boolean wasSynced = metadata.wasSynced();
         this.bootEpoch = metadata.nextBootEpoch(clock.millis());
         this.stoppedCleanly = metadata.takeCleanStop();
         this.checkpoints = new Checkpoints(store, root);
-        this.opener = new LogOpener(store, root, checkpoints, stoppedCleanly);
         this.diskSpace = new DiskSpace(store, root, marginBytes);
+        this.synced = new SyncedMark(store, root, bootEpoch);
+        JournalDirectory journalFiles = new JournalDirectory(store, root);
+        this.journal = new Journal(journalFiles, new JournalOwner(random));
+        this.replay = new JournalReplay(journalFiles, journal, directories, checkpoints);
+        this.opener = new LogOpener(checkpoints, journal, replay, stoppedCleanly, wasSynced);
         checkpoints.read(fresh);
         directories.deleteLeftOvers(children);
+        if (identity.hasJournal()) {
+            replay.run();
+        } else {
+            journalFiles.delete(); // A crash may have interrupted its creation or its removal.
+        }
+    }
+
+    private final class JournalOwner implements Journal.Owner {
+        private final RandomGenerator random;
+
+        JournalOwner(RandomGenerator random) {
+            this.random = random;
+        }
+
+        @Override
+        public void needsReplay(boolean yes) throws IOException {
+            synchronized (DataDirectory.this) {
+                identity = identity.withJournal(yes);
+                metadata.save(identity);
+            }
+        }
+
+        @Override
+        public void writeRecoveryPoints() throws IOException {
+            checkpoints.writeRecoveryPoints();
+        }
+
+        @Override
+        public long freeBytes() throws IOException {
+            return diskSpace.freeBytes();
+        }
+
+        @Override
+        public long newJournalId() {
+            return random.nextLong();
+        }
     }
 
     /** As the other {@code open}, when nothing else knows the identity of the directory. */
@@ -116,45 +162,12 @@ public final class DataDirectory implements AutoCloseable {
             Clock clock,
             RandomGenerator random)
             throws IOException {
-        Closeable lock;
-        try {
-            createDurably(store, root);
-            lock = store.lock(root.resolve(LOCK));
-        } catch (HeldLockException e) {
-            throw new IOException(
-                    "data directory "
-                            + root
-                            + " is in use by another broker ("
-                            + e.getMessage()
-                            + "): stop that broker or choose another --data-dir",
-                    e);
-        } catch (IOException e) {
-            throw new IOException(
-                    "data directory "
-                            + root
-                            + " cannot be written ("
-                            + e.getMessage()
-                            + "): check its disk and permissions, or choose another --data-dir",
-                    e);
-        }
+        Closeable lock = DirectoryLock.take(store, root);
         try {
             return new DataDirectory(store, root, lock, lost, marginBytes, clock, random);
         } catch (IOException | RuntimeException e) {
             lock.close();
             throw e;
-        }
-    }
-
-    private static void createDurably(FileStore store, Path root) throws IOException {
-        List<Path> above = new ArrayList<>();
-        Path missing = root.toAbsolutePath().normalize();
-        while (missing.getParent() != null && !store.exists(missing)) {
-            missing = missing.getParent();
-            above.add(missing);
-        }
-        store.createDirectories(root);
-        for (Path parent : above) {
-            store.syncDirectory(parent);
         }
     }
 
@@ -175,7 +188,8 @@ public final class DataDirectory implements AutoCloseable {
             return checkSame(present.get(), clusterId, nodeId);
         }
         DirectoryMetadata.Identity mine =
-                new DirectoryMetadata.Identity(identity.directoryId(), clusterId, nodeId);
+                new DirectoryMetadata.Identity(
+                        identity.format(), identity.directoryId(), clusterId, nodeId);
         metadata.save(mine);
         identity = mine;
         return new DirectoryIdentity(clusterId, nodeId, mine.directoryId());
@@ -253,25 +267,23 @@ public final class DataDirectory implements AutoCloseable {
 
     /** Renames a directory that nobody knows, so that it is neither used nor lost. */
     public Path setAside(FoundPartition unknown) throws IOException {
+        replay.abandon(unknown);
         return directories.setAside(unknown);
     }
 
-    /**
-     * Opens logs in parallel and waits for all; results are in the order wanted.
-     *
-     * @param disk where this directory is, when all of it can be made durable at once
-     */
+    /** Opens the logs at startup, in parallel, and waits; results are in the order wanted. */
     public List<OpenedLog> openLogs(
-            List<LogToOpen> wanted,
-            Executor executor,
-            OpenProgress progress,
-            @Nullable WholeDisk disk) {
+            List<LogToOpen> wanted, Executor executor, OpenProgress progress) {
         List<LogOpener.Found> found =
                 wanted.stream()
                         .map(each -> new LogOpener.Found(each, context(each.partition())))
                         .toList();
-        List<OpenedLog> opened = opener.open(found, executor, progress, disk);
+        List<OpenedLog> opened = opener.open(found, executor, progress);
         checkpoints.replaceLostPoints();
+        if (opened.stream().allMatch(OpenedLog.Ready.class::isInstance)) {
+            synced.finished();
+            synced.renew();
+        }
         return opened;
     }
 
@@ -291,7 +303,8 @@ public final class DataDirectory implements AutoCloseable {
                 checkpoints::writeRecoveryPoints,
                 unsound,
                 largeSegments,
-                changes);
+                changes,
+                synced);
     }
 
     /**
@@ -331,8 +344,13 @@ public final class DataDirectory implements AutoCloseable {
         boolean isNew = !store.exists(place);
         try {
             return DescriptorWait.call(() -> {
+                // An earlier replica of the same partition may have left entries.
+                journal.discard(new PartitionName(partition, topicId));
+                synced.withdraw();
                 LogContext context = context(directories.create(place, partition, topicId));
-                return opener.create(context, config, producers);
+                PartitionLog created = opener.create(context, config, producers);
+                synced.finished();
+                return created;
             });
         } catch (IOException e) {
             removeHalfMade(isNew ? place : place.resolve(PartitionDirectories.METADATA), e);
@@ -355,6 +373,7 @@ public final class DataDirectory implements AutoCloseable {
         changes.increment();
         log.retire();
         Path renamed = DescriptorWait.call(() -> directories.markDeleted(log.directory()));
+        log.deleted();
         synchronized (deleted) {
             deleted.add(new DeletedLog(log, renamed));
         }
@@ -382,11 +401,21 @@ public final class DataDirectory implements AutoCloseable {
 
     /**
      * What the life before promised to have of a partition: everything below its last recorded high
-     * watermark and recovery point. 0 when nothing was recorded. A log that ends below it has lost
-     * something.
+     * watermark, recovery point and journal entry. 0 when nothing was recorded. A log that ends
+     * below it has lost something.
      */
     public long promisedOffset(TopicPartition partition, TopicId topicId) {
-        return checkpoints.promisedOffset(new PartitionName(partition, topicId));
+        PartitionName name = new PartitionName(partition, topicId);
+        return Math.max(checkpoints.promisedOffset(name), replay.endOffset(name));
+    }
+
+    /** Whether the journal was corrupt at startup, so that any log may have lost its end. */
+    public boolean hadCorruptJournal() {
+        return replay.wasCorrupt();
+    }
+
+    public Journal journal() {
+        return journal;
     }
 
     /**
@@ -399,6 +428,7 @@ public final class DataDirectory implements AutoCloseable {
         }
         checkpoints.writeRecoveryPoints();
         checkpoints.writeHighWatermarks(highWatermarks);
+        synced.renew();
     }
 
     /** Writes how far logs were compacted, so that the next start need not begin anew. */
@@ -437,7 +467,10 @@ public final class DataDirectory implements AutoCloseable {
         return diskSpace;
     }
 
-    /** Flushes and closes every log and writes the marker that spares the next start its scan. */
+    /**
+     * Flushes and closes every log, removes the journal, and writes the marker that spares the next
+     * start its scan. No round or checkpoint of the journal may be running.
+     */
     public void closeCleanly(Map<TopicPartition, Long> highWatermarks) throws IOException {
         boolean clean = true;
         for (PartitionLog log : checkpoints.logs()) {
@@ -450,7 +483,8 @@ public final class DataDirectory implements AutoCloseable {
         }
         checkpoints.writeRecoveryPoints();
         checkpoints.writeHighWatermarks(highWatermarks);
-        if (clean) {
+        if (clean && journal.remove()) {
+            synced.delete();
             metadata.markCleanStop(bootEpoch);
         }
         close();
@@ -462,6 +496,7 @@ public final class DataDirectory implements AutoCloseable {
         if (!closed.compareAndSet(false, true)) {
             return;
         }
+        journal.close();
         checkpoints.logs().forEach(PartitionLog::close);
         try {
             lock.close();

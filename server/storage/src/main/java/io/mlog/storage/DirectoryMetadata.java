@@ -4,6 +4,8 @@ import io.mlog.storage.file.CheckedFile;
 import io.mlog.storage.file.DamagedFileException;
 import io.mlog.storage.file.FileKind;
 import io.mlog.storage.file.FileStore;
+import io.mlog.storage.file.SyncedMark;
+import io.mlog.storage.journal.JournalDirectory;
 import java.io.IOException;
 import java.nio.BufferUnderflowException;
 import java.nio.ByteBuffer;
@@ -38,7 +40,12 @@ public final class DirectoryMetadata {
     public static final String IDENTITY_COPY = "identity.copy";
     public static final String BOOT_EPOCH = "boot-epoch";
     public static final String CLEAN_STOP = "clean-stop";
+
+    /** The format of a directory whose records are all in its segments. */
     public static final int FORMAT = 1;
+
+    /** The format while a journal exists. Releases that cannot replay it reject this format. */
+    public static final int JOURNAL_FORMAT = 2;
 
     private final FileStore store;
     private final Path root;
@@ -54,7 +61,16 @@ public final class DirectoryMetadata {
      * @param clusterId empty before the directory is claimed
      * @param nodeId as above
      */
-    public record Identity(String directoryId, String clusterId, String nodeId) {
+    public record Identity(int format, String directoryId, String clusterId, String nodeId) {
+        /** Whether a start must replay the journal. */
+        public boolean hasJournal() {
+            return format == JOURNAL_FORMAT;
+        }
+
+        Identity withJournal(boolean yes) {
+            return new Identity(yes ? JOURNAL_FORMAT : FORMAT, directoryId, clusterId, nodeId);
+        }
+
         Optional<DirectoryIdentity> claimed() {
             return clusterId.isEmpty()
                     ? Optional.empty()
@@ -106,7 +122,11 @@ public final class DirectoryMetadata {
                         finding,
                         was.nodeId(),
                         was.clusterId());
-                save(new Identity(was.directoryId(), was.clusterId(), was.nodeId()));
+                save(
+                        new Identity(FORMAT, was.directoryId(), was.clusterId(), was.nodeId())
+                                .withJournal(
+                                        store.exists(
+                                                new JournalDirectory(store, root).stateFile())));
             }
             return known.isPresent();
         }
@@ -162,13 +182,14 @@ public final class DirectoryMetadata {
         byte[] id = new byte[16];
         random.nextBytes(id);
         String directoryId = Base64.getUrlEncoder().withoutPadding().encodeToString(id);
-        Identity made = new Identity(directoryId, "", "");
+        Identity made = new Identity(FORMAT, directoryId, "", "");
         save(made);
         return made;
     }
 
     void save(Identity identity) throws IOException {
-        ByteBuffer body = ByteBuffer.allocate(4 + 3 * 2 + 3 * Short.MAX_VALUE).putInt(FORMAT);
+        ByteBuffer body =
+                ByteBuffer.allocate(4 + 3 * 2 + 3 * Short.MAX_VALUE).putInt(identity.format());
         put(body, identity.directoryId());
         put(body, identity.clusterId());
         put(body, identity.nodeId());
@@ -186,20 +207,28 @@ public final class DirectoryMetadata {
         ByteBuffer body = CheckedFile.read(store, file, FileKind.IDENTITY);
         try {
             int format = body.getInt();
-            if (format != FORMAT) {
+            if (format != FORMAT && format != JOURNAL_FORMAT) {
                 throw new IOException(
                         "data directory "
                                 + root
                                 + " has format "
                                 + format
-                                + ", but this version of mlog supports format "
+                                + ", but this version of mlog supports formats "
                                 + FORMAT
+                                + " and "
+                                + JOURNAL_FORMAT
                                 + ": use the version of mlog that wrote it");
             }
-            return new Identity(take(body), take(body), take(body));
+            return new Identity(format, take(body), take(body), take(body));
         } catch (BufferUnderflowException e) {
             throw CheckedFile.damaged(file, 16, "three names", "the end of the file");
         }
+    }
+
+    /** Whether the previous process left a valid {@link SyncedMark}; before the next boot epoch. */
+    boolean wasSynced() throws IOException {
+        Long last = readLong(root.resolve(BOOT_EPOCH), FileKind.BOOT_EPOCH);
+        return last != null && SyncedMark.wasLeftBy(store, root, last);
     }
 
     /** Makes a number for this life that is above all before and not below the clock's. */

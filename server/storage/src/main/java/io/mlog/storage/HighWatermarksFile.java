@@ -1,6 +1,7 @@
 package io.mlog.storage;
 
 import io.mlog.model.Plural;
+import io.mlog.storage.file.PartitionName;
 import java.nio.ByteBuffer;
 import java.util.LinkedHashMap;
 import java.util.Map;

@@ -12,6 +12,11 @@ public sealed interface OpenedLog {
     record Ready(FoundPartition partition, PartitionLog log, RecoveryReport report)
             implements OpenedLog {}
 
-    /** It cannot; the other logs are not concerned. */
-    record Failed(FoundPartition partition, String reason) implements OpenedLog {}
+    /**
+     * It cannot; the other logs are not concerned.
+     *
+     * @param lacksSpace whether the cause is a full disk
+     */
+    record Failed(FoundPartition partition, String reason, boolean lacksSpace)
+            implements OpenedLog {}
 }

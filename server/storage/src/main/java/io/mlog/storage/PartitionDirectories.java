@@ -7,6 +7,7 @@ import io.mlog.storage.file.DamagedFileException;
 import io.mlog.storage.file.FileFailure;
 import io.mlog.storage.file.FileKind;
 import io.mlog.storage.file.FileStore;
+import io.mlog.storage.file.PartitionName;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.ByteBuffer;

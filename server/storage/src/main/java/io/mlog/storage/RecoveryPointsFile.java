@@ -1,6 +1,7 @@
 package io.mlog.storage;
 
 import io.mlog.model.Plural;
+import io.mlog.storage.file.PartitionName;
 import io.mlog.storage.recovery.LogPosition;
 import io.mlog.storage.recovery.RecoveryPoint;
 import java.nio.ByteBuffer;

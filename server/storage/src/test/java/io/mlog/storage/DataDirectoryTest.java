@@ -140,7 +140,8 @@ class DataDirectoryTest {
 
         assertThatThrownBy(() -> openAt(2))
                 .isInstanceOf(IOException.class)
-                .hasMessageContaining("has format 7, but this version of mlog supports format 1");
+                .hasMessageContaining(
+                        "has format 7, but this version of mlog supports formats 1 and 2");
         assertThat(store.lock(ROOT.resolve(".lock"))).isNotNull();
     }
 
@@ -302,8 +303,7 @@ class DataDirectoryTest {
                                 synchronized (told) {
                                     told.add(done + "/" + total);
                                 }
-                            },
-                            null);
+                            });
 
             assertThat(told).hasSize(12).contains("1/12", "12/12");
             assertThat(opened)
@@ -339,7 +339,6 @@ class DataDirectoryTest {
                         .map(found -> new LogToOpen(found, Disk.SMALL, ProducerState.NONE))
                         .toList(),
                 Runnable::run,
-                (done, total, opened) -> {},
-                null);
+                (done, total, opened) -> {});
     }
 }

@@ -5,7 +5,6 @@ import io.mlog.model.TopicPartition;
 import io.mlog.records.RecordsSlice;
 import io.mlog.storage.file.FileStore;
 import io.mlog.storage.file.StoreFile;
-import io.mlog.storage.file.WholeDisk;
 import io.mlog.storage.log.PartitionLog;
 import io.mlog.storage.log.ProducerState;
 import io.mlog.storage.memory.DiskFaults;
@@ -24,7 +23,6 @@ import java.util.Locale;
 import java.util.Map;
 import java.util.Random;
 import java.util.concurrent.atomic.AtomicLong;
-import org.jspecify.annotations.Nullable;
 
 /** One partition's log in a data directory on a disk in memory, with the verbs of the tests. */
 public final class Disk implements AutoCloseable {
@@ -41,9 +39,6 @@ public final class Disk implements AutoCloseable {
     public PartitionLog log;
     public RecoveryReport report = new RecoveryReport(false, 0, 0, "", List.of());
     public ProducerState producers = ProducerState.NONE;
-
-    /** Makes everything durable that a start leaves; null when files are forced one by one. */
-    @Nullable WholeDisk whole;
 
     private final Random random;
 
@@ -136,8 +131,7 @@ public final class Disk implements AutoCloseable {
                 .openLogs(
                         List.of(new LogToOpen(found, config, producers)),
                         Runnable::run,
-                        (done, total, opened) -> {},
-                        whole)
+                        (done, total, opened) -> {})
                 .get(0);
     }
 

@@ -1,93 +1,49 @@
 package io.mlog.storage;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import io.mlog.storage.file.WholeDisk;
+import io.mlog.model.MlogException;
+import io.mlog.storage.file.CheckedFile;
+import io.mlog.storage.file.FileKind;
+import io.mlog.storage.file.SyncedMark;
 import io.mlog.storage.memory.MemoryFileStore.Crash;
 import java.io.IOException;
+import java.nio.ByteBuffer;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
 import java.util.Map;
-import java.util.concurrent.atomic.AtomicInteger;
 import org.junit.jupiter.api.Test;
 
-/** A start where one sync makes durable what the recovery of all logs has left. */
+/** What a start after a crash has to fsync before it hands out a log. */
 class LogOpenerTest {
-    private static final class Whole implements WholeDisk {
-        private final Disk disk;
-        private long unwrittenBytes;
-        private boolean fails;
-        private int syncs;
-
-        Whole(Disk disk) {
-            this.disk = disk;
-        }
-
-        @Override
-        public void sync() throws IOException {
-            syncs++;
-            if (fails) {
-                throw new IOException("somebody's write has failed");
-            }
-            disk.store.syncAll();
-        }
-
-        @Override
-        public long unwrittenBytes() {
-            return unwrittenBytes;
-        }
-
-        @Override
-        public void close() {}
-    }
-
-    /** How often logs are forced one by one while the process dies and starts again. */
-    private static int forcedLogs(Disk disk) throws IOException {
-        AtomicInteger forced = new AtomicInteger();
-        disk.faults()
-                .failForces(file -> {
-                    forced.addAndGet(file.toString().endsWith(".log") ? 1 : 0);
-                    return false;
-                });
+    /** The files and directories of the log that are fsynced while the process restarts. */
+    private static List<Path> forcedByRestart(Disk disk) throws IOException {
+        List<Path> forced = new ArrayList<>();
+        disk.faults().failForces(file -> file.startsWith(Disk.LOG_DIR) && !forced.add(file));
         disk.crash(Crash.PROCESS);
         disk.faults().failForces(file -> false);
-        return forced.get();
+        return forced;
+    }
+
+    /** A log that ends at its recovery point, in a process that has finished its own recovery. */
+    private static Disk idle() throws IOException {
+        Disk disk = Disk.small();
+        disk.crash(Crash.PROCESS);
+        disk.appendMany(3);
+        disk.log.flush();
+        disk.checkpoint();
+        return disk;
     }
 
     @Test
-    void oneSyncMakesTheRecoveryOfLogsDurable() throws IOException {
-        try (Disk disk = Disk.small()) {
-            Whole whole = new Whole(disk);
-            disk.whole = whole;
-            disk.appendMany(30); // several segments, none of them forced
+    void aRecoveredTailSurvivesAPowerLoss() throws IOException {
+        try (Disk disk = idle()) {
+            disk.appendMany(27); // several segments, none of them forced
 
-            assertThat(forcedLogs(disk)).isZero();
-
-            assertThat(whole.syncs).isEqualTo(1);
+            assertThat(forcedByRestart(disk)).contains(disk.segment(0), Disk.LOG_DIR);
             assertThat(disk.log.flushedOffset()).isEqualTo(30);
-            disk.crash(Crash.POWER);
-            assertThat(disk.readAll()).isEqualTo(Disk.expected(0, 30));
-        }
-    }
-
-    @Test
-    void aLogOnAnotherDiskIsForcedByItself() throws IOException {
-        try (Disk disk = Disk.small()) {
-            disk.whole = new Whole(disk);
-            disk.faults().placeElsewhere(Disk.LOG_DIR::equals);
-            disk.appendMany(30);
-
-            assertThat(forcedLogs(disk)).isPositive();
-        }
-    }
-
-    @Test
-    void afterASyncThatFailedEachLogIsForced() throws IOException {
-        try (Disk disk = Disk.small()) {
-            Whole whole = new Whole(disk);
-            disk.whole = whole;
-            whole.fails = true;
-            disk.appendMany(30);
-
-            assertThat(forcedLogs(disk)).isPositive();
 
             disk.crash(Crash.POWER);
             assertThat(disk.readAll()).isEqualTo(Disk.expected(0, 30));
@@ -95,14 +51,45 @@ class LogOpenerTest {
     }
 
     @Test
-    void aLogThatIsNotDurableThenEitherIsNotOpened() throws IOException {
-        try (Disk disk = Disk.small()) {
-            Whole whole = new Whole(disk);
-            disk.whole = whole;
-            whole.fails = true;
-            disk.appendMany(3);
-            disk.log.flush();
+    void aLogThatEndsAtItsRecoveryPointNeedsNoFsync() throws IOException {
+        try (Disk disk = idle()) {
+            assertThat(forcedByRestart(disk)).isEmpty();
+            assertThat(forcedByRestart(disk)).as("after a second crash").isEmpty();
+            assertThat(disk.readAll()).isEqualTo(Disk.expected(0, 3));
+        }
+    }
+
+    @Test
+    void aTruncationThatWasInterruptedIsMadeDurable() throws IOException {
+        try (Disk disk = idle()) {
+            disk.faults().failForces(disk.segment(0)::equals);
+            assertThatThrownBy(() -> disk.log.truncateTo(1)).isInstanceOf(MlogException.class);
+            disk.faults().failForces(file -> false);
             disk.checkpoint();
+
+            assertThat(forcedByRestart(disk)).contains(disk.segment(0));
+
+            disk.crash(Crash.POWER);
+            assertThat(disk.readAll()).isEqualTo(Disk.expected(0, 1));
+        }
+    }
+
+    @Test
+    void theMarkOfAnEarlierProcessDoesNotCount() throws IOException {
+        try (Disk disk = idle()) {
+            // An older release has run in between: it raises the boot epoch and ignores the mark.
+            ByteBuffer next = ByteBuffer.allocate(Long.BYTES).putLong(Long.MAX_VALUE / 2).flip();
+            Path bootEpoch = Disk.ROOT.resolve(DirectoryMetadata.BOOT_EPOCH);
+            CheckedFile.replace(disk.store, bootEpoch, FileKind.BOOT_EPOCH, next);
+            assertThat(disk.store.exists(Disk.ROOT.resolve(SyncedMark.FILE))).isTrue();
+
+            assertThat(forcedByRestart(disk)).contains(disk.segment(0));
+        }
+    }
+
+    @Test
+    void aLogThatCannotBeMadeDurableIsNotOpened() throws IOException {
+        try (Disk disk = idle()) {
             disk.appendMany(3);
             disk.stop(Crash.PROCESS);
             disk.faults().failForces(file -> file.toString().endsWith(".log"));
@@ -116,20 +103,6 @@ class LogOpenerTest {
             disk.directory.writeCheckpoints(Map.of());
             disk.crash(Crash.POWER);
             assertThat(disk.readAll()).isEqualTo(Disk.expected(0, 3));
-        }
-    }
-
-    @Test
-    void aSyncThatWouldWriteMuchOfOthersIsNotWaitedFor() throws IOException {
-        try (Disk disk = Disk.small()) {
-            Whole whole = new Whole(disk);
-            disk.whole = whole;
-            whole.unwrittenBytes = 1L << 30;
-            disk.appendMany(30);
-
-            assertThat(forcedLogs(disk)).isPositive();
-
-            assertThat(whole.syncs).isZero();
         }
     }
 }

@@ -41,7 +41,7 @@ class OddDirectoriesTest {
                 directory.found().stream()
                         .map(found -> new LogToOpen(found, Disk.SMALL, ProducerState.NONE))
                         .toList();
-        return directory.openLogs(all, Runnable::run, (done, total, log) -> {}, null);
+        return directory.openLogs(all, Runnable::run, (done, total, log) -> {});
     }
 
     @Test

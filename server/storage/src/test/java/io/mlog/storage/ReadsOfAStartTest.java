@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.mlog.model.TopicId;
 import io.mlog.model.TopicPartition;
+import io.mlog.storage.file.PartitionName;
 import io.mlog.storage.memory.MemoryFileStore.Crash;
 import io.mlog.storage.segment.LogConfig;
 import io.mlog.storage.segment.SegmentFiles;

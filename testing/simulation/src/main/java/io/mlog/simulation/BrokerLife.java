@@ -62,6 +62,7 @@ final class BrokerLife {
     private final Lifetime lifetime;
     private final Machines machines;
     private final DataDirectory directory;
+    private final SimulatedFlusher flusher;
     private final IsrMember self;
     private final HostedPartitions hosted = new HostedPartitions();
     private final SimulatedQuorumMember seat;
@@ -90,6 +91,11 @@ final class BrokerLife {
         this.directory =
                 DataDirectory.open(
                         machine.disk().files(), SimulatedDisk.DATA, 0, machine.clock(), random);
+        if (directory.hadCorruptJournal()) {
+            throw new Violation(lifetime.name() + " finds corruption in an intact journal");
+        }
+        this.flusher =
+                machine.disk().flusher(lifetime, directory.journal(), settings.journalBytes());
         this.self = new IsrMember(machine.id(), directory.bootEpoch());
         this.seat =
                 machines.quorum().seat(machine, directory.directoryId(), lifetime, this::published);
@@ -139,7 +145,7 @@ final class BrokerLife {
         this.context =
                 new PartitionContext(
                         self,
-                        machine.disk().flusher(lifetime),
+                        flusher,
                         lifetime,
                         machine.clock(),
                         settings.isrLimits(),
@@ -240,7 +246,11 @@ final class BrokerLife {
                         this::isBug,
                         () -> isBug(new IllegalStateException("nobody takes brokers out here")));
         session = begun;
-        begun.begin().thenAccept(index -> serves = true);
+        begun.begin()
+                .thenAccept(index -> {
+                    serves = true;
+                    flusher.beginCheckpoints();
+                });
         lifetime.every(TICK_MS, () -> hosted.tick(self.brokerId(), context.proposals()));
         lifetime.every(
                 TICK_MS,

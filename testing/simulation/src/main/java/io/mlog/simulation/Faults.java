@@ -75,8 +75,10 @@ final class Faults {
             delay();
         } else if (dice < 60) {
             dropConnection();
-        } else if (dice < 68) {
+        } else if (dice < 67) {
             slowDisk();
+        } else if (dice < 68) {
+            failJournal();
         } else if (dice < 73) {
             fullDisk();
         } else if (dice < 79) {
@@ -217,6 +219,14 @@ final class Faults {
         after(100_000 + random.nextInt(1_000_000), "disk is fast", () -> victim.disk().slow(0));
     }
 
+    private void failJournal() {
+        SimulatedBroker victim = any();
+        note("the journal of broker " + victim.id() + " fails");
+        counts.one(Counts.Kind.FAILING_JOURNALS);
+        victim.disk().failJournal(true);
+        after(random.nextInt(500_000), "journal works", () -> victim.disk().failJournal(false));
+    }
+
     private void fullDisk() {
         SimulatedBroker victim = any();
         note("the disk of broker " + victim.id() + " is full");
@@ -285,6 +295,8 @@ final class Faults {
         for (SimulatedBroker each : machines.all()) {
             each.disk().slow(0);
             each.disk().free();
+            each.disk().failJournal(false);
+            counts.add(each.disk().journalCounts());
             each.start();
         }
     }

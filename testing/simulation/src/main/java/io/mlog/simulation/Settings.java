@@ -5,6 +5,7 @@ import io.mlog.core.replication.IsrLimits;
 import io.mlog.model.InternalTopics;
 import io.mlog.model.TopicId;
 import io.mlog.model.TopicPartition;
+import io.mlog.storage.journal.Journal;
 import java.util.random.RandomGenerator;
 
 /**
@@ -17,6 +18,7 @@ import java.util.random.RandomGenerator;
  * @param flushes whether acknowledged records are on disk; if they are only in the memory of the
  *     operating systems, no machine loses power
  * @param segmentBytes size of a segment of a log
+ * @param journalBytes size of the journal; 0 to flush each partition separately
  * @param fetchRecords most records in an answer to a follower
  */
 record Settings(
@@ -25,6 +27,7 @@ record Settings(
         int minIsr,
         boolean flushes,
         int segmentBytes,
+        int journalBytes,
         int fetchRecords,
         IsrLimits isrLimits,
         WatchTimes watchTimes) {
@@ -50,6 +53,7 @@ record Settings(
                     2,
                     true,
                     1 << 20,
+                    Journal.MIN_BYTES,
                     1000,
                     new IsrLimits(2, 600),
                     new WatchTimes(1200, 20, 300, ELECTION_WAIT_MS));
@@ -63,6 +67,7 @@ record Settings(
                 minIsr,
                 random.nextInt(10) > 0,
                 random.nextBoolean() ? 1024 + random.nextInt(2048) : 1 << 20,
+                random.nextInt(8) == 0 ? 0 : Journal.MIN_BYTES,
                 random.nextBoolean() ? 1 + random.nextInt(5) : 1000,
                 new IsrLimits(random.nextInt(4), 300 + random.nextInt(600)),
                 new WatchTimes(800 + random.nextInt(800), 20, 300, ELECTION_WAIT_MS));
@@ -75,6 +80,7 @@ record Settings(
                 other,
                 flushes,
                 segmentBytes,
+                journalBytes,
                 fetchRecords,
                 isrLimits,
                 watchTimes);
@@ -82,7 +88,15 @@ record Settings(
 
     Settings withSegmentBytes(int other) {
         return new Settings(
-                brokers, partitions, minIsr, flushes, other, fetchRecords, isrLimits, watchTimes);
+                brokers,
+                partitions,
+                minIsr,
+                flushes,
+                other,
+                journalBytes,
+                fetchRecords,
+                isrLimits,
+                watchTimes);
     }
 
     Settings withCoordinators(int count) {
@@ -92,6 +106,7 @@ record Settings(
                 minIsr,
                 flushes,
                 segmentBytes,
+                journalBytes,
                 fetchRecords,
                 isrLimits,
                 watchTimes);

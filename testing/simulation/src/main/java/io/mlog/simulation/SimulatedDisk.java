@@ -1,10 +1,10 @@
 package io.mlog.simulation;
 
-import io.mlog.partitions.flush.FlushTarget;
-import io.mlog.partitions.flush.Flusher;
 import io.mlog.records.BatchHeader;
 import io.mlog.storage.file.FileStore;
 import io.mlog.storage.file.StoreFile;
+import io.mlog.storage.journal.Journal;
+import io.mlog.storage.journal.JournalDirectory;
 import io.mlog.storage.memory.MemoryFileStore;
 import java.io.IOException;
 import java.io.UncheckedIOException;
@@ -12,10 +12,8 @@ import java.nio.ByteBuffer;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.Comparator;
-import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Optional;
-import java.util.Set;
 import java.util.function.LongSupplier;
 import java.util.random.RandomGenerator;
 import org.jspecify.annotations.Nullable;
@@ -36,10 +34,11 @@ final class SimulatedDisk {
 
     private final LongSupplier clockMs;
     private final RandomGenerator random;
+    private final Counts done = new Counts();
     private MemoryFileStore files;
     private int slowMicros;
     private boolean held;
-    private @Nullable GatheredFlushes flushes;
+    private @Nullable SimulatedFlusher flushes;
 
     SimulatedDisk(LongSupplier clockMs, RandomGenerator random) {
         this.clockMs = clockMs;
@@ -85,9 +84,10 @@ final class SimulatedDisk {
     }
 
     /**
-     * Flips a bit in a batch of the last segment of each log, and deletes the recovery points, so
-     * that the next process treats everything from that batch on as a torn tail. Flips only bits
-     * that a checksum protects: in Kafka's format the leader epoch of a batch has none.
+     * Flips a bit in a batch of the last segment of each log, and deletes the recovery points and
+     * the journal's rounds, so that the next process treats everything from that batch on as a torn
+     * tail. Flips only bits that a checksum protects: in Kafka's format the leader epoch of a batch
+     * has none.
      *
      * @return whether it did; false when a log has several segments: without recovery points a torn
      *     segment in the middle would count as damage and not as a tail
@@ -106,10 +106,24 @@ final class SimulatedDisk {
                     damageTail(partition, dice);
                 }
             }
+            eraseJournal();
             return true;
         } catch (IOException failure) {
             throw new UncheckedIOException(failure);
         }
+    }
+
+    /** Otherwise the replay would repair the segments. */
+    private void eraseJournal() throws IOException {
+        Path journal = DATA.resolve(JournalDirectory.NAME);
+        for (Path path : files.isDirectory(journal) ? files.list(journal) : List.<Path>of()) {
+            if (JournalDirectory.number(path).isPresent()) {
+                try (StoreFile file = files.open(path, FileStore.Open.WRITE)) {
+                    file.truncate(0);
+                }
+            }
+        }
+        files.syncAll();
     }
 
     /** Flips a bit in the last batch of each log; the recovery point after it stays. */
@@ -202,63 +216,32 @@ final class SimulatedDisk {
         files.faults().capacityBytes(Long.MAX_VALUE);
     }
 
-    private long flushMicros() {
+    /** Whether flushes are held back. */
+    boolean isHeld() {
+        return held;
+    }
+
+    /** Every fsync of the journal fails, or none. */
+    void failJournal(boolean yes) {
+        files.faults().failForces(file -> yes && file.toString().endsWith(JournalDirectory.ENDING));
+    }
+
+    /** The duration of the next fsync. */
+    long flushMicros() {
         return (long) LEAST_FLUSH_MICROS
                 + random.nextInt(FLUSH_SPREAD_MICROS)
                 + (slowMicros == 0 ? 0 : random.nextInt(slowMicros));
     }
 
     /** The flusher for a new process on this disk. */
-    Flusher flusher(Lifetime process) {
-        GatheredFlushes begun = new GatheredFlushes(process);
+    SimulatedFlusher flusher(Lifetime process, Journal journal, int journalBytes) {
+        SimulatedFlusher begun = new SimulatedFlusher(this, process, journal, journalBytes, done);
         flushes = begun;
         return begun;
     }
 
-    /**
-     * Combines repeated requests for a flush until it begins. A flush takes effect at one moment,
-     * at the end of its duration, and covers everything written until then.
-     */
-    private final class GatheredFlushes implements Flusher {
-        private final Lifetime process;
-        private final String what;
-        private final Set<FlushTarget> wanted = new LinkedHashSet<>();
-        private final Set<FlushTarget> waiting = new LinkedHashSet<>();
-
-        GatheredFlushes(Lifetime process) {
-            this.process = process;
-            this.what = process.name() + " flush";
-        }
-
-        @Override
-        public void schedule(FlushTarget target) {
-            if (!wanted.add(target)) {
-                return;
-            }
-            if (held) {
-                waiting.add(target);
-            } else {
-                begin(target);
-            }
-        }
-
-        private void begin(FlushTarget target) {
-            process.afterMicros(
-                    flushMicros(),
-                    what,
-                    () -> {
-                        if (held) {
-                            waiting.add(target);
-                        } else {
-                            wanted.remove(target);
-                            target.flush();
-                        }
-                    });
-        }
-
-        private void resume() {
-            waiting.forEach(this::begin);
-            waiting.clear();
-        }
+    /** What the journals on this disk have done. */
+    Counts journalCounts() {
+        return done;
     }
 }

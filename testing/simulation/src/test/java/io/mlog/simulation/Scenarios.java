@@ -20,6 +20,7 @@ public final class Scenarios {
 
     private static Map<String, Runnable> all() {
         Map<String, Runnable> all = new TreeMap<>(TransactionScenarios.all());
+        all.putAll(JournalScenarios.all());
         all.put("nothing is committed before the leader's disk has it", Scenarios::leadersDisk);
         all.put("a new leader's tail counts when its disk has it", Scenarios::newLeadersDisk);
         all.put("a follower asks on when its disk has what it got", Scenarios::followersDisk);
@@ -471,7 +472,7 @@ public final class Scenarios {
         scene.until("3 leads alone", () -> scene.leads(3) >= 0);
         scene.append(3, Acks.LEADER);
         scene.append(3, Acks.LEADER);
-        scene.run(2000); // until there is a recovery point behind them
+        scene.run(8000); // until there is a recovery point behind them
         scene.crash(3, Crash.PROCESS);
         scene.broker(3).damageSafeEnds();
         scene.settle();

@@ -193,6 +193,11 @@ final class Scene {
 
     /** One more record of nobody's, handed to a broker. */
     Answer append(int id, Acks acks) {
+        return append(id, acks, 1);
+    }
+
+    /** The same for one batch of several records. */
+    Answer append(int id, Acks acks, int records) {
         Answer answer = new Answer();
         broker(id)
                 .running()
@@ -205,7 +210,9 @@ final class Scene {
                                         new ProduceCommand.PartitionBatches(
                                                 settings.partition(0),
                                                 Batches.of(
-                                                        BatchHeader.NO_PRODUCER_ID, appended++, 1),
+                                                        BatchHeader.NO_PRODUCER_ID,
+                                                        appended++,
+                                                        records),
                                                 1))),
                         results -> heard(answer, acks, results.getFirst()));
         return answer;

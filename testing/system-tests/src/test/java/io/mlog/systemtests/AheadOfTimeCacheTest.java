@@ -37,7 +37,7 @@ class AheadOfTimeCacheTest {
     }
 
     @Test
-    void theServersCacheHasWhatARestartAndAnotherFileSystemNeed() throws Exception {
+    void theServersCacheHasWhatARestartAndTheJournalNeed() throws Exception {
         Path log = folder.resolve("classes");
         try (BrokerProcess broker = BrokerProcess.in(folder.resolve("data"))) {
             broker.environment("MLOG_AOT", "on").jvmOptions("-Xlog:class+load:file=" + log).start();
@@ -46,7 +46,7 @@ class AheadOfTimeCacheTest {
         assertThat(Files.readString(log))
                 .contains(
                         "StoredSegment source: shared objects file",
-                        "LinuxWholeDisk source: shared objects file");
+                        "JournalCheckpointer source: shared objects file");
     }
 
     private String classesLoadedWithCache(String onOrOff) throws Exception {

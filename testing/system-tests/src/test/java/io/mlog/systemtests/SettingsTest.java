@@ -150,6 +150,7 @@ class SettingsTest {
         given.put("cluster-key", "a-key-of-22-characters-or-more");
         given.put("flush", "os");
         given.put("flush-method", "files");
+        given.put("journal-bytes", "1048576");
         given.put("flush-interval-ms", "4000");
         given.put("segment-bytes", "2097152");
         given.put("segment-ms", "3600000");

@@ -15,6 +15,7 @@ import io.mlog.systemtests.harness.KafkaSink;
 import io.mlog.systemtests.harness.Launch;
 import io.mlog.systemtests.harness.MlogSink;
 import io.mlog.systemtests.harness.NumberWriter;
+import io.mlog.systemtests.harness.Ran;
 import io.mlog.systemtests.memory.AbandonedGroups;
 import io.mlog.systemtests.memory.CommitLoad;
 import java.nio.file.Path;
@@ -114,6 +115,36 @@ class UpgradeTest {
             try (Admin admin = KafkaClients.admin(cluster.addresses())) {
                 assertThat(admin.listGroups().all().get()).hasSize(groups.accepted());
             }
+        }
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"14a1c4c", "9a7eca6a"})
+    void aReleaseRejectsADirectoryThatNeedsAReplay(String commit) throws Exception {
+        try (BrokerProcess broker = BrokerProcess.in(folder.resolve("data"))) {
+            broker.start();
+            try (var producer = KafkaClients.producer(broker.address(), Map.of())) {
+                Await.until(
+                        LIMIT,
+                        "the journal is in use",
+                        () -> {
+                            producer.send(new ProducerRecord<>("orders", new byte[1])).get();
+                            return !broker.http("/metrics")
+                                    .body()
+                                    .contains("\nmlog_journal_written_bytes_total 0.0");
+                        });
+            }
+            broker.kill9();
+
+            Ran refused =
+                    Commands.run(
+                            LIMIT, broker.program(EarlierBuild.of(commit).bin("server")).launch());
+
+            assertThat(refused.exit()).isNotZero();
+            assertThat(refused.err()).contains("format 2");
+            broker.ownProgram();
+            broker.start();
+            assertThat(KafkaClients.readAll(broker.address(), "orders")).isNotEmpty();
         }
     }
 

@@ -21,6 +21,7 @@ final class TestSettings {
                     "bootstrap-expect",
                     "peer",
                     "flush-method",
+                    "journal-bytes",
                     "disk-reserve-bytes",
                     "log-level",
                     "log-format",

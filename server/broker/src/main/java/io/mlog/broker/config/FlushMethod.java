@@ -2,10 +2,12 @@ package io.mlog.broker.config;
 
 /** How {@code flush=group} brings records to disk. */
 public enum FlushMethod {
-    /** One sync for everything where that is reliable, otherwise one file at a time. */
+    /** The journal. */
     AUTO,
+    /** One write and one fsync of the journal for all partitions. */
+    JOURNAL,
     /** An fsync for each partition. */
     FILES,
-    /** One sync of the data directory's file system for all partitions. */
+    /** The journal. Earlier releases synced the whole file system. */
     FILESYSTEM
 }

@@ -125,7 +125,15 @@ public final class Settings {
                     "flush-method",
                     FlushMethod.AUTO,
                     FlushMethod.class,
-                    "How flush=group syncs records to disk. files: one fsync per partition; filesystem: one sync of the file system for all partitions; auto: filesystem where it is reliable, otherwise files.");
+                    "How flush=group syncs records to disk. journal: one fsync of a write-ahead journal for all partitions; files: one fsync per partition. auto and filesystem select the journal.");
+    public static final Setting<Long> JOURNAL_BYTES =
+            number(
+                    "journal-bytes",
+                    512 * MIB,
+                    128 * KIB,
+                    64 * GIB,
+                    "bytes",
+                    "Maximum size of the write-ahead journal. The journal grows with the load, and takes at most an eighth of the free disk space.");
     public static final Setting<Long> FLUSH_INTERVAL_MS =
             number(
                     "flush-interval-ms",
@@ -468,6 +476,7 @@ public final class Settings {
                     CLUSTER_KEY,
                     FLUSH,
                     FLUSH_METHOD,
+                    JOURNAL_BYTES,
                     FLUSH_INTERVAL_MS,
                     SEGMENT_BYTES,
                     SEGMENT_MS,

@@ -9,6 +9,7 @@ import java.nio.file.Path;
  * @param dataDir directory for all data
  * @param flush when records are forced to disk
  * @param flushMethod how {@code flush=group} does that
+ * @param journalBytes largest size of the journal
  * @param flushIntervalMs longest time between fsyncs with {@code flush=os}
  * @param indexIntervalBytes bytes of log for each entry of an offset index
  * @param diskReserveBytes free space at which producing is refused
@@ -21,6 +22,7 @@ public record StorageConfig(
         Path dataDir,
         Durability flush,
         FlushMethod flushMethod,
+        long journalBytes,
         long flushIntervalMs,
         int indexIntervalBytes,
         long diskReserveBytes,
@@ -30,6 +32,7 @@ public record StorageConfig(
         long producerIdExpirationMs) {
     public StorageConfig {
         dataDir = Settings.DATA_DIR.check(dataDir);
+        Settings.JOURNAL_BYTES.check(journalBytes);
         Settings.FLUSH_INTERVAL_MS.check(flushIntervalMs);
         Settings.INDEX_INTERVAL_BYTES.check((long) indexIntervalBytes);
         Settings.DISK_RESERVE_BYTES.check(diskReserveBytes);
@@ -43,6 +46,7 @@ public record StorageConfig(
                 values.of(Settings.DATA_DIR),
                 values.of(Settings.FLUSH),
                 values.of(Settings.FLUSH_METHOD),
+                values.of(Settings.JOURNAL_BYTES),
                 values.of(Settings.FLUSH_INTERVAL_MS),
                 values.intOf(Settings.INDEX_INTERVAL_BYTES),
                 values.of(Settings.DISK_RESERVE_BYTES),

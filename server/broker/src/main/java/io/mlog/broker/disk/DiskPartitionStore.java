@@ -99,8 +99,7 @@ public final class DiskPartitionStore implements PartitionStore {
                             configs.computeIfAbsent(topic.id(), id -> logConfig(settings(topic))),
                             new ReplayedProducers(producers, context.clock())));
         }
-        List<OpenedLog> opened =
-                directory.openLogs(wanted, recovery, progress, context.flusher().wholeDisk());
+        List<OpenedLog> opened = directory.openLogs(wanted, recovery, progress);
         for (int i = 0; i < opened.size(); i++) {
             keep(opened.get(i), states.get(i));
         }
@@ -115,9 +114,7 @@ public final class DiskPartitionStore implements PartitionStore {
                     recovered.put(name, new Recovered(ready.log(), producers));
             case OpenedLog.Failed not -> {
                 producers.account().close();
-                failed.put(
-                        name,
-                        new FailedLog(not.partition(), not.reason(), context.timer().nowMs()));
+                failed.put(name, new FailedLog(not, context.timer().nowMs()));
             }
         }
     }
@@ -186,7 +183,7 @@ public final class DiskPartitionStore implements PartitionStore {
     }
 
     private boolean hasLost(TopicPartition name, TopicId id) {
-        if (failed.containsKey(name)) {
+        if (failed.containsKey(name) || directory.hadCorruptJournal()) {
             return true;
         }
         Recovered found = recovered.get(name);
@@ -239,7 +236,7 @@ public final class DiskPartitionStore implements PartitionStore {
                                     new ReplayedProducers(producers, context.clock())));
             if (opened instanceof OpenedLog.Failed still) {
                 producers.account().close();
-                late.failedAgain(still.reason(), context.timer().nowMs());
+                late.failedAgain(still, context.timer().nowMs());
                 throw new IOException(late.reason());
             }
             keep(opened, producers);
@@ -263,6 +260,12 @@ public final class DiskPartitionStore implements PartitionStore {
                 new PartitionSettings(settings),
                 directory.highWatermark(log),
                 context);
+    }
+
+    @Override
+    public boolean awaitsSpace(TopicPartition name) {
+        FailedLog log = failed.get(name);
+        return log != null && log.lacksSpace();
     }
 
     @Override

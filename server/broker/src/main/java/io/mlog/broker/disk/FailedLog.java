@@ -1,6 +1,7 @@
 package io.mlog.broker.disk;
 
 import io.mlog.storage.FoundPartition;
+import io.mlog.storage.OpenedLog;
 
 /**
  * A log that could not be opened at the start, and when it is tried again: after pauses that grow
@@ -10,24 +11,27 @@ final class FailedLog {
     private static final long FIRST_PAUSE_MS = 1_000;
     private static final long LONGEST_PAUSE_MS = 30_000;
 
-    private final FoundPartition partition;
-    private String reason;
+    private OpenedLog.Failed failure;
     private long pauseMs = FIRST_PAUSE_MS;
     private long dueMs;
 
-    FailedLog(FoundPartition partition, String reason, long nowMs) {
-        this.partition = partition;
-        this.reason = reason;
+    FailedLog(OpenedLog.Failed failure, long nowMs) {
+        this.failure = failure;
         this.dueMs = nowMs + pauseMs;
     }
 
     FoundPartition partition() {
-        return partition;
+        return failure.partition();
     }
 
     /** Why the last attempt failed. */
     String reason() {
-        return reason;
+        return failure.reason();
+    }
+
+    /** Whether the last attempt failed because the disk was full. */
+    boolean lacksSpace() {
+        return failure.lacksSpace();
     }
 
     boolean isDue(long nowMs) {
@@ -35,8 +39,8 @@ final class FailedLog {
     }
 
     /** One more attempt has failed. */
-    void failedAgain(String why, long nowMs) {
-        reason = why;
+    void failedAgain(OpenedLog.Failed again, long nowMs) {
+        failure = again;
         pauseMs = Math.min(LONGEST_PAUSE_MS, 2 * pauseMs);
         dueMs = nowMs + pauseMs;
     }

@@ -127,7 +127,10 @@ final class HostedPartitionDiff {
                 }
                 present.apply(view);
             }
-            reports.look(image, topic, partition, hosted.find(name));
+            // Reported as unusable, an intact log would lose the election to a shorter one.
+            if (partition.hasLeader() || !store.awaitsSpace(name)) {
+                reports.look(image, topic, partition, hosted.find(name));
+            }
         }
     }
 

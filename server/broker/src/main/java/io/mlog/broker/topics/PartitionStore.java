@@ -4,6 +4,7 @@ import io.mlog.core.metadata.image.MetadataImage;
 import io.mlog.core.metadata.image.TopicImage;
 import io.mlog.core.metadata.image.TopicSettings;
 import io.mlog.model.TopicIdPartition;
+import io.mlog.model.TopicPartition;
 import io.mlog.partitions.Partition;
 import java.io.IOException;
 import java.util.List;
@@ -30,6 +31,11 @@ public interface PartitionStore {
      *     next image
      */
     Partition open(TopicImage topic, int index, TopicSettings settings) throws IOException;
+
+    /** Whether the partition has a log here that cannot be opened until the disk has space. */
+    default boolean awaitsSpace(TopicPartition name) {
+        return false;
+    }
 
     /** Applies a topic's present configuration. */
     void update(Partition hosted, TopicSettings settings);

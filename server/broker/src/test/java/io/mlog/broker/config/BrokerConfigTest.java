@@ -90,6 +90,7 @@ final class BrokerConfigTest {
                                 Path.of("x"),
                                 Durability.OS,
                                 FlushMethod.AUTO,
+                                1 << 20,
                                 5000,
                                 1,
                                 0,

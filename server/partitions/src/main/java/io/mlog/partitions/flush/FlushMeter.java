@@ -24,22 +24,14 @@ public final class FlushMeter {
 
     /** Runs a flush, which returns how many records it made durable. */
     long measure(LongSupplier flush) {
-        long write = begins();
+        long write = writes.begins();
         long start = System.nanoTime();
         long records = flush.getAsLong();
         ends(write, start, records);
         return records;
     }
 
-    /** A flush begins; returns its number. */
-    long begins() {
-        return writes.begins();
-    }
-
-    /**
-     * The flush has ended, or other threads continue it when it made no {@code records} durable.
-     */
-    void ends(long write, long start, long records) {
+    private void ends(long write, long start, long records) {
         writes.ends(write);
         if (records > 0) {
             long took = System.nanoTime() - start;

@@ -1,113 +1,68 @@
 package io.mlog.partitions.flush;
 
+import io.mlog.storage.journal.JournalRound;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Consumer;
 
-/** The targets of one sync of the disk, and their begun flushes. */
-final class FlushRound {
+/**
+ * The targets that share one round of the journal. It has no thread, so that the simulation can run
+ * it too. One thread.
+ */
+public final class FlushRound {
+    private final JournalRound round;
+    private final Consumer<FlushTarget> separately;
     private final List<FlushTarget> targets = new ArrayList<>();
-    private final List<FlushShare> shares = new ArrayList<>();
-    private final AtomicInteger forced = new AtomicInteger();
-    private final FlushMeter meter;
-    private final long write;
-    private final long start = System.nanoTime();
-    private volatile boolean synced;
-    private boolean syncedFirst;
-
-    private FlushRound(FlushMeter meter) {
-        this.meter = meter;
-        this.write = meter.begins();
-    }
+    private final List<JournaledFlush> parts = new ArrayList<>();
+    private boolean written;
 
     /**
-     * Begins the flushes of these targets.
+     * An empty round.
      *
-     * @param files flushes targets that cannot share a sync
-     * @param again takes targets that already need the next flush
+     * @param separately takes the targets that need {@link FlushTarget#flush} instead
      */
-    static FlushRound begin(
-            List<FlushTarget> targets,
-            GroupFlusher files,
-            Consumer<FlushTarget> again,
-            FlushMeter meter) {
-        FlushRound round = new FlushRound(meter);
-        for (FlushTarget target : targets) {
-            target.ticket().begin();
-            FlushShare share = target.share();
-            if (share == null) {
-                files.takeOver(target, target::flush);
-            } else if (!share.needsDisk()) {
-                share.end();
-                if (target.ticket().end()) {
-                    again.accept(target);
-                }
-            } else {
-                round.targets.add(target);
-                round.shares.add(share);
-            }
+    public FlushRound(JournalRound round, Consumer<FlushTarget> separately) {
+        this.round = round;
+        this.separately = separately;
+    }
+
+    /** Whether another target may be added. */
+    public boolean hasRoom() {
+        return round.hasRoom();
+    }
+
+    public void add(FlushTarget target) {
+        JournaledFlush part = target.addTo(round);
+        if (part == null) {
+            separately.accept(target);
+        } else {
+            targets.add(target);
+            parts.add(part);
         }
-        return round;
     }
 
-    int size() {
-        return shares.size();
-    }
-
-    /** Forces the files of the only target. */
-    void forceOnly() {
-        shares.getFirst().force();
+    /** Writes the round to the page cache. No target may be added afterwards. */
+    public void write() {
+        written = !round.isEmpty() && round.write();
     }
 
     /**
-     * Ends the round: all its data is on disk.
+     * Makes the written round durable and notifies the targets. Blocks.
      *
-     * @param files ends flushes that must wait for the disk again
-     * @param again takes targets that need the next flush
+     * @param done takes each target whose flush has ended
+     * @return how many records became durable
      */
-    void end(GroupFlusher files, Consumer<FlushTarget> again) {
+    public long commit(Consumer<FlushTarget> done) {
+        if (!round.isEmpty() && !(written && round.force())) {
+            targets.forEach(separately);
+            return 0;
+        }
         long records = 0;
-        for (int i = 0; i < shares.size(); i++) {
-            FlushTarget target = targets.get(i);
-            FlushShare share = shares.get(i);
-            if (shares.size() > 1 && share.endWaits()) {
-                files.takeOver(target, share::end);
-            } else {
-                records += share.end();
-                if (target.ticket().end()) {
-                    again.accept(target);
-                }
-            }
+        for (JournaledFlush part : parts) {
+            records += part.end();
         }
-        meter.ends(write, start, records);
-    }
-
-    /** Passes the targets on, to be forced one by one. */
-    void giveTo(GroupFlusher files) {
-        for (int i = 0; i < shares.size(); i++) {
-            FlushShare share = shares.get(i);
-            files.takeOver(
-                    targets.get(i),
-                    () -> {
-                        if (!synced) {
-                            share.force();
-                            forced.incrementAndGet();
-                        }
-                        return share.end();
-                    });
-        }
-        meter.ends(write, start, 0);
-    }
-
-    /** The sync has succeeded: what was passed on and still waits need not be forced. */
-    void synced() {
-        syncedFirst = forced.get() < shares.size();
-        synced = true;
-    }
-
-    /** Whether the sync was done before the last of the files. */
-    boolean wasSyncedFirst() {
-        return syncedFirst;
+        parts.forEach(JournaledFlush::wakeRequests);
+        targets.forEach(done);
+        return records;
     }
 }

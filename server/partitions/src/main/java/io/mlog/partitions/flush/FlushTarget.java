@@ -1,5 +1,6 @@
 package io.mlog.partitions.flush;
 
+import io.mlog.storage.journal.JournalRound;
 import org.jspecify.annotations.Nullable;
 
 /** Something that a {@link Flusher} makes durable: a partition. */
@@ -14,10 +15,12 @@ public interface FlushTarget {
     long flush();
 
     /**
-     * Begins this target's part in a flush of the whole disk. Does not wait; null when {@link
-     * #flush} must be called instead.
+     * Copies the records that are not durable yet into a round of the journal, instead of a {@link
+     * #flush}. Does not wait for the disk.
+     *
+     * @return null if {@link #flush} must be called instead
      */
-    default @Nullable FlushShare share() {
+    default @Nullable JournaledFlush addTo(JournalRound round) {
         return null;
     }
 

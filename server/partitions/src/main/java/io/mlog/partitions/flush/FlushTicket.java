@@ -22,7 +22,6 @@ public final class FlushTicket {
     private static final int AGAIN = 3;
 
     private final AtomicInteger state = new AtomicInteger(IDLE);
-    private long knownFailedSyncs;
 
     /** Whether the caller must put the target into the queue. */
     boolean want() {
@@ -54,12 +53,5 @@ public final class FlushTicket {
                     "a flush ended that was not running: state " + state.get());
         }
         return true;
-    }
-
-    /** Whether syncs of the disk have failed since this was last asked; by one thread. */
-    boolean missed(long failedSyncs) {
-        boolean missed = failedSyncs != knownFailedSyncs;
-        knownFailedSyncs = failedSyncs;
-        return missed;
     }
 }

@@ -1,8 +1,5 @@
 package io.mlog.partitions.flush;
 
-import io.mlog.storage.file.WholeDisk;
-import org.jspecify.annotations.Nullable;
-
 /** Makes appended records durable, off the thread that appended them. */
 public interface Flusher extends AutoCloseable {
     /**
@@ -11,11 +8,6 @@ public interface Flusher extends AutoCloseable {
      * wait, and never flushes on the caller's thread, which may hold the target's lock.
      */
     void schedule(FlushTarget target);
-
-    /** The disk that is synced instead of single files; null when files are flushed. */
-    default @Nullable WholeDisk wholeDisk() {
-        return null;
-    }
 
     /** Finishes the requested flushes, then ends; waits for that. */
     @Override

@@ -63,7 +63,7 @@ public final class GroupFlusher implements Flusher {
     }
 
     /** Adds a target whose ticket has become QUEUED. */
-    void add(FlushTarget target) {
+    private void add(FlushTarget target) {
         queue.add(new Job(target, null));
     }
 
@@ -73,24 +73,6 @@ public final class GroupFlusher implements Flusher {
      */
     void takeOver(FlushTarget target, LongSupplier rest) {
         queue.add(new Job(target, rest));
-    }
-
-    /** Number of targets that no thread has taken yet. */
-    int waiting() {
-        return queue.size();
-    }
-
-    /** Gives up the targets whose flush has not begun; not after {@link #close}. */
-    void handBack(Consumer<FlushTarget> taker) {
-        List<Job> waiting = new ArrayList<>();
-        queue.drainTo(waiting);
-        for (Job job : waiting) {
-            if (job.rest == null) {
-                taker.accept(job.target);
-            } else {
-                queue.add(job);
-            }
-        }
     }
 
     private void work() {

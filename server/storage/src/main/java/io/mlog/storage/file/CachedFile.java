@@ -26,8 +26,6 @@ final class CachedFile implements StoreFile {
             AtomicIntegerFieldUpdater.newUpdater(CachedFile.class, "pins");
     private static final AtomicLongFieldUpdater<CachedFile> CHANGES =
             AtomicLongFieldUpdater.newUpdater(CachedFile.class, "changes");
-    private static final AtomicLongFieldUpdater<CachedFile> DURABLE_CHANGES =
-            AtomicLongFieldUpdater.newUpdater(CachedFile.class, "durableChanges");
 
     private final OpenFiles owner;
     private volatile int pins = DETACHED;
@@ -199,18 +197,7 @@ final class CachedFile implements StoreFile {
             failure = e;
             throw e;
         }
-        synced(before);
-    }
-
-    @Override
-    public long changes() {
-        return changes;
-    }
-
-    @Override
-    public void synced(long changesBefore) throws IOException {
-        throwKeptFailure();
-        DURABLE_CHANGES.accumulateAndGet(this, changesBefore, Math::max);
+        durableChanges = before;
         everSynced = true;
     }
 

@@ -23,6 +23,7 @@ public final class DiskSpace {
 
     private final FileStore store;
     private final Path root;
+    private final long marginBytes;
     private final DiskShare records;
     private final DiskShare ownTopics;
     private final AtomicLong left = new AtomicLong();
@@ -34,6 +35,7 @@ public final class DiskSpace {
     public DiskSpace(FileStore store, Path root, long marginBytes) throws IOException {
         this.store = store;
         this.root = root;
+        this.marginBytes = marginBytes;
         this.records = new DiskShare(this, marginBytes, marginBytes);
         this.ownTopics =
                 new DiskShare(
@@ -65,6 +67,11 @@ public final class DiskSpace {
     /** The disk space that the partitions of that topic may use. */
     public DiskShare shareOf(String topic) {
         return InternalTopics.contains(topic) ? ownTopics : records;
+    }
+
+    /** Bytes that records may still use, measured now. */
+    public long freeBytes() throws IOException {
+        return Math.max(0, usableBytes() - marginBytes);
     }
 
     long usableBytes() throws IOException {

@@ -6,7 +6,6 @@ import java.nio.ByteBuffer;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.concurrent.Executor;
-import java.util.function.Predicate;
 
 /**
  * A store that keeps a bounded number of descriptors for any number of segment files (decision 41).
@@ -135,11 +134,6 @@ public final class FileCache implements FileStore {
     @Override
     public long totalBytes(Path path) throws IOException {
         return store.totalBytes(path);
-    }
-
-    @Override
-    public Predicate<Path> onDiskOf(Path directory) {
-        return store.onDiskOf(directory);
     }
 
     @Override

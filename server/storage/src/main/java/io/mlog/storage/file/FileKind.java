@@ -11,7 +11,9 @@ public enum FileKind {
     LEADER_EPOCHS(7),
     PRODUCERS(8),
     CLEANER_OFFSETS(9),
-    TRANSACTION_INDEX(10);
+    TRANSACTION_INDEX(10),
+    JOURNAL_STATE(11),
+    SYNCED_MARK(12);
 
     private final short id;
 

@@ -5,7 +5,6 @@ import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.file.Path;
 import java.util.List;
-import java.util.function.Predicate;
 
 /**
  * Every access of this module to a disk. {@link RealFileStore} uses the operating system; the disk
@@ -103,9 +102,6 @@ public interface FileStore {
 
     /** Size of the disk that holds {@code path}. */
     long totalBytes(Path path) throws IOException;
-
-    /** Tells the directories that are on the file system of this one. */
-    Predicate<Path> onDiskOf(Path directory);
 
     /**
      * Takes a file as a lock among processes and within this one, creating it when missing.

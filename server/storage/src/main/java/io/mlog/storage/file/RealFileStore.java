@@ -16,10 +16,8 @@ import java.nio.file.attribute.FileTime;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
-import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
-import java.util.function.Predicate;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
@@ -75,20 +73,6 @@ public final class RealFileStore implements FileStore {
             return ByteBuffer.wrap(bytes, 0, in.readNBytes(bytes, 0, mostBytes));
         } catch (FileNotFoundException anyReason) {
             return FileStore.super.readFirst(file, mostBytes);
-        }
-    }
-
-    @Override
-    public Predicate<Path> onDiskOf(Path directory) {
-        Optional<Object> own = device(directory);
-        return other -> own.isPresent() && own.equals(device(other));
-    }
-
-    private static Optional<Object> device(Path path) {
-        try {
-            return Optional.of(Files.getAttribute(path, "unix:dev"));
-        } catch (IOException | UnsupportedOperationException | IllegalArgumentException e) {
-            return Optional.empty(); // The system does not tell.
         }
     }
 

@@ -39,19 +39,6 @@ public interface StoreFile extends Closeable {
      */
     void force() throws IOException;
 
-    /** A count of the completed writes and truncations, for {@link #synced}. */
-    default long changes() {
-        return 0;
-    }
-
-    /**
-     * Notes that a sync of the whole disk has made the file durable, as far as it was written when
-     * {@link #changes} returned that count.
-     *
-     * @throws IOException when an earlier fsync of this file has failed
-     */
-    default void synced(long changesBefore) throws IOException {}
-
     /**
      * The first {@code size} bytes as read-only memory, which stays readable after the file is
      * closed or unlinked. The file must never be cut below that size.

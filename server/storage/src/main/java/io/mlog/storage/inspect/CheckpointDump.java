@@ -4,12 +4,14 @@ import io.mlog.records.AbortedTransaction;
 import io.mlog.storage.CleanerOffsetsFile;
 import io.mlog.storage.DirectoryMetadata;
 import io.mlog.storage.HighWatermarksFile;
-import io.mlog.storage.PartitionName;
 import io.mlog.storage.RecoveryPointsFile;
 import io.mlog.storage.compaction.CleanerOffset;
 import io.mlog.storage.file.CheckedFile;
 import io.mlog.storage.file.FileKind;
 import io.mlog.storage.file.FileStore;
+import io.mlog.storage.file.PartitionName;
+import io.mlog.storage.journal.Address;
+import io.mlog.storage.journal.JournalState;
 import io.mlog.storage.recovery.LogPosition;
 import io.mlog.storage.recovery.RecoveryPoint;
 import io.mlog.storage.segment.LeaderEpochs;
@@ -63,13 +65,15 @@ final class CheckpointDump {
             case PRODUCERS -> "producers";
             case CLEANER_OFFSETS -> "cleaner offsets";
             case TRANSACTION_INDEX -> "transaction index";
+            case JOURNAL_STATE -> "journal state";
+            case SYNCED_MARK -> "synced mark";
         };
     }
 
     private void print(Path file, FileKind kind, ByteBuffer body) throws IOException {
         switch (kind) {
             case IDENTITY -> identity(file);
-            case BOOT_EPOCH, STOP_MARKER -> bootEpoch(file, kind);
+            case BOOT_EPOCH, STOP_MARKER, SYNCED_MARK -> bootEpoch(file, kind);
             case RECOVERY_POINTS -> RecoveryPointsFile.decode(body).forEach(this::recoveryPoint);
             case HIGH_WATERMARKS -> HighWatermarksFile.decode(body).forEach(this::highWatermark);
             case PARTITION_METADATA ->
@@ -78,7 +82,30 @@ final class CheckpointDump {
             case PRODUCERS -> producers(file, body);
             case CLEANER_OFFSETS -> CleanerOffsetsFile.decode(body).forEach(this::cleanerOffset);
             case TRANSACTION_INDEX -> transactions(SegmentTransactions.decode(body));
+            case JOURNAL_STATE -> journalState(JournalState.read(store, file));
         }
+    }
+
+    private void journalState(JournalState state) {
+        sink.accept(
+                DumpLine.of(
+                        "journalState",
+                        "journalId",
+                        String.format("%016x", state.journalId()),
+                        "headFile",
+                        Address.file(state.head()),
+                        "headPosition",
+                        Address.position(state.head())));
+        state.discarded()
+                .forEach((name, address) ->
+                        sink.accept(
+                                partition(
+                                        "discarded",
+                                        name,
+                                        "lastFile",
+                                        Address.file(address),
+                                        "lastPosition",
+                                        Address.position(address))));
     }
 
     private void transactions(SegmentTransactions index) {
@@ -116,7 +143,7 @@ final class CheckpointDump {
                 DumpLine.of(
                         "identity",
                         "format",
-                        DirectoryMetadata.FORMAT,
+                        identity.format(),
                         "directoryId",
                         identity.directoryId(),
                         "clusterId",
@@ -165,7 +192,7 @@ final class CheckpointDump {
                                 : cleaned.deleteHorizonMs()));
     }
 
-    private static DumpLine partition(String type, PartitionName name, Object... more) {
+    static DumpLine partition(String type, PartitionName name, Object... more) {
         Object[] fields = new Object[6 + more.length];
         fields[0] = "topic";
         fields[1] = name.topicPartition().topic();

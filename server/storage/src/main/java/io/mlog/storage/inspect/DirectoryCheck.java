@@ -6,7 +6,6 @@ import io.mlog.storage.DataDirectory;
 import io.mlog.storage.DirectoryMetadata;
 import io.mlog.storage.HighWatermarksFile;
 import io.mlog.storage.PartitionDirectories;
-import io.mlog.storage.PartitionName;
 import io.mlog.storage.RecoveryPointsFile;
 import io.mlog.storage.compaction.CleanerOffset;
 import io.mlog.storage.file.CheckedFile;
@@ -14,6 +13,7 @@ import io.mlog.storage.file.Damage;
 import io.mlog.storage.file.FileKind;
 import io.mlog.storage.file.FileStore;
 import io.mlog.storage.file.HeldLockException;
+import io.mlog.storage.file.PartitionName;
 import io.mlog.storage.recovery.RecoveryPoint;
 import io.mlog.storage.segment.SegmentFiles;
 import java.io.Closeable;
@@ -91,7 +91,11 @@ public final class DirectoryCheck {
             if (partitions.isEmpty() && !identified) {
                 throw new IOException(root + " is not an mlog data directory");
             }
+            boolean hasJournal = checkIdentity();
             Checkpointed known = readMarks(!partitions.isEmpty());
+            if (hasJournal) {
+                new JournalCheck(store, root, known.points(), report).run();
+            }
             ByteBuffer window = ByteBuffer.allocateDirect(WINDOW_BYTES);
             for (Path partition : partitions) {
                 new PartitionCheck(store, partition, known, contents, report, window).run();
@@ -144,7 +148,6 @@ public final class DirectoryCheck {
     }
 
     private Checkpointed readMarks(boolean holdsPartitions) {
-        checkIdentity();
         if (number(DirectoryMetadata.BOOT_EPOCH, FileKind.BOOT_EPOCH) == null && holdsPartitions) {
             missing(DirectoryMetadata.BOOT_EPOCH);
         }
@@ -156,20 +159,20 @@ public final class DirectoryCheck {
                 cleanerOffsets());
     }
 
-    /** Earlier builds wrote no copy. */
-    private void checkIdentity() {
-        checkIdentity(root.resolve(DirectoryMetadata.IDENTITY));
-        Path copy = root.resolve(DirectoryMetadata.IDENTITY_COPY);
-        if (store.exists(copy)) {
-            checkIdentity(copy);
-        }
+    /** Returns whether the next start replays a journal. Earlier builds wrote no copy. */
+    private boolean checkIdentity() {
+        DirectoryMetadata.Identity identity = identity(root.resolve(DirectoryMetadata.IDENTITY));
+        Path file = root.resolve(DirectoryMetadata.IDENTITY_COPY);
+        DirectoryMetadata.Identity copy = store.exists(file) ? identity(file) : null;
+        return identity != null ? identity.hasJournal() : copy != null && copy.hasJournal();
     }
 
-    private void checkIdentity(Path file) {
+    private DirectoryMetadata.@Nullable Identity identity(Path file) {
         try {
-            metadata.readIdentity(file);
+            return metadata.readIdentity(file);
         } catch (IOException e) {
             report.unreadable(file, e);
+            return null;
         }
     }
 

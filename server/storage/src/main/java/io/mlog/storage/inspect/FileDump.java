@@ -3,6 +3,7 @@ package io.mlog.storage.inspect;
 import io.mlog.storage.file.Damage;
 import io.mlog.storage.file.FileStore;
 import io.mlog.storage.file.StoreFile;
+import io.mlog.storage.journal.JournalDirectory;
 import io.mlog.storage.segment.IndexEntries;
 import io.mlog.storage.segment.SegmentFiles;
 import java.io.IOException;
@@ -14,10 +15,10 @@ import java.util.function.Consumer;
 import java.util.function.Function;
 
 /**
- * Prints the undamaged part of a file of a data directory line by line: segments, indexes, and
- * everything in the envelope of {@link io.mlog.storage.file.CheckedFile}. Recognizes a file by its
- * name or its first bytes, so copies work too. Needs memory for one batch at most. One thread;
- * blocks.
+ * Prints the undamaged part of a file of a data directory line by line: segments, indexes, the
+ * journal, and everything in the envelope of {@link io.mlog.storage.file.CheckedFile}. Recognizes a
+ * file by its name or its first bytes, so copies work too. Needs memory for one batch at most. One
+ * thread; blocks.
  */
 public final class FileDump {
     private static final List<String> SEGMENT_STAGES =
@@ -62,6 +63,9 @@ public final class FileDump {
         String name = String.valueOf(file.getFileName());
         if (name.endsWith(SegmentFiles.LOG) || SEGMENT_STAGES.stream().anyMatch(name::endsWith)) {
             return segment(file, contents);
+        }
+        if (name.endsWith(JournalDirectory.ENDING)) {
+            return new JournalDump(store, file, records, sink).run();
         }
         if (name.endsWith(SegmentFiles.INDEX)) {
             return index(file);

@@ -2,12 +2,12 @@ package io.mlog.storage.inspect;
 
 import io.mlog.storage.Checkpoints;
 import io.mlog.storage.PartitionDirectories;
-import io.mlog.storage.PartitionName;
 import io.mlog.storage.compaction.CleanerOffset;
 import io.mlog.storage.file.CheckedFile;
 import io.mlog.storage.file.Damage;
 import io.mlog.storage.file.FileKind;
 import io.mlog.storage.file.FileStore;
+import io.mlog.storage.file.PartitionName;
 import io.mlog.storage.log.ProducerSnapshots;
 import io.mlog.storage.recovery.LogPosition;
 import io.mlog.storage.recovery.RecoveryPoint;

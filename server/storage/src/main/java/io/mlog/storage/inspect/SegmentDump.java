@@ -48,8 +48,13 @@ final class SegmentDump {
 
     long run() throws IOException {
         int size = SegmentOpener.size(path, file);
-        BatchBoundary first = new BatchBoundary(baseOffset(), 0);
-        BatchWalk walk = new BatchWalk(file, path, first, size, ByteBuffer.allocate(WINDOW_BYTES));
+        return run(new BatchBoundary(baseOffset(), 0), size);
+    }
+
+    /** Prints the batches from {@code first} up to the position {@code end} of the file. */
+    long run(BatchBoundary first, int end) throws IOException {
+        ByteBuffer window = ByteBuffer.allocate(Math.min(WINDOW_BYTES, end - first.position()));
+        BatchWalk walk = new BatchWalk(file, path, first, end, window);
         try {
             while (walk.next()) {
                 print(walk);

@@ -22,8 +22,8 @@ final class FlushPlan {
     private final LeaderEpochs epochs;
     private final boolean names;
 
-    /** A segment to force, and its counts of truncations and changes when the plan was made. */
-    private record Dirty(Segment segment, int cuts, long changes) {}
+    /** A segment to force, and its count of truncations when the plan was made. */
+    private record Dirty(Segment segment, int cuts) {}
 
     private FlushPlan(
             List<Dirty> dirty,
@@ -44,8 +44,9 @@ final class FlushPlan {
      * Plans a flush; the log may grow meanwhile.
      *
      * @param names whether a file was created, renamed or deleted since the last flush
+     * @param flushedBase base offset of the last segment whose name is known to be durable
      */
-    static FlushPlan of(LogState log, boolean names) {
+    static FlushPlan of(LogState log, boolean names, long flushedBase) {
         Segment[] list = log.segments().list();
         Segment last = list[list.length - 1];
         Boundaries known = last.boundaries();
@@ -53,7 +54,8 @@ final class FlushPlan {
         List<Dirty> dirty = dirtySegments(list);
         // The epochs are read after the end: an epoch is noted before its first batch becomes
         // visible.
-        return new FlushPlan(dirty, last, known, end, log.epochs(), names);
+        return new FlushPlan(
+                dirty, last, known, end, log.epochs(), names || last.baseOffset() != flushedBase);
     }
 
     private static List<Dirty> dirtySegments(Segment[] list) {
@@ -61,7 +63,7 @@ final class FlushPlan {
         for (int i = list.length - 1; i >= 0; i--) {
             int cuts = list[i].cuts();
             if (!list[i].isFlushed()) {
-                dirty.add(new Dirty(list[i], cuts, list[i].file().changes()));
+                dirty.add(new Dirty(list[i], cuts));
             } else if (i < list.length - 1) {
                 break;
             }
@@ -99,20 +101,7 @@ final class FlushPlan {
         }
     }
 
-    /**
-     * Tells the files that they are durable, so that the file cache need not fsync them again.
-     *
-     * @throws IOException when the cache's own fsync of one of them has failed
-     */
-    void synced() throws IOException {
-        for (Dirty each : dirty) {
-            each.segment.file().synced(each.changes);
-        }
-    }
-
-    /**
-     * Marks the plan as done: everything is on disk, by this plan or by a sync of the whole disk.
-     */
+    /** Marks the plan as done: everything is on disk. */
     LogPosition done() {
         for (Dirty each : dirty) {
             boolean grows = each.segment == last;

@@ -175,6 +175,7 @@ final class LogAppender {
 
     private void undo(Segment active) {
         try {
+            log.context().synced().withdraw(); // This truncation is not fsynced now.
             DescriptorWait.run(active::cutToEnd);
         } catch (IOException e) {
             throw log.health().fail("a write failed and could not be undone", e);

@@ -37,10 +37,10 @@ final class LogCompactor implements CompactedLog {
     private volatile @Nullable Damage uncleanable;
     private int cuts; // Guarded by this.
 
-    LogCompactor(LogState log, LogFlush flush, CleanerOffset cleaned) {
+    LogCompactor(LogState log, LogFlush flush, JournalLink journal, CleanerOffset cleaned) {
         this.log = log;
         this.flush = flush;
-        this.swap = new SegmentSwap(log, flush);
+        this.swap = new SegmentSwap(log, journal);
         this.cleaned = cleaned.endingAt(log.endOffset());
     }
 

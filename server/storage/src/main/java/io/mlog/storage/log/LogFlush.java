@@ -1,6 +1,5 @@
 package io.mlog.storage.log;
 
-import io.mlog.model.MlogException;
 import io.mlog.storage.file.CheckedFile;
 import io.mlog.storage.file.FileKind;
 import io.mlog.storage.file.NoDescriptorException;
@@ -9,32 +8,29 @@ import io.mlog.storage.recovery.LogPosition;
 import io.mlog.storage.segment.LeaderEpochs;
 import java.io.IOException;
 import java.nio.file.Path;
-import java.util.concurrent.Semaphore;
-import org.jspecify.annotations.Nullable;
+import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.concurrent.locks.ReentrantLock;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Makes a log durable while its writer goes on, and knows the flushed position. One flush at a
- * time; a truncation waits for the flush in progress and holds {@link #exclusively the same lock},
- * so no flush that began earlier can report truncated records as durable.
+ * Makes the segments of a log durable while its writer goes on, and knows the flushed position. The
+ * journal can make further records durable ({@link JournalLink}). One flush at a time; a truncation
+ * waits for the flush in progress and holds {@link #exclusively the same lock}, so no flush that
+ * began earlier can report truncated records as durable.
  */
 final class LogFlush {
     private static final Logger LOGGER = LoggerFactory.getLogger(LogFlush.class);
 
-    /**
-     * Taken while a flush or a truncation is in progress; one thread may begin a flush and another
-     * end it.
-     */
     private final LogState log;
 
-    private final Semaphore begun = new Semaphore(1);
+    /** Held while a flush or a truncation is in progress. */
+    private final ReentrantLock lock = new ReentrantLock();
 
     private final ProducerSnapshots snapshots;
     private volatile LogPosition flushed;
-    private volatile boolean namesDirty;
+    private final AtomicBoolean namesDirty = new AtomicBoolean();
     private LeaderEpochs savedEpochs;
-    private volatile @Nullable Boolean sharesDisk;
     private volatile boolean epochsAreSaved;
 
     /**
@@ -79,7 +75,7 @@ final class LogFlush {
 
     /** A file of the log was created, renamed or deleted. */
     void namesChanged() {
-        namesDirty = true;
+        namesDirty.set(true);
     }
 
     /** An action that runs while no flush is in progress. */
@@ -90,17 +86,17 @@ final class LogFlush {
 
     /** Runs while no flush is in progress. */
     void exclusively(Action action) throws IOException {
-        begun.acquireUninterruptibly();
+        lock.lock();
         try {
             action.run();
         } finally {
-            begun.release();
+            lock.unlock();
         }
     }
 
     /** Nothing above {@code point} counts as durable any more; the caller holds the lock. */
     void lowerTo(LogPosition point) {
-        if (begun.availablePermits() > 0) {
+        if (!lock.isHeldByCurrentThread()) {
             throw new IllegalStateException(
                     "the flushed offset was lowered without pausing flushes");
         }
@@ -114,7 +110,7 @@ final class LogFlush {
      * failed; the caller holds the lock.
      */
     void restartAt(LogPosition point) {
-        if (begun.availablePermits() > 0) {
+        if (!lock.isHeldByCurrentThread()) {
             throw new IllegalStateException("the log was reset without pausing flushes");
         }
         flushed = point;
@@ -122,58 +118,20 @@ final class LogFlush {
 
     /** Makes everything appended before the call durable; concurrent calls wait for each other. */
     long flush() {
-        begun.acquireUninterruptibly();
+        lock.lock();
         try {
             log.health().check();
-            FlushPlan plan = plan();
-            if (isDue(plan)) {
+            FlushPlan plan = FlushPlan.of(log, namesDirty.getAndSet(false), flushed.segmentBase());
+            if (plan.hasFiles() || plan.epochs() != savedEpochs) {
                 force(plan);
-                done(plan);
+                saveEpochs(plan.epochs());
+                flushed = plan.done();
             }
             writeSnapshot();
             return flushed.offset();
         } finally {
-            begun.release();
+            lock.unlock();
         }
-    }
-
-    /**
-     * Begins a flush that shares one sync of the whole disk with other logs. Does not wait.
-     *
-     * @return null when this log cannot share a sync: call {@link #flush} instead
-     */
-    @Nullable SharedFlush share() {
-        if (!sharesDisk() || log.health().offlineReason().isPresent() || !begun.tryAcquire()) {
-            return null;
-        }
-        FlushPlan plan = null;
-        try {
-            plan = plan();
-            return new SharedFlush(this, plan, isDue(plan));
-        } finally {
-            if (plan == null) {
-                begun.release();
-            }
-        }
-    }
-
-    private boolean sharesDisk() {
-        Boolean known = sharesDisk;
-        if (known == null) {
-            known = log.context().sharesDisk();
-            sharesDisk = known;
-        }
-        return known;
-    }
-
-    private FlushPlan plan() {
-        boolean names = namesDirty;
-        namesDirty = false;
-        return FlushPlan.of(log, names);
-    }
-
-    private boolean isDue(FlushPlan plan) {
-        return plan.hasFiles() || savesEpochs(plan);
     }
 
     /**
@@ -192,52 +150,15 @@ final class LogFlush {
         }
     }
 
-    boolean savesEpochs(FlushPlan plan) {
-        return plan.epochs() != savedEpochs;
-    }
-
-    /** Forces file by file. Any thread, until the flush that made the plan ends. */
-    void force(FlushPlan plan) {
+    private void force(FlushPlan plan) {
         try {
             plan.force(log.context());
         } catch (NoDescriptorException e) {
             namesChanged(); // The plan has taken this mark, and the directory is not synced.
             throw e.retriable();
         } catch (IOException e) {
-            throw fsyncFailed(e);
+            throw log.health().fail("an fsync failed and cannot be retried", e);
         }
-    }
-
-    private MlogException fsyncFailed(IOException e) {
-        return log.health().fail("an fsync failed and cannot be retried", e);
-    }
-
-    /** Ends a shared flush whose data is all on disk; any thread. */
-    long end(FlushPlan plan) {
-        try {
-            if (isDue(plan)) {
-                done(plan);
-            }
-            writeSnapshot();
-            return flushed.offset();
-        } finally {
-            begun.release();
-        }
-    }
-
-    /** Ends a shared flush that has failed. */
-    void abandon() {
-        begun.release();
-    }
-
-    private void done(FlushPlan plan) {
-        try {
-            plan.synced();
-        } catch (IOException e) {
-            throw fsyncFailed(e);
-        }
-        saveEpochs(plan.epochs());
-        flushed = plan.done();
     }
 
     private void saveEpochs(LeaderEpochs wanted) {

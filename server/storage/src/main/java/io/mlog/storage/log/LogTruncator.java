@@ -22,9 +22,11 @@ final class LogTruncator {
     private static final Logger LOGGER = LoggerFactory.getLogger(LogTruncator.class);
     private final LogState log;
     private final LogFlush flush;
+    private final JournalLink journal;
     private final LogCompactor compactor;
 
-    LogTruncator(LogState log, LogFlush flush, LogCompactor compactor) {
+    LogTruncator(LogState log, LogFlush flush, JournalLink journal, LogCompactor compactor) {
+        this.journal = journal;
         this.log = log;
         this.flush = flush;
         this.compactor = compactor;
@@ -46,11 +48,14 @@ final class LogTruncator {
         exclusively(() -> restart(offset));
     }
 
-    /** Runs while no flush is in progress and no compaction replaces segments. */
+    /**
+     * Runs while the journal has no entries of the log, no flush is in progress and no compaction
+     * replaces segments.
+     */
     private void exclusively(LogFlush.Action action) throws IOException {
         log.segments().closed().lock();
         try {
-            flush.exclusively(() -> {
+            journal.withoutEntries(() -> {
                 flush.saveRecoveredEpochs();
                 action.run();
             });

@@ -13,6 +13,8 @@ import io.mlog.storage.compaction.CompactionRun;
 import io.mlog.storage.file.Damage;
 import io.mlog.storage.file.DescriptorWait;
 import io.mlog.storage.file.NoSpaceException;
+import io.mlog.storage.journal.Journal;
+import io.mlog.storage.journal.JournalRound;
 import io.mlog.storage.recovery.LogPosition;
 import io.mlog.storage.recovery.LogRecovery;
 import io.mlog.storage.recovery.RecoveryPoint;
@@ -48,6 +50,7 @@ public final class PartitionLog {
     private final ProducerState producers;
     private final ProducerSnapshots snapshots;
     private final LogFlush flush;
+    private final JournalLink journal;
     private final LogReader reader;
     private final StableReader stable;
     private final LogScrubber scrubber;
@@ -59,6 +62,7 @@ public final class PartitionLog {
 
     public PartitionLog(
             LogContext context,
+            Journal shared,
             LogConfig config,
             ProducerState producers,
             ProducerSnapshots snapshots,
@@ -77,12 +81,13 @@ public final class PartitionLog {
         BatchBoundary end = active.end();
         LogPosition flushed = new LogPosition(active.baseOffset(), end.position(), end.offset());
         this.flush = new LogFlush(log, snapshots, flushed, recovered.savedEpochs());
+        this.journal = new JournalLink(log, flush, shared);
         this.reader = new LogReader(log);
         this.stable = new StableReader(log, reader);
         this.scrubber = new LogScrubber(log);
         this.appender = new LogAppender(log, flush, producers, snapshots, config);
-        this.compactor = new LogCompactor(log, flush, cleaned);
-        this.truncator = new LogTruncator(log, flush, compactor);
+        this.compactor = new LogCompactor(log, flush, journal, cleaned);
+        this.truncator = new LogTruncator(log, flush, journal, compactor);
         this.retention = new Retention(log, appender, truncator);
         recovered.report().damages().forEach(log.health()::damaged);
     }
@@ -275,9 +280,9 @@ public final class PartitionLog {
         return log.endOffset();
     }
 
-    /** First offset not yet durable on this disk. */
+    /** First offset not yet durable on this disk, in the segments or in the journal. */
     public long flushedOffset() {
-        return flush.flushed().offset();
+        return journal.durable().offset();
     }
 
     /** Bytes of all segments. */
@@ -425,11 +430,14 @@ public final class PartitionLog {
     }
 
     /**
-     * Begins a {@link #flush} that shares one sync of the whole disk with other logs. Does not
-     * wait; null when {@link #flush} must be called instead.
+     * Copies everything that is not durable yet into a round of the journal, instead of a {@link
+     * #flush}. Does not wait for the disk.
+     *
+     * @param whenFlushFails called if the journal later fails to flush the segments
+     * @return to be run when the round is durable; null if {@link #flush} must be called instead
      */
-    public @Nullable SharedFlush shareFlush() {
-        return flush.share();
+    public @Nullable Runnable addTo(JournalRound round, Runnable whenFlushFails) {
+        return journal.addTo(round, whenFlushFails);
     }
 
     /**
@@ -573,6 +581,11 @@ public final class PartitionLog {
         log.dropped().reap();
     }
 
+    /** Notes that the directory of the retired log is durably renamed for deletion. */
+    public void deleted() {
+        journal.deleted();
+    }
+
     /** Closes files that readers have released; false while readers still hold some. */
     public boolean allClosed() {
         return log.dropped().reap();
@@ -588,8 +601,10 @@ public final class PartitionLog {
     private void cut(String what, LogFlush.Action action) {
         try {
             DescriptorWait.run(() -> {
+                log.context().synced().withdraw();
                 action.run();
                 flush.exclusively(() -> snapshots.endAt(logEndOffset()));
+                log.context().synced().finished();
                 new ProducerReplay(snapshots, log.context().buffers())
                         .run(log.segments().list(), logStartOffset(), producers);
             });

@@ -37,11 +37,11 @@ import org.slf4j.LoggerFactory;
 final class SegmentSwap {
     private static final Logger LOGGER = LoggerFactory.getLogger(SegmentSwap.class);
     private final LogState log;
-    private final LogFlush flush;
+    private final JournalLink journal;
 
-    SegmentSwap(LogState log, LogFlush flush) {
+    SegmentSwap(LogState log, JournalLink journal) {
         this.log = log;
-        this.flush = flush;
+        this.journal = journal;
     }
 
     /**
@@ -60,7 +60,8 @@ final class SegmentSwap {
             }
             // The file of recovery points may still name an old segment as the place to scan from.
             log.context().recoveryPoints().write();
-            flush.exclusively(() -> old.forEach(each -> each.retire(true)));
+            // The new segment takes the name of an old one, so no entry may be replayed into it.
+            journal.withoutEntries(() -> old.forEach(each -> each.retire(true)));
             long modifiedMs = 0;
             for (Segment each : old) {
                 modifiedMs = Math.max(modifiedMs, each.lastAppendMs());

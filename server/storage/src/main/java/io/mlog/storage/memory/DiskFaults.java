@@ -17,7 +17,6 @@ public final class DiskFaults {
     private volatile Predicate<Path> failedWrites = NEVER;
     private volatile Predicate<Path> failedTruncations = NEVER;
     private volatile Predicate<Path> failedDeletions = NEVER;
-    private volatile Predicate<Path> elsewhere = NEVER;
     private volatile int bytesBeforeFailure;
     private volatile Runnable duringForce = () -> {};
     private volatile Runnable duringWrite = () -> {};
@@ -30,15 +29,6 @@ public final class DiskFaults {
 
     long capacityBytes() {
         return capacityBytes;
-    }
-
-    /** These directories count as lying on another disk, as behind a link. */
-    public void placeElsewhere(Predicate<Path> directories) {
-        elsewhere = directories;
-    }
-
-    boolean isElsewhere(Path path) {
-        return elsewhere.test(path);
     }
 
     /** Forces of these files and directories fail. */

@@ -16,7 +16,6 @@ import java.util.HashSet;
 import java.util.List;
 import java.util.Set;
 import java.util.function.LongSupplier;
-import java.util.function.Predicate;
 import java.util.random.RandomGenerator;
 import org.jspecify.annotations.Nullable;
 
@@ -128,11 +127,6 @@ public final class MemoryFileStore implements FileStore {
     /** Drops a file from the simulated page cache; the next read loads it again. */
     public synchronized void evict(Path file) throws IOException {
         inode(file).evict(true);
-    }
-
-    @Override
-    public Predicate<Path> onDiskOf(Path directory) {
-        return other -> faults.isElsewhere(directory) == faults.isElsewhere(other);
     }
 
     @Override

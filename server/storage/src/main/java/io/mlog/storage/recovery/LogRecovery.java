@@ -69,8 +69,7 @@ public final class LogRecovery {
     }
 
     /**
-     * A repaired log. What the repair changed may be in memory only, until {@link #force} or a sync
-     * of the whole disk.
+     * A repaired log. What the repair changed may be in memory only, until {@link #force}.
      *
      * @param files that its directory had before the recovery changed anything
      * @param epochs of its batches
@@ -87,23 +86,23 @@ public final class LogRecovery {
             LeaderEpochs savedEpochs,
             long logStartOffset,
             RecoveryReport report) {
+        /** Whether the log starts and ends exactly at this recovery point, and needed no repair. */
+        public boolean isUnchangedSince(RecoveryPoint point) {
+            return unforced.size() == 1
+                    && unforced.getFirst() == segments.getLast()
+                    && segments.getLast().baseOffset() == point.durable().segmentBase()
+                    && segments.getLast().end().position() == point.durable().position()
+                    && logStartOffset == point.logStartOffset()
+                    && report.cutReason().isEmpty()
+                    && report.damages().isEmpty();
+        }
+
         public void force() throws IOException {
             if (!report.clean()) {
                 context.store().syncDirectory(context.directory());
             }
             for (Segment segment : unforced) {
                 segment.force();
-            }
-        }
-
-        /**
-         * Notes that a sync of the whole disk has made the log durable.
-         *
-         * @throws IOException when an fsync of one of its files failed before that sync
-         */
-        public void synced() throws IOException {
-            for (Segment segment : unforced) {
-                segment.file().synced(segment.file().changes());
             }
         }
     }
@@ -118,7 +117,7 @@ public final class LogRecovery {
     }
 
     private Recovered recover() throws IOException {
-        List<SegmentFiles> found = dropOfBeforeRestart(listing.read());
+        List<SegmentFiles> found = dropBelowStart(listing.read());
         boolean epochsKnown = listing.has(LeaderEpochs.FILE) && readEpochs();
         long start = point == null ? 0 : point.logStartOffset();
         if (!found.isEmpty()) {
@@ -170,19 +169,23 @@ public final class LogRecovery {
     }
 
     /**
-     * When the log was empty at the recovery point, a segment that begins below it is left over
-     * from before the log restarted there.
+     * Deletes segments whose removal was not durable. They may be torn, because a segment can be
+     * dropped before it was ever fsynced. When the log was empty at the recovery point, a segment
+     * that begins below it is left over from before the log restarted there.
      */
-    private List<SegmentFiles> dropOfBeforeRestart(List<SegmentFiles> found) throws IOException {
-        if (point == null || !point.isEmptyThere()) {
+    private List<SegmentFiles> dropBelowStart(List<SegmentFiles> found) throws IOException {
+        if (point == null) {
             return found;
         }
+        long start = point.logStartOffset();
         List<SegmentFiles> kept = new ArrayList<>();
-        for (SegmentFiles each : found) {
-            if (each.baseOffset() >= point.logStartOffset()) {
-                kept.add(each);
-            } else {
+        for (int i = 0; i < found.size(); i++) {
+            SegmentFiles each = found.get(i);
+            boolean whollyBelow = i + 1 < found.size() && found.get(i + 1).baseOffset() <= start;
+            if (each.baseOffset() < start && (whollyBelow || point.isEmptyThere())) {
                 context.store().delete(each.renameAway(context.store()));
+            } else {
+                kept.add(each);
             }
         }
         return kept;

@@ -4,6 +4,7 @@ import io.mlog.model.TopicId;
 import io.mlog.model.TopicPartition;
 import io.mlog.storage.file.DiskShare;
 import io.mlog.storage.file.FileStore;
+import io.mlog.storage.file.SyncedMark;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.concurrent.atomic.AtomicBoolean;
@@ -17,6 +18,7 @@ import java.util.concurrent.atomic.LongAdder;
  * @param unsound true for good once any log of the directory was offline or damaged
  * @param largeSegments true while logs must ignore segment limits below the defaults
  * @param changes rises after the start or end of any log of the directory has moved
+ * @param synced must be withdrawn while files are changed in other ways than by appending
  */
 public record LogContext(
         FileStore store,
@@ -28,18 +30,13 @@ public record LogContext(
         RecoveryPointWriter recoveryPoints,
         AtomicBoolean unsound,
         AtomicBoolean largeSegments,
-        LongAdder changes) {
+        LongAdder changes,
+        SyncedMark synced) {
     /** Writes the present recovery points of all logs, durably. */
     @FunctionalInterface
     public interface RecoveryPointWriter {
         /** Blocks until the recovery points are on disk. */
         void write() throws IOException;
-    }
-
-    /** Whether a sync of the data directory's disk covers this log, too. */
-    public boolean sharesDisk() {
-        Path root = directory.getParent();
-        return root != null && store.onDiskOf(root).test(directory);
     }
 
     public SegmentFiles files(long baseOffset) {

@@ -252,8 +252,13 @@ public final class Segment {
         durableCuts = Math.max(durableCuts, cutsBefore);
     }
 
+    /** Whether bytes that were truncated could come back after a power loss. */
+    public boolean hasUnflushedCut() {
+        return durableCuts != cuts;
+    }
+
     public boolean isFlushed() {
-        return flushedPosition >= end.position() && durableCuts == cuts;
+        return flushedPosition >= end.position() && !hasUnflushedCut();
     }
 
     /** The index, loaded or rebuilt when needed. */

@@ -96,21 +96,6 @@ class FileCacheTest {
     }
 
     @Test
-    void aSyncOfTheWholeDiskCoversOnlyTheWritesBeforeIt() throws IOException {
-        StoreFile file = create("a", "one");
-        long before = file.changes();
-        write(file, "two");
-
-        file.synced(before);
-        file.releaseDescriptor();
-        assertThat(hasDescriptor(file)).isTrue();
-
-        file.synced(file.changes());
-        file.releaseDescriptor();
-        assertThat(hasDescriptor(file)).isFalse();
-    }
-
-    @Test
     void aFailedFsyncOfAnEvictionFailsEveryLaterWriteAndFlush() throws IOException {
         StoreFile file = create("a", "one");
         disk.failNextFsync.add(folder.resolve("a"));
@@ -122,8 +107,6 @@ class FileCacheTest {
         assertThat(read(file)).isEqualTo("one");
         assertThatThrownBy(file::force).hasMessageContaining("Input/output error");
         assertThatThrownBy(() -> write(file, "two")).hasMessageContaining("Input/output error");
-        assertThatThrownBy(() -> file.synced(file.changes()))
-                .hasMessageContaining("Input/output error");
     }
 
     @Test

@@ -24,8 +24,6 @@ final class LossyFileStore extends OverRealFiles {
     /** Begins the line about what was lost. */
     static final String LOST = "the disk has lost ";
 
-    private static final String RECORDS = ".log";
-
     private final ForgottenBytes bytes;
     private final ForgottenNames names;
     private final boolean deaf;
@@ -62,7 +60,11 @@ final class LossyFileStore extends OverRealFiles {
         StoreFile opened = real.open(file, how);
         return how == Open.READ
                 ? opened
-                : new LossyFile(opened, bytes.of(file), deaf && file.toString().endsWith(RECORDS));
+                : new LossyFile(opened, bytes.of(file), deaf && holdsRecords(file));
+    }
+
+    private static boolean holdsRecords(Path file) {
+        return file.toString().endsWith(".log") || file.toString().endsWith(".journal");
     }
 
     @Override

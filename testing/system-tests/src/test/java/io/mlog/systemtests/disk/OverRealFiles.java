@@ -9,17 +9,11 @@ import java.nio.ByteBuffer;
 import java.nio.channels.FileChannel;
 import java.nio.file.Path;
 import java.util.List;
-import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /** Real files; a disk that misbehaves overrides what it does differently. Any thread. */
 abstract class OverRealFiles implements FileStore {
     final RealFileStore real = new RealFileStore();
-
-    @Override
-    public Predicate<Path> onDiskOf(Path directory) {
-        return real.onDiskOf(directory);
-    }
 
     @Override
     public boolean exists(Path path) {

@@ -2,6 +2,7 @@ package io.mlog.systemtests.faults;
 
 import io.mlog.systemtests.harness.Commands;
 import io.mlog.systemtests.harness.Launch;
+import io.mlog.systemtests.harness.Ran;
 import io.mlog.systemtests.harness.Tools;
 import java.io.IOException;
 import java.nio.file.Path;
@@ -11,6 +12,12 @@ import java.time.Duration;
 public enum FileSystem {
     /** Few inodes and a small journal: a large disk, too, is made at once. */
     EXT4("mkfs.ext4 -q -m 0 -N 16384 -J size=16 -E nodiscard,lazy_itable_init=0", "loop", 512),
+
+    /** After a power loss it must be repaired with e2fsck, as at a boot. */
+    EXT4_WITHOUT_JOURNAL(
+            "mkfs.ext4 -q -m 0 -N 16384 -O ^has_journal -E nodiscard,lazy_itable_init=0",
+            "loop",
+            512),
 
     /** Needs 300 MB. Copies of an image, which have one name, may be mounted at the same time. */
     XFS("mkfs.xfs -q -K", "loop,nouuid", 512),
@@ -47,6 +54,16 @@ public enum FileSystem {
     /** Makes an empty one that fills the image. */
     void make(Path image) throws IOException, InterruptedException {
         Commands.run(LIMIT, Launch.of(makerWords()).with(image.toString())).ok();
+    }
+
+    /** Repairs an image that was not unmounted, unless mounting it does that. */
+    public void repair(Path image) throws IOException, InterruptedException {
+        if (this == EXT4_WITHOUT_JOURNAL) {
+            Ran check = Commands.run(LIMIT, Launch.of("e2fsck", "-f", "-y", image.toString()));
+            if (check.exit() > 1) { // 1 means that errors were corrected.
+                check.ok();
+            }
+        }
     }
 
     /** Mounts the one in this image here. */

@@ -6,18 +6,16 @@ import io.mlog.systemtests.faults.FaultyDisk;
 import io.mlog.systemtests.faults.FileSystem;
 import io.mlog.systemtests.history.Violation.Kind;
 import io.mlog.systemtests.power.PowerCuts.Outcome;
-import java.nio.file.Files;
+import java.io.IOException;
 import java.nio.file.Path;
 import java.util.List;
-import java.util.Optional;
-import java.util.stream.Stream;
+import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.Arguments;
-import org.junit.jupiter.params.provider.MethodSource;
+import org.junit.jupiter.params.provider.EnumSource;
 
 /**
  * What is acknowledged with acks=all is on the disk: whenever the power is cut, and whatever the
@@ -25,67 +23,68 @@ import org.junit.jupiter.params.provider.MethodSource;
  * at its offset.
  */
 class PowerCutTest {
-    /** The flags for each way in which a broker can make records durable. */
-    private static final List<List<String>> FLUSHING =
-            List.of(List.of("--flush-method", "filesystem"), List.of("--flush-method", "files"));
+    /** So small that the journal wraps around all the time. */
+    private static final List<String> SMALL_JOURNAL = List.of("--journal-bytes", "262144");
 
     private static final int FEW = 10;
     private static final int FEW_RECORDS = 1_500;
-    private static final int MANY = 200;
+    private static final int MANY = 300;
     private static final int MANY_RECORDS = 8_000;
+    private static final int DURING_REPLAY = 40;
 
     @TempDir Path folder;
+
+    @BeforeEach
+    void requireFaultyDisk() throws IOException {
+        FaultyDisk.requireOrSkip();
+    }
 
     @Test
     @Timeout(180)
     void aCutOfPowerTakesNothingThatWasAcknowledged() throws Exception {
-        assertNothingIsLost(afterLoad(FileSystem.EXT4, FEW_RECORDS, FLUSHING.getFirst()), FEW);
+        RecordedLoad load = load(FileSystem.EXT4, FEW_RECORDS, SMALL_JOURNAL);
+
+        assertThat(load.checkpoints()).isPositive();
+        PowerCuts.of(load, folder).assertNothingIsLost(FEW);
     }
 
     @ParameterizedTest
-    @MethodSource("everyWay")
+    @EnumSource(FileSystem.class)
     @Tag("slow")
     @Timeout(900)
-    void norDoHundredsOfCuts(FileSystem fileSystem, List<String> flushing) throws Exception {
-        fileSystem.requireOrSkip();
-        assertNothingIsLost(afterLoad(fileSystem, MANY_RECORDS, flushing), MANY);
+    void norDoHundredsOfCutsWhileTheJournalWrapsAround(FileSystem fileSystem) throws Exception {
+        RecordedLoad load = load(fileSystem, MANY_RECORDS, SMALL_JOURNAL);
+
+        assertThat(load.checkpoints()).isGreaterThan(3);
+        PowerCuts.of(load, folder).assertNothingIsLost(MANY);
     }
 
-    static Stream<Arguments> everyWay() {
-        return Stream.of(FileSystem.values())
-                .flatMap(fileSystem ->
-                        FLUSHING.stream().map(flushing -> Arguments.of(fileSystem, flushing)));
+    @ParameterizedTest
+    @EnumSource(FileSystem.class)
+    @Tag("slow")
+    @Timeout(300)
+    void norDoCutsDuringTheReplayOfTheJournal(FileSystem fileSystem) throws Exception {
+        RecordedLoad replay =
+                load(fileSystem, FEW_RECORDS, List.of()).replayed(folder.resolve("replay"));
+
+        PowerCuts.of(replay, folder).assertNothingIsLost(DURING_REPLAY);
     }
 
-    @Test
+    @ParameterizedTest
+    @EnumSource(FileSystem.class)
     @Tag("slow")
     @Timeout(180)
-    void whereNothingIsFlushedTheSameCutsFindLosses() throws Exception {
+    void whereNothingIsFlushedTheSameCutsFindLosses(FileSystem fileSystem) throws Exception {
         List<String> never = List.of("--flush", "os", "--flush-interval-ms", "86400000");
-        PowerCuts cuts = afterLoad(FileSystem.EXT4, FEW_RECORDS, never);
-        assertThat(cuts.run(FEW))
+
+        assertThat(PowerCuts.of(load(fileSystem, FEW_RECORDS, never), folder).run(FEW))
                 .flatExtracting(Outcome::violations)
                 .anyMatch(violation -> violation.kind() == Kind.LOST);
     }
 
-    private PowerCuts afterLoad(FileSystem fileSystem, int records, List<String> flags)
+    private RecordedLoad load(FileSystem fileSystem, int records, List<String> flags)
             throws Exception {
-        FaultyDisk.requireOrSkip();
-        return new PowerCuts(
-                RecordedLoad.run(folder.resolve("disk"), fileSystem, records, flags),
-                Files.createDirectory(folder.resolve("cuts")),
-                System.nanoTime());
-    }
-
-    private static void assertNothingIsLost(PowerCuts cuts, int count) throws Exception {
-        List<Outcome> outcomes = cuts.run(count);
-        assertThat(outcomes).anyMatch(outcome -> outcome.unflushedWrites() > 0);
-        Optional<Outcome> wrong = outcomes.stream().filter(Outcome::isWrong).findFirst();
-        if (wrong.isPresent()) {
-            PowerCut cut = wrong.get().cut();
-            assertThat(wrong.get().violations())
-                    .as("%s, whose disk is %s", cut, cuts.keep(cut))
-                    .isEmpty();
-        }
+        fileSystem.requireOrSkip();
+        return RecordedLoad.run(folder.resolve("disk"), fileSystem, records, flags);
     }
 }

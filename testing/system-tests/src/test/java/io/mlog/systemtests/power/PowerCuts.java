@@ -1,5 +1,7 @@
 package io.mlog.systemtests.power;
 
+import static org.assertj.core.api.Assertions.assertThat;
+
 import io.mlog.systemtests.harness.Checkout;
 import io.mlog.systemtests.history.RecordId;
 import io.mlog.systemtests.history.Violation;
@@ -10,6 +12,7 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.SplittableRandom;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
@@ -36,16 +39,36 @@ final class PowerCuts {
      * @param folder where it may have files of its own
      * @param seed draws the cuts
      */
-    PowerCuts(RecordedLoad load, Path folder, long seed) {
+    private PowerCuts(RecordedLoad load, Path folder, long seed) {
         this.load = load;
         this.folder = folder;
         this.seed = seed;
+    }
+
+    /** The cuts of a load, with a new seed. */
+    static PowerCuts of(RecordedLoad load, Path folder) throws IOException {
+        return new PowerCuts(
+                load, Files.createDirectory(folder.resolve("cuts")), System.nanoTime());
     }
 
     /** What came of a cut at which so many writes were not flushed. */
     record Outcome(PowerCut cut, int unflushedWrites, List<Violation> violations) {
         boolean isWrong() {
             return !violations.isEmpty();
+        }
+    }
+
+    /** Does so many, and fails if any of them has lost or changed a record. */
+    void assertNothingIsLost(int count) throws Exception {
+        List<Outcome> outcomes = run(count);
+
+        assertThat(outcomes).anyMatch(outcome -> outcome.unflushedWrites() > 0);
+        Optional<Outcome> wrong = outcomes.stream().filter(Outcome::isWrong).findFirst();
+        if (wrong.isPresent()) {
+            PowerCut cut = wrong.get().cut();
+            assertThat(wrong.get().violations())
+                    .as("%s, whose disk is %s", cut, keep(cut))
+                    .isEmpty();
         }
     }
 

@@ -24,6 +24,7 @@ final class Reboots implements AutoCloseable {
     private final FileSystem fileSystem;
     private final Path root;
     private final Path data;
+    private final String dataInImage;
     private final int firstPort;
     private final BrokerAfterBroker brokers;
 
@@ -31,6 +32,12 @@ final class Reboots implements AutoCloseable {
      * @param folder where it may have files of its own
      */
     Reboots(FileSystem fileSystem, Path folder) throws IOException {
+        this(fileSystem, folder, "data");
+    }
+
+    /** The same for a data directory at this path in the images. */
+    Reboots(FileSystem fileSystem, Path folder, String dataInImage) throws IOException {
+        this.dataInImage = dataInImage;
         this.fileSystem = fileSystem;
         this.root = Files.createDirectory(folder.resolve("root"));
         this.data = folder.resolve("data");
@@ -40,7 +47,7 @@ final class Reboots implements AutoCloseable {
 
     /** Every value in each partition; the image is mended by this. */
     Map<TopicPartition, List<byte[]>> values(Path image) throws Exception {
-        copyData(image);
+        copyData(fileSystem, image, root, dataInImage, data);
         String address =
                 brokers.start(
                         "--data-dir=" + data,
@@ -53,10 +60,13 @@ final class Reboots implements AutoCloseable {
         return values;
     }
 
-    private void copyData(Path image) throws IOException, InterruptedException {
+    /** Repairs an image, mounts it at {@code root}, and copies a directory out of it. */
+    static void copyData(FileSystem fileSystem, Path image, Path root, String directory, Path to)
+            throws IOException, InterruptedException {
+        fileSystem.repair(image);
         fileSystem.mount(image, root);
         try {
-            Folders.copy(root.resolve("data"), data);
+            Folders.copy(root.resolve(directory), to);
         } finally {
             Commands.run(LIMIT, Launch.of("umount", root.toString())).ok();
         }

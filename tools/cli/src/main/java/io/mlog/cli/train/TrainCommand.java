@@ -4,13 +4,11 @@ import io.mlog.cli.server.ServerCommand;
 import io.mlog.model.HostPort;
 import io.mlog.records.Codec;
 import io.mlog.records.RecordBatchBuilder;
-import io.mlog.storage.file.WholeDisk;
 import java.io.IOException;
 import java.io.InterruptedIOException;
 import java.net.Socket;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
-import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.Callable;
@@ -54,7 +52,7 @@ public final class TrainCommand implements Callable<Integer> {
     public Integer call() {
         int exit = serve(broker -> work(broker.clientAddress()));
         // A start that finds logs and a snapshot needs other classes than the first.
-        return exit == 0 ? serve(broker -> wholeDisk()) : exit;
+        return exit == 0 ? serve(broker -> {}) : exit;
     }
 
     private int serve(ServerCommand.Life life) {
@@ -65,16 +63,6 @@ public final class TrainCommand implements Callable<Integer> {
                         "--raft-addr=127.0.0.1:0",
                         "--rpc-port=0"),
                 life);
-    }
-
-    /**
-     * A server may have its data on a file system that is synced as a whole, though this one is
-     * not.
-     */
-    private void wholeDisk() throws IOException {
-        if (System.getProperty("os.name").equals("Linux")) {
-            WholeDisk.of(Path.of(directory)).close();
-        }
     }
 
     private void work(HostPort broker) throws IOException {

@@ -1,4 +1,4 @@
-package io.mlog.storage;
+package io.mlog.storage.file;
 
 import io.mlog.model.Plural;
 import io.mlog.model.TopicId;
@@ -8,7 +8,7 @@ import java.nio.charset.StandardCharsets;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A partition by name and topic id, as the files of this room hold it. Big-endian:
+ * A partition by name and topic id, as the files of a data directory store it. Big-endian:
  *
  * <pre>
  * 0 16 topic id
@@ -20,11 +20,11 @@ import org.jspecify.annotations.Nullable;
 public record PartitionName(TopicPartition topicPartition, TopicId topicId) {
     private static final int FIXED_BYTES = 22;
 
-    int sizeBytes() {
+    public int sizeBytes() {
         return FIXED_BYTES + topic().length;
     }
 
-    void put(ByteBuffer target) {
+    public void put(ByteBuffer target) {
         byte[] topic = topic();
         target.putLong(topicId.mostSignificantBits()).putLong(topicId.leastSignificantBits());
         target.putInt(topicPartition.partition()).putShort((short) topic.length).put(topic);

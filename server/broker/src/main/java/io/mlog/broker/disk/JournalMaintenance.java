@@ -1,0 +1,106 @@
+package io.mlog.broker.disk;
+
+import io.mlog.broker.feature.FeatureContext;
+import io.mlog.metrics.Samples;
+import io.mlog.model.MlogException;
+import io.mlog.services.Feature;
+import io.mlog.storage.journal.Journal;
+import io.mlog.storage.journal.JournalCheckpointer;
+import io.mlog.storage.journal.JournaledLog;
+import java.util.List;
+import java.util.concurrent.ExecutorService;
+import java.util.concurrent.Executors;
+import java.util.concurrent.Semaphore;
+import java.util.concurrent.TimeUnit;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Runs the journal's checkpoints on their own thread, and reports the journal's metrics. It also
+ * runs with {@code flush-method=files}, because a crashed process may have left a journal.
+ */
+public final class JournalMaintenance implements Feature {
+    private static final Logger LOG = LoggerFactory.getLogger(JournalMaintenance.class);
+
+    /** A file system commits concurrent fsyncs together, which shortens a stop with many logs. */
+    private static final int CLOSING_THREADS = 16;
+
+    private final Journal journal;
+    private final JournalCheckpointer checkpointer;
+    private final Semaphore work = new Semaphore(0);
+    private final Thread thread;
+    private volatile boolean closed;
+
+    public JournalMaintenance(FeatureContext broker) {
+        this.journal = broker.directory().journal();
+        this.checkpointer =
+                new JournalCheckpointer(
+                        journal, broker.config().storage().journalBytes(), work::release);
+        this.thread =
+                Thread.ofPlatform()
+                        .daemon()
+                        .name("mlog-journal-checkpoints")
+                        .start(() -> {
+                            try {
+                                run();
+                            } catch (Throwable bug) {
+                                broker.fatal().accept(bug);
+                            }
+                        });
+    }
+
+    private void run() throws InterruptedException {
+        while (!closed) {
+            long waitMs = checkpointer.step(TimeUnit.NANOSECONDS.toMillis(System.nanoTime()));
+            if (work.tryAcquire(waitMs, TimeUnit.MILLISECONDS)) {
+                work.drainPermits();
+            }
+        }
+    }
+
+    @Override
+    public void collect(Samples samples) {
+        samples.gauge(
+                "mlog_journal_size_bytes",
+                "Size of the journal's files; 0 while no journal is in use.",
+                (double) journal.sizeBytes());
+        samples.counter(
+                "mlog_journal_written_bytes_total",
+                "Bytes written to the journal, including padding.",
+                (double) journal.writtenBytes());
+        samples.counter(
+                "mlog_journal_checkpoints_total",
+                "Journal checkpoints, each of which fsyncs the segments and frees journal space.",
+                (double) checkpointer.checkpoints());
+    }
+
+    /** Ends the thread, and flushes most of the segments that the clean stop has to flush. */
+    @Override
+    public void close() {
+        closed = true;
+        work.release();
+        try {
+            thread.join();
+        } catch (InterruptedException e) {
+            Thread.currentThread().interrupt();
+            return;
+        }
+        List<JournaledLog> unflushed = checkpointer.stop();
+        if (unflushed.size() > CLOSING_THREADS) {
+            try (ExecutorService threads =
+                    Executors.newFixedThreadPool(
+                            CLOSING_THREADS,
+                            Thread.ofPlatform().daemon().name("mlog-closing-", 0).factory())) {
+                unflushed.forEach(log -> threads.execute(() -> flush(log)));
+            }
+        }
+    }
+
+    private static void flush(JournaledLog log) {
+        try {
+            log.flushSegments();
+        } catch (MlogException e) {
+            LOG.debug("{}", e.reason()); // Closing the log fails in the same way, and reports it.
+        }
+    }
+}

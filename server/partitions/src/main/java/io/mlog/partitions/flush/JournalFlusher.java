@@ -1,0 +1,122 @@
+package io.mlog.partitions.flush;
+
+import io.mlog.storage.journal.Journal;
+import io.mlog.storage.journal.JournalRound;
+import java.util.List;
+import java.util.concurrent.LinkedBlockingQueue;
+import java.util.function.Consumer;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Flushes partitions in rounds: one write and one fsync of the journal serve every partition that
+ * was waiting when the round began. Partitions that the journal does not take go to a {@link
+ * GroupFlusher}, so a large fsync never delays a round.
+ */
+public final class JournalFlusher implements Flusher {
+    private final LinkedBlockingQueue<FlushTarget> queue = new LinkedBlockingQueue<>();
+    private final Journal journal;
+    private final FlushMeter meter;
+    private final GroupFlusher files;
+    private final Thread thread;
+    private volatile boolean closing;
+
+    /**
+     * Starts its threads.
+     *
+     * @param fileThreads number of threads that fsync segments
+     * @param fatal called with an internal error of a target; the broker then stops
+     */
+    public JournalFlusher(
+            Journal journal, int fileThreads, FlushMeter meter, Consumer<Throwable> fatal) {
+        this.journal = journal;
+        this.meter = meter;
+        this.files = new GroupFlusher(fileThreads, meter, queue::add, fatal);
+        this.thread =
+                Thread.ofPlatform()
+                        .daemon()
+                        .name("mlog-journal")
+                        .start(() -> {
+                            try {
+                                work();
+                            } catch (Throwable bug) {
+                                fatal.accept(bug);
+                            }
+                        });
+    }
+
+    @Override
+    public void schedule(FlushTarget target) {
+        if (target.ticket().want()) {
+            queue.add(target);
+        }
+    }
+
+    private void work() throws InterruptedException {
+        for (FlushTarget next = queue.take(); !(next instanceof Stop); next = queue.take()) {
+            next.ticket().begin();
+            JournalRound round = journal.begin(queue.size() + 1);
+            if (round == null) {
+                flushUnlessJournalReturns(next);
+            } else {
+                run(new FlushRound(round, this::flushSeparately), next);
+            }
+        }
+    }
+
+    private void run(FlushRound round, FlushTarget first) {
+        meter.measure(() -> {
+            round.add(first);
+            while (round.hasRoom()) {
+                FlushTarget next = poll();
+                if (next == null) {
+                    break;
+                }
+                next.ticket().begin();
+                round.add(next);
+            }
+            round.write();
+            return round.commit(this::ended);
+        });
+    }
+
+    /** The next target that waits before the end of the queue; null if there is none. */
+    private @Nullable FlushTarget poll() {
+        return queue.peek() instanceof Stop ? null : queue.poll();
+    }
+
+    private void ended(FlushTarget target) {
+        if (target.ticket().end()) {
+            queue.add(target);
+        }
+    }
+
+    private void flushSeparately(FlushTarget target) {
+        files.takeOver(target, target::flush);
+    }
+
+    /**
+     * The journal is usually ready again long before the file threads have worked off thousands of
+     * partitions. The remaining partitions then return to it.
+     */
+    private void flushUnlessJournalReturns(FlushTarget target) {
+        boolean hadRoom = journal.hasRoom(); // Then it lacked a file descriptor.
+        files.takeOver(
+                target,
+                () -> {
+                    if (hadRoom || closing || !journal.hasRoom()) {
+                        return target.flush();
+                    }
+                    schedule(target);
+                    return 0;
+                });
+    }
+
+    /** Flushes everything queued, ends the threads, and waits for them. */
+    @Override
+    public void close() {
+        closing = true;
+        queue.add(new Stop());
+        Ends.await(List.of(thread));
+        files.close();
+    }
+}

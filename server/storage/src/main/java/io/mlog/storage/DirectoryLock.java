@@ -1,0 +1,49 @@
+package io.mlog.storage;
+
+import io.mlog.storage.file.FileStore;
+import io.mlog.storage.file.HeldLockException;
+import java.io.Closeable;
+import java.io.IOException;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+
+/** Creates a data directory if it is missing, and locks it against other brokers. */
+final class DirectoryLock {
+    private DirectoryLock() {}
+
+    /**
+     * Takes the lock, which is held until it is closed.
+     *
+     * @throws IOException with a message that says what to do
+     */
+    static Closeable take(FileStore store, Path root) throws IOException {
+        try {
+            createDurably(store, root);
+            return store.lock(root.resolve(DataDirectory.LOCK));
+        } catch (HeldLockException e) {
+            throw new IOException(
+                    "data directory %s is in use by another broker (%s): stop that broker or choose another --data-dir"
+                            .formatted(root, e.getMessage()),
+                    e);
+        } catch (IOException e) {
+            throw new IOException(
+                    "data directory %s cannot be written (%s): check its disk and permissions, or choose another --data-dir"
+                            .formatted(root, e.getMessage()),
+                    e);
+        }
+    }
+
+    private static void createDurably(FileStore store, Path root) throws IOException {
+        List<Path> above = new ArrayList<>();
+        Path missing = root.toAbsolutePath().normalize();
+        while (missing.getParent() != null && !store.exists(missing)) {
+            missing = missing.getParent();
+            above.add(missing);
+        }
+        store.createDirectories(root);
+        for (Path parent : above) {
+            store.syncDirectory(parent);
+        }
+    }
+}

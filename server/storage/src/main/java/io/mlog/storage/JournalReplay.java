@@ -1,0 +1,299 @@
+package io.mlog.storage;
+
+import io.mlog.model.Plural;
+import io.mlog.storage.file.Damage;
+import io.mlog.storage.file.DescriptorWait;
+import io.mlog.storage.file.FileFailure;
+import io.mlog.storage.file.FileStore;
+import io.mlog.storage.file.NoSpaceException;
+import io.mlog.storage.file.PartitionName;
+import io.mlog.storage.file.StoreFile;
+import io.mlog.storage.journal.Journal;
+import io.mlog.storage.journal.JournalDirectory;
+import io.mlog.storage.journal.JournalEntry;
+import io.mlog.storage.journal.JournalReader;
+import io.mlog.storage.journal.JournalState;
+import io.mlog.storage.recovery.LogPosition;
+import io.mlog.storage.recovery.RecoveryPoint;
+import io.mlog.storage.segment.SegmentFiles;
+import java.io.IOException;
+import java.nio.file.NoSuchFileException;
+import java.nio.file.Path;
+import java.util.HashMap;
+import java.util.LinkedHashMap;
+import java.util.Map;
+import java.util.Set;
+import java.util.TreeSet;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Writes the entries of the journal that a crash left into their segments, at the positions where
+ * they were appended. The ordinary recovery of each log then checks and fsyncs everything after its
+ * recovery point. A replay can be repeated any number of times, and the journal is kept until every
+ * log with entries is recovered.
+ *
+ * <p>Entries are written even if the segment seems to have them: after a failed fsync, the page
+ * cache can hold bytes that never reach the disk. Any thread; blocks.
+ */
+final class JournalReplay {
+    private static final Logger LOG = LoggerFactory.getLogger(JournalReplay.class);
+
+    private final FileStore store;
+    private final JournalDirectory files;
+    private final Journal journal;
+    private final PartitionDirectories directories;
+    private final Checkpoints checkpoints;
+
+    // Filled by run, before other threads use this object.
+    private final Map<PartitionName, Target> targets = new LinkedHashMap<>();
+    private boolean corrupt;
+
+    /** The directories of all partitions; null until a partition is not where its name says. */
+    private @Nullable Map<PartitionName, Path> found;
+
+    /** A partition that has entries. Guarded by the enclosing object. */
+    private static final class Target {
+        /** Null if the partition has been deleted. */
+        final @Nullable Path directory;
+
+        final @Nullable LogPosition recoveryPoint;
+        final Set<Long> writtenSegments = new TreeSet<>();
+        long lastRound;
+        long endOffset;
+
+        /** Whether the entries still have to be written. */
+        boolean pending = true;
+
+        /** Why the last attempt failed; null once that has been reported. */
+        @Nullable IOException failure;
+
+        @Nullable StoreFile segment;
+        long segmentBase = -1;
+
+        Target(@Nullable Path directory, @Nullable RecoveryPoint point) {
+            this.directory = directory;
+            this.recoveryPoint = point == null ? null : point.durable();
+        }
+    }
+
+    JournalReplay(
+            JournalDirectory files,
+            Journal journal,
+            PartitionDirectories directories,
+            Checkpoints checkpoints) {
+        this.store = files.store();
+        this.files = files;
+        this.journal = journal;
+        this.directories = directories;
+        this.checkpoints = checkpoints;
+    }
+
+    /**
+     * Replays the journal and hands it over to {@link Journal}. A partition that cannot be written
+     * does not affect the others.
+     *
+     * @throws IOException if the journal cannot be read
+     */
+    synchronized void run() throws IOException {
+        try {
+            JournalState state = replay();
+            if (state != null && !corrupt && lacksSpace()) {
+                long last = state.head();
+                for (Target target : targets.values()) {
+                    last = Math.max(last, target.lastRound);
+                }
+                files.deleteAfter(last);
+                replayAgain();
+            }
+            journal.inherit(state, corrupt);
+        } catch (IOException e) {
+            throw new IOException(
+                    "cannot read the journal in %s (%s): repair the disk or the permissions. To start without the journal, move that directory away; records that exist only in the journal are then lost"
+                            .formatted(files.path(), FileFailure.reason(e)),
+                    e);
+        }
+        targets.forEach((name, target) ->
+                journal.inheritEntries(name, target.lastRound, target.directory != null));
+        long written =
+                targets.values().stream().filter(each -> !each.writtenSegments.isEmpty()).count();
+        if (written > 0) {
+            LOG.info("replayed the journal into {}", Plural.of(written, "partition"));
+        }
+    }
+
+    private boolean lacksSpace() {
+        return targets.values().stream().anyMatch(each -> each.failure instanceof NoSpaceException);
+    }
+
+    /** Writes the entries of the partitions for which that has failed. */
+    private void replayAgain() throws IOException {
+        targets.values().forEach(each -> each.failure = null);
+        replay();
+    }
+
+    private @Nullable JournalState replay() throws IOException {
+        JournalReader.Listener listener =
+                new JournalReader.Listener() {
+                    @Override
+                    public void entry(JournalEntry entry) throws IOException {
+                        apply(entry);
+                    }
+
+                    @Override
+                    public void corrupt(Damage damage) {
+                        corrupt = true;
+                        LOG.error(
+                                "the journal is corrupt, so acknowledged records may be missing on this broker: {}. The replicas of this broker leave the ISR until they have caught up",
+                                damage);
+                    }
+                };
+        try {
+            JournalState state = DescriptorWait.call(new JournalReader(files, listener)::run);
+            targets.values().forEach(target -> target.pending &= target.failure != null);
+            return state;
+        } finally {
+            targets.values().forEach(JournalReplay::closeSegment);
+        }
+    }
+
+    private void apply(JournalEntry entry) throws IOException {
+        Target target = targets.get(entry.name());
+        if (target == null) {
+            target = new Target(locate(entry.name()), checkpoints.recoveryPoint(entry.name()));
+            targets.put(entry.name(), target);
+        }
+        target.lastRound = entry.roundAddress();
+        target.endOffset = entry.endOffset();
+        if (target.directory != null
+                && target.pending
+                && target.failure == null
+                && !isBefore(entry, target.recoveryPoint)) {
+            try {
+                write(entry, target, target.directory);
+            } catch (IOException e) {
+                target.failure = e;
+            }
+        }
+    }
+
+    /** Whether the entry is in the part of the log that is known to be on disk. */
+    private static boolean isBefore(JournalEntry entry, @Nullable LogPosition point) {
+        return point != null && entry.endOffset() <= point.offset();
+    }
+
+    private void write(JournalEntry entry, Target target, Path directory) throws IOException {
+        if (target.segmentBase != entry.segmentBase()) {
+            closeSegment(target);
+            Path path = new SegmentFiles(directory, entry.segmentBase()).log();
+            try {
+                target.segment = store.openCached(path, FileStore.Open.WRITE);
+                target.writtenSegments.add(entry.segmentBase());
+            } catch (NoSuchFileException dropped) {
+                LOG.debug("{} was deleted after its entries were written", path);
+            }
+            target.segmentBase = entry.segmentBase();
+        }
+        if (target.segment != null) {
+            target.segment.write(entry.batches(), entry.position());
+        }
+    }
+
+    private static void closeSegment(Target target) {
+        try {
+            if (target.segment != null) {
+                target.segment.close();
+            }
+        } catch (IOException e) {
+            target.failure = e;
+            target.pending = true;
+        }
+        target.segment = null;
+        target.segmentBase = -1;
+    }
+
+    private @Nullable Path locate(PartitionName name) throws IOException {
+        Path usual = files.root().resolve(name.topicPartition().toString());
+        try {
+            Path metadata = usual.resolve(PartitionDirectories.METADATA);
+            return PartitionDirectories.readName(store, metadata, usual).equals(name)
+                    ? usual
+                    : null;
+        } catch (IOException missingOrCorrupt) {
+            if (found == null) {
+                found = new HashMap<>();
+                for (FoundPartition each :
+                        directories.found(checkpoints::topicId, Map.of(), Runnable::run)) {
+                    found.put(each.name(), each.directory());
+                }
+            }
+            return found.get(name);
+        }
+    }
+
+    // ---- opening the logs
+
+    /** Throws unless the partition's entries are in its segments. A later call tries again. */
+    void require(PartitionName name) throws IOException {
+        Target target = targets.get(name);
+        if (target != null) {
+            require(target);
+        }
+    }
+
+    private synchronized void require(Target target) throws IOException {
+        if (target.pending && target.failure == null) {
+            replayAgain();
+        }
+        IOException failure = target.failure;
+        target.failure = null;
+        if (failure instanceof NoSpaceException) {
+            throw failure;
+        }
+        if (failure != null) {
+            throw new IOException(
+                    "the journal cannot be replayed: " + FileFailure.reason(failure), failure);
+        }
+    }
+
+    /** The partition's log is recovered and durable up to {@code endOffset}. */
+    void recovered(PartitionName name, long endOffset) throws IOException {
+        if (endOffset < endOffset(name)) {
+            journal.discard(name); // Other records will be written in the place of these entries.
+        }
+        journal.recovered(name);
+    }
+
+    /** Makes the entries durable in a partition that is kept but will not be opened. */
+    synchronized void abandon(FoundPartition partition) {
+        Target target = targets.get(partition.name());
+        if (target == null) {
+            return;
+        }
+        try {
+            require(target);
+            for (long base : target.writtenSegments) {
+                Path path = new SegmentFiles(partition.directory(), base).log();
+                try (StoreFile segment = store.open(path, FileStore.Open.WRITE)) {
+                    segment.force();
+                }
+            }
+        } catch (IOException e) {
+            LOG.warn("{} may lack its last records: {}", partition.directory(), e.getMessage());
+        }
+        target.pending = false;
+        journal.recovered(partition.name());
+    }
+
+    /** The offset after the partition's last entry; 0 if it has none. */
+    synchronized long endOffset(PartitionName name) {
+        Target target = targets.get(name);
+        return target == null ? 0 : target.endOffset;
+    }
+
+    /** Whether entries of unknown partitions were lost. */
+    synchronized boolean wasCorrupt() {
+        return corrupt;
+    }
+}

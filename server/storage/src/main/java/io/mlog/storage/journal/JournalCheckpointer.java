@@ -1,0 +1,281 @@
+package io.mlog.storage.journal;
+
+import io.mlog.model.MlogException;
+import io.mlog.storage.file.FileFailure;
+import java.io.IOException;
+import java.util.ArrayDeque;
+import java.util.ArrayList;
+import java.util.Deque;
+import java.util.List;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * The background work of the journal: creating it, adding and deleting files, and checkpoints. A
+ * checkpoint flushes the segments of all logs with entries, writes their recovery points, moves the
+ * head, and only then reuses the files before the head.
+ *
+ * <p>The work is divided into short steps, so that a long checkpoint does not delay a new file. One
+ * thread; blocks.
+ */
+public final class JournalCheckpointer {
+    private static final Logger LOG = LoggerFactory.getLogger(JournalCheckpointer.class);
+
+    /** The result of {@link #step} when there is nothing to do before the next wake-up. */
+    public static final long IDLE = Long.MAX_VALUE;
+
+    private static final long POLL_MS = 1000;
+
+    /** Pause after a failure of the journal's own files, before a new journal is created. */
+    private static final long RECREATE_MS = 30_000;
+
+    /** The journal takes at most this fraction of the free disk space. */
+    private static final int FREE_SPACE_DIVISOR = 8;
+
+    /** Files that are kept ready. Fewer are enough while the first file is in use. */
+    private static final int SPARES = 3;
+
+    /** Spare files that were not needed for this long are deleted. */
+    private static final long SHRINK_MS = 60_000;
+
+    // A checkpoint costs one fsync per log, so it is less frequent when there are many logs.
+    private static final long MIN_DUE_BYTES = 32 << 20;
+    private static final long DUE_BYTES_PER_LOG = 512 << 10;
+    private static final long MIN_DUE_MS = 5000;
+    private static final long MAX_DUE_MS = 30_000;
+    private static final long DUE_MS_PER_LOG = 10;
+
+    private static final long NEVER = Long.MIN_VALUE;
+
+    private final Journal journal;
+    private final LiveEntries entries;
+    private final long maxBytes;
+
+    private @Nullable Checkpoint running;
+    private long unflushedSinceMs = NEVER;
+    private long retryAtMs = NEVER;
+    private long growAtMs = NEVER;
+    private long createAtMs = NEVER;
+    private long shrinkAtMs = NEVER;
+    private int fewestSpares;
+    private int failures;
+    private volatile long checkpoints;
+
+    /**
+     * A checkpoint in progress.
+     *
+     * @param head the new head: every entry before it belongs to one of the logs
+     * @param failed the logs that could not be flushed
+     */
+    private record Checkpoint(long head, Deque<JournaledLog> logs, List<MlogException> failed) {}
+
+    /**
+     * Does nothing yet.
+     *
+     * @param maxBytes the journal's largest size, at least {@link Journal#MIN_BYTES}
+     * @param wakeUp called by other threads when {@link #step} should run soon; must not block
+     */
+    public JournalCheckpointer(Journal journal, long maxBytes, Runnable wakeUp) {
+        this.journal = journal;
+        this.entries = journal.entries();
+        this.maxBytes = maxBytes;
+        journal.onWork(wakeUp);
+    }
+
+    /**
+     * Does the next piece of work.
+     *
+     * @param nowMs a monotonic clock
+     * @return the time in ms until the next step is due, or {@link #IDLE}
+     */
+    public long step(long nowMs) {
+        JournalRing ring = journal.ring();
+        if (ring != null && grow(ring, nowMs)) {
+            return 0;
+        }
+        if (nowMs < retryAtMs) {
+            return retryAtMs - nowMs;
+        }
+        try {
+            if (running != null) {
+                proceed(running, ring, nowMs);
+                return 0;
+            }
+            if (ring != null) {
+                return maintain(ring, nowMs);
+            }
+            return journal.isPresent() ? drain() : create(nowMs);
+        } catch (IOException e) {
+            failed(FileFailure.reason(e), nowMs);
+            return POLL_MS;
+        }
+    }
+
+    /** A single failure is normal, for example while a partition is being deleted. */
+    private void failed(String reason, long nowMs) {
+        retryAtMs = nowMs + POLL_MS;
+        if (++failures == 2) {
+            LOG.warn(
+                    "cannot reuse the journal's space: {}. While the journal is full, each partition is fsynced separately",
+                    reason);
+        }
+    }
+
+    // ---- phases
+
+    private long create(long nowMs) throws IOException {
+        if (nowMs < createAtMs) {
+            return createAtMs - nowMs;
+        }
+        if (!journal.takeWanted()) {
+            return IDLE;
+        }
+        long bytes = Math.min(maxBytes, journal.owner().freeBytes() / FREE_SPACE_DIVISOR);
+        if (bytes < Journal.MIN_BYTES) {
+            createAtMs = nowMs + POLL_MS;
+            return POLL_MS;
+        }
+        createAtMs = nowMs + RECREATE_MS;
+        try {
+            journal.activate(bytes);
+        } catch (IOException e) {
+            LOG.warn(
+                    "cannot create the journal, so each partition is fsynced separately: {}",
+                    FileFailure.reason(e));
+        }
+        return 0;
+    }
+
+    private long maintain(JournalRing ring, long nowMs) throws IOException {
+        if (isDue(ring, nowMs)) {
+            // The tail is read first: the logs of all rounds before it are then registered.
+            begin(ring.tail());
+            return 0;
+        }
+        shrink(ring, nowMs);
+        return POLL_MS;
+    }
+
+    private long drain() throws IOException {
+        if (entries.unflushedCount() > 0) {
+            begin(journal.head());
+            return 0;
+        }
+        if (entries.hasUnrecovered()) {
+            return POLL_MS;
+        }
+        journal.owner().writeRecoveryPoints();
+        journal.remove();
+        return 0;
+    }
+
+    // ---- files
+
+    /** Adds a file if one is needed and permitted; returns whether it did. */
+    private boolean grow(JournalRing ring, long nowMs) {
+        int spares = ring.spares();
+        fewestSpares = Math.min(fewestSpares, spares);
+        long wanted = Math.min(SPARES, ring.bytesAfter(0) / (ring.fileBytes() / 2));
+        if (spares >= wanted || ring.sizeBytes() >= ring.maxBytes() || nowMs < growAtMs) {
+            return false;
+        }
+        try {
+            long needed = (ring.sizeBytes() + ring.fileBytes()) * FREE_SPACE_DIVISOR;
+            if (needed - ring.sizeBytes() <= journal.owner().freeBytes()) {
+                ring.grow();
+                return true;
+            }
+        } catch (IOException e) {
+            LOG.debug("cannot add a file to the journal: {}", e.toString());
+        }
+        growAtMs = nowMs + POLL_MS;
+        return false;
+    }
+
+    private void shrink(JournalRing ring, long nowMs) throws IOException {
+        if (nowMs >= shrinkAtMs) {
+            for (int surplus = fewestSpares - SPARES; surplus > 0; surplus--) {
+                ring.shrink();
+            }
+            fewestSpares = ring.spares();
+            shrinkAtMs = nowMs + SHRINK_MS;
+        }
+    }
+
+    // ---- checkpoints
+
+    private boolean isDue(JournalRing ring, long nowMs) {
+        int logs = entries.unflushedCount();
+        long bytes = ring.bytesAfter(journal.head());
+        if (logs == 0 && bytes == 0) {
+            return false;
+        }
+        if (unflushedSinceMs == NEVER) {
+            unflushedSinceMs = nowMs;
+        }
+        long possible = nowMs < growAtMs ? ring.sizeBytes() : ring.maxBytes();
+        return bytes >= Math.min(possible / 2, Math.max(MIN_DUE_BYTES, logs * DUE_BYTES_PER_LOG))
+                || nowMs - unflushedSinceMs
+                        >= Math.clamp(logs * DUE_MS_PER_LOG, MIN_DUE_MS, MAX_DUE_MS);
+    }
+
+    private void begin(long head) {
+        running =
+                new Checkpoint(head, new ArrayDeque<>(entries.takeUnflushed()), new ArrayList<>());
+        unflushedSinceMs = NEVER;
+    }
+
+    private void proceed(Checkpoint checkpoint, @Nullable JournalRing ring, long nowMs)
+            throws IOException {
+        JournaledLog log = checkpoint.logs().poll();
+        if (log == null) {
+            running = null;
+            finish(checkpoint, ring, nowMs);
+            return;
+        }
+        try {
+            log.flushSegments();
+        } catch (MlogException e) {
+            checkpoint.failed().add(e);
+            entries.stillUnflushed(log);
+        }
+    }
+
+    @SuppressWarnings("NonAtomicVolatileUpdate") // Only this thread writes the counter.
+    private void finish(Checkpoint checkpoint, @Nullable JournalRing ring, long nowMs)
+            throws IOException {
+        journal.owner().writeRecoveryPoints();
+        if (!checkpoint.failed().isEmpty()) {
+            failed(checkpoint.failed().getFirst().reason(), nowMs);
+            return;
+        }
+        if (ring != null) {
+            journal.moveHead(checkpoint.head());
+            try {
+                ring.reuseBefore(checkpoint.head());
+            } catch (IOException e) {
+                journal.failed(ring, e);
+            }
+        }
+        failures = 0;
+        checkpoints++;
+    }
+
+    /** Number of completed checkpoints. Any thread. */
+    public long checkpoints() {
+        return checkpoints;
+    }
+
+    /**
+     * Ends the checkpoints, and returns the logs whose segments a clean stop has to flush. The
+     * caller can flush them in parallel.
+     */
+    public List<JournaledLog> stop() {
+        if (running != null) {
+            running.logs().forEach(entries::stillUnflushed);
+            running = null;
+        }
+        return entries.takeUnflushed();
+    }
+}

@@ -1,0 +1,147 @@
+package io.mlog.storage.journal;
+
+import io.mlog.storage.file.Damage;
+import io.mlog.storage.file.DamagedFileException;
+import java.io.IOException;
+import java.nio.ByteBuffer;
+import java.nio.file.NoSuchFileException;
+import java.util.List;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Reads the entries that a start must replay, in the order in which they were written.
+ *
+ * <p>A round is written only after the previous round is durable. An invalid round is therefore a
+ * torn write if no valid round follows, and corruption otherwise. One use, one thread; blocks.
+ */
+public final class JournalReader {
+    private final JournalDirectory directory;
+    private final Listener listener;
+
+    /** The address at which the last valid round ends. */
+    private long end;
+
+    private @Nullable Damage torn;
+
+    /** Receives what the reader finds. */
+    public interface Listener {
+        /** An entry that is neither stale nor discarded. */
+        void entry(JournalEntry entry) throws IOException;
+
+        /** Rounds are corrupt or missing. The reader continues with the next valid round. */
+        void corrupt(Damage damage);
+
+        /** The last round was not written completely, so it was never acknowledged. */
+        default void torn(Damage damage) {}
+    }
+
+    public JournalReader(JournalDirectory directory, Listener listener) {
+        this.directory = directory;
+        this.listener = listener;
+    }
+
+    /**
+     * Reads the journal.
+     *
+     * @return its state; null if the state file is missing or corrupt, which is reported
+     */
+    public @Nullable JournalState run() throws IOException {
+        JournalState state;
+        try {
+            state = JournalState.read(directory.store(), directory.stateFile());
+        } catch (DamagedFileException e) {
+            listener.corrupt(e.damage());
+            return null;
+        } catch (NoSuchFileException e) {
+            listener.corrupt(
+                    new Damage(directory.stateFile().toString(), 0, -1, "this file", "none"));
+            return null;
+        }
+        readFiles(state);
+        if (torn != null) {
+            listener.torn(torn);
+        }
+        return state;
+    }
+
+    private void readFiles(JournalState state) throws IOException {
+        end = state.head();
+        int first = Address.file(end);
+        List<Integer> numbers = directory.numbers();
+        if (!numbers.contains(first)) {
+            listener.corrupt(damage(Address.of(first, 0), "this file", "none"));
+        }
+        for (int number : numbers) {
+            // The other files are spares, unless a whole file before them is corrupt.
+            boolean inUse = number <= Address.file(end) + 1;
+            if (number >= first && (inUse || startsWithRound(state, number))) {
+                readFile(state, number, number == first ? Address.position(state.head()) : 0);
+            }
+        }
+    }
+
+    private boolean startsWithRound(JournalState state, int number) throws IOException {
+        ByteBuffer first = directory.store().readFirst(directory.file(number), RoundHeader.BYTES);
+        return current(state, first, Address.of(number, 0)) != null;
+    }
+
+    private void readFile(JournalState state, int number, int from) throws IOException {
+        ByteBuffer file = JournalDirectory.read(directory.store(), directory.file(number));
+        for (int at = from; at < file.limit(); ) {
+            long address = Address.of(number, at);
+            RoundHeader round = current(state, file, address);
+            if (round != null && round.isIntact(file, at)) {
+                readRound(state, round, file, address);
+                at += round.sizeBytes();
+            } else {
+                if (round != null) {
+                    torn = damage(address, "a complete round", "a wrong checksum");
+                }
+                at += RoundHeader.BLOCK_BYTES;
+            }
+        }
+    }
+
+    /** The header at this address; null unless it was written in the present use of the file. */
+    private static @Nullable RoundHeader current(
+            JournalState state, ByteBuffer file, long address) {
+        RoundHeader round = RoundHeader.read(file, Address.position(address));
+        if (round == null || round.journalId() != state.journalId()) {
+            return null;
+        }
+        return round.address() == address ? round : null;
+    }
+
+    private void readRound(JournalState state, RoundHeader round, ByteBuffer file, long address)
+            throws IOException {
+        if (round.previousEnd() != end) {
+            listener.corrupt(
+                    damage(
+                            end,
+                            "valid rounds up to position %d of %s"
+                                    .formatted(
+                                            Address.position(address),
+                                            directory.file(Address.file(address)).getFileName()),
+                            "corrupt or missing rounds"));
+        }
+        torn = null;
+        end = address + round.sizeBytes();
+        List<JournalEntry> entries;
+        try {
+            entries = JournalEntry.of(round, file, Address.position(address));
+        } catch (IllegalArgumentException e) {
+            listener.corrupt(damage(address, "valid entries", String.valueOf(e.getMessage())));
+            return;
+        }
+        for (JournalEntry entry : entries) {
+            if (!state.discards(entry.name(), entry.roundAddress())) {
+                listener.entry(entry);
+            }
+        }
+    }
+
+    private Damage damage(long address, String expected, String found) {
+        String file = directory.file(Address.file(address)).toString();
+        return new Damage(file, Address.position(address), -1, expected, found);
+    }
+}

@@ -1,0 +1,122 @@
+package io.mlog.storage.journal;
+
+import io.mlog.storage.file.PartitionName;
+import io.mlog.storage.file.StoreFile;
+import java.io.IOException;
+import java.nio.ByteBuffer;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * The entries that one write and one fsync make durable. The batches are read back from the
+ * segments' page cache, so an append does nothing for the journal and holds no memory for it.
+ *
+ * <p>One thread. A round with entries must be written and forced before the next round begins.
+ */
+public final class JournalRound {
+    private static final Logger LOG = LoggerFactory.getLogger(JournalRound.class);
+
+    /**
+     * An fsync of its own costs a log about as much as writing this many bytes a second time. The
+     * limit grows with the number of waiting logs, because their fsyncs would queue up.
+     */
+    private static final int BYPASS_BYTES_PER_LOG = 32 << 10;
+
+    private final Journal journal;
+    private final JournalRing ring;
+    private final long address;
+    private final ByteBuffer buffer;
+    private final int maxEntryBytes;
+    private boolean empty = true;
+
+    JournalRound(Journal journal, JournalRing ring, long address, int waitingLogs) {
+        this.journal = journal;
+        this.ring = ring;
+        this.address = address;
+        this.buffer = ring.buffer(address);
+        long limit = (long) BYPASS_BYTES_PER_LOG * Math.max(1, waitingLogs);
+        this.maxEntryBytes = (int) Math.min(limit, ring.maxEntryBytes() - RoundHeader.BYTES);
+    }
+
+    /** Whether another entry of any permitted size fits. True for a new round. */
+    public boolean hasRoom() {
+        return buffer.remaining() >= maxEntryBytes;
+    }
+
+    public boolean isEmpty() {
+        return empty;
+    }
+
+    /**
+     * Copies batches from a segment into this round.
+     *
+     * @param position where the batches start in {@code segment}
+     * @param baseOffset the offset of the first batch
+     * @return false if the batches must be fsynced in their segment instead
+     */
+    public boolean add(
+            JournaledLog log,
+            StoreFile segment,
+            long segmentBase,
+            int position,
+            int sizeBytes,
+            long baseOffset) {
+        PartitionName name = log.name();
+        int at = buffer.position() + name.sizeBytes() + JournalEntry.PLACE_BYTES;
+        long entryBytes = (long) at - buffer.position() + sizeBytes;
+        if (entryBytes > Math.min(maxEntryBytes, buffer.remaining())
+                || journal.discards(name, address)) {
+            return false;
+        }
+        ByteBuffer batches = buffer.slice(at, sizeBytes);
+        try {
+            // After a failed writeback, the page cache can return other bytes than were appended.
+            // The fsync of the segment then reports the failure.
+            if (segment.read(batches, position) < sizeBytes
+                    || JournalEntry.endOffset(batches, baseOffset) == JournalEntry.INVALID) {
+                return false;
+            }
+        } catch (IOException e) {
+            LOG.debug("cannot read {} for the journal: {}", name.topicPartition(), e.toString());
+            return false;
+        }
+        name.put(buffer);
+        buffer.putLong(segmentBase).putInt(position).putInt(sizeBytes).position(at + sizeBytes);
+        journal.entries().added(log, address);
+        empty = false;
+        return true;
+    }
+
+    /**
+     * Writes the round, which must not be empty. Blocks.
+     *
+     * @return false if that failed: the logs must fsync their segments
+     */
+    public boolean write() {
+        long before = ring.tail();
+        try {
+            ring.write(address);
+        } catch (IOException e) {
+            journal.failed(ring, e);
+            return false;
+        }
+        journal.written(ring, before);
+        return true;
+    }
+
+    /**
+     * Makes the written round durable. Blocks.
+     *
+     * @return false if that failed: the logs must fsync their segments
+     */
+    public boolean force() {
+        try {
+            ring.force();
+            // A journal that was given up meanwhile may have been removed without these entries.
+            return journal.ring() == ring;
+        } catch (IOException e) {
+            journal.failed(ring, e);
+            return false;
+        }
+    }
+}

@@ -1,0 +1,147 @@
+package io.mlog.storage.log;
+
+import io.mlog.model.MlogException;
+import io.mlog.storage.file.NoSpaceException;
+import io.mlog.storage.file.PartitionName;
+import io.mlog.storage.journal.Journal;
+import io.mlog.storage.journal.JournalRound;
+import io.mlog.storage.journal.JournaledLog;
+import io.mlog.storage.recovery.LogPosition;
+import io.mlog.storage.segment.BatchBoundary;
+import io.mlog.storage.segment.Boundaries;
+import io.mlog.storage.segment.Segment;
+import java.io.IOException;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Connects a log to the journal, and knows how far the journal has made the log durable beyond the
+ * flushed part of its segments.
+ *
+ * <p>An entry always continues the durable part of the log, in a segment whose name is durable. A
+ * replay therefore never leaves a gap and never has to create a file. Any thread.
+ */
+final class JournalLink implements JournaledLog {
+    private final LogState log;
+    private final LogFlush flush;
+    private final Journal journal;
+    private final PartitionName name;
+
+    /** The end of the last durable entry; null if there is none. Written under the monitor. */
+    private volatile @Nullable LogPosition journaled;
+
+    private volatile Runnable whenFlushFails = () -> {};
+    private volatile boolean deleted;
+    private boolean paused; // guarded by this
+
+    /** Rises when entries are discarded, so that their rounds no longer count. Guarded by this. */
+    private int generation;
+
+    JournalLink(LogState log, LogFlush flush, Journal journal) {
+        this.log = log;
+        this.flush = flush;
+        this.journal = journal;
+        this.name = new PartitionName(log.topicPartition(), log.context().topicId());
+    }
+
+    @Override
+    public PartitionName name() {
+        return name;
+    }
+
+    /** The end of the part that survives a power loss, in the segments or in the journal. */
+    LogPosition durable() {
+        // Read first: it is cleared only after the flushed position has passed it.
+        LogPosition entries = journaled;
+        LogPosition segments = flush.flushed();
+        return entries != null && entries.offset() > segments.offset() ? entries : segments;
+    }
+
+    /** See {@link PartitionLog#addTo}. */
+    synchronized @Nullable Runnable addTo(JournalRound round, Runnable whenFlushFails) {
+        LogPosition from = durable();
+        Segment active = log.segments().active();
+        Boundaries boundaries = active.boundaries();
+        BatchBoundary end = active.end();
+        if (paused
+                || log.health().offlineReason().isPresent()
+                || !flush.epochsAreSaved()
+                || active.baseOffset() != from.segmentBase()
+                || active.hasUnflushedCut()) {
+            return null;
+        }
+        int bytes = end.position() - from.position();
+        if (bytes == 0) {
+            return () -> {};
+        }
+        this.whenFlushFails = whenFlushFails;
+        if (!round.add(
+                this, active.file(), from.segmentBase(), from.position(), bytes, from.offset())) {
+            return null;
+        }
+        boundaries.remember(end); // The high watermark will be here, so reads will end here.
+        LogPosition to = new LogPosition(from.segmentBase(), end.position(), end.offset());
+        int added = generation;
+        return () -> reached(to, added);
+    }
+
+    private synchronized void reached(LogPosition end, int generationOfEntry) {
+        if (generationOfEntry == generation) {
+            journaled = end;
+        }
+    }
+
+    @Override
+    public void flushSegments() {
+        try {
+            if (!deleted) {
+                flush.flush();
+            }
+        } catch (MlogException failure) {
+            whenFlushFails.run();
+            throw failure;
+        }
+    }
+
+    /** The log's directory is durably deleted, so the log needs its entries no longer. */
+    void deleted() {
+        deleted = true;
+    }
+
+    /**
+     * Runs a change after which a replay of the log's entries would be wrong: a truncation or the
+     * replacement of segments. First flushes the segments and discards the entries. No flush and no
+     * round takes the log meanwhile.
+     *
+     * @throws MlogException DISK_FULL: nothing was changed
+     */
+    void withoutEntries(LogFlush.Action change) throws IOException {
+        flush.exclusively(() -> {
+            pause(true);
+            try {
+                discardEntries();
+                change.run();
+            } finally {
+                pause(false);
+            }
+        });
+    }
+
+    private void discardEntries() throws IOException {
+        if (journal.hasEntries(name)) {
+            flush.flush();
+            try {
+                journal.discard(name);
+            } catch (NoSpaceException e) {
+                throw log.disk().exhausted();
+            }
+        }
+        synchronized (this) {
+            generation++;
+            journaled = null;
+        }
+    }
+
+    private synchronized void pause(boolean yes) {
+        paused = yes;
+    }
+}

@@ -1,0 +1,443 @@
+package io.mlog.storage;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import io.mlog.model.ErrorCode;
+import io.mlog.model.MlogException;
+import io.mlog.model.TopicId;
+import io.mlog.model.TopicPartition;
+import io.mlog.storage.file.Damage;
+import io.mlog.storage.inspect.DumpLine;
+import io.mlog.storage.inspect.FileDump;
+import io.mlog.storage.journal.JournalRound;
+import io.mlog.storage.journal.RoundHeader;
+import io.mlog.storage.log.PartitionLog;
+import io.mlog.storage.log.ProducerState;
+import io.mlog.storage.log.RetentionLimits;
+import io.mlog.storage.memory.MemoryFileStore.Crash;
+import java.io.IOException;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.SplittableRandom;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.EnumSource;
+import org.junit.jupiter.params.provider.ValueSource;
+
+/** The replay of the journal agrees with everything that changes a log, and reports corruption. */
+class JournalReplayTest {
+    private static final int BLOCK = RoundHeader.BLOCK_BYTES;
+    private static final TopicPartition OTHER = new TopicPartition("other", 0);
+
+    /** Appends one record that is too large for the journal, and fsyncs its segment. */
+    private static String appendLarge(Disk disk) {
+        String value = "y".repeat(5000);
+        long offset = disk.append(1, value);
+        disk.log.flush();
+        return offset + "=" + value;
+    }
+
+    private static void losePower(Disk disk) {
+        disk.store = disk.store.crash(Crash.POWER, new SplittableRandom(1));
+    }
+
+    @Test
+    void truncatedRecordsAreNotReplayed() throws IOException {
+        try (JournaledDisk journaled = JournaledDisk.withLargeSegments()) {
+            journaled.produce(6);
+
+            journaled.disk.log.truncateTo(2);
+            assertThat(journaled.disk.log.flushedOffset()).isEqualTo(2);
+            List<String> expected = Disk.expected(0, 2);
+            expected.add(appendLarge(journaled.disk));
+
+            assertThat(journaled.after(Crash.POWER)).isEqualTo(expected);
+            assertThat(journaled.disk.directory.promisedOffset(Disk.ORDERS, Disk.ORDERS_ID))
+                    .isLessThanOrEqualTo(3);
+        }
+    }
+
+    @Test
+    void recordsAfterATruncationAreReplayed() throws IOException {
+        try (JournaledDisk journaled = JournaledDisk.withLargeSegments()) {
+            journaled.produce(6);
+            journaled.disk.log.truncateTo(2);
+
+            assertThat(journaled.produce(2)).isEqualTo(2);
+
+            assertThat(journaled.after(Crash.POWER)).isEqualTo(Disk.expected(0, 4));
+        }
+    }
+
+    @Test
+    void aRoundThatBeganBeforeATruncationMakesNothingDurable() throws IOException {
+        try (JournaledDisk journaled = JournaledDisk.withLargeSegments()) {
+            PartitionLog log = journaled.disk.log;
+            journaled.disk.appendMany(6);
+            JournalRound round = Objects.requireNonNull(journaled.journal().begin(1));
+            Runnable ending = Objects.requireNonNull(log.addTo(round, () -> {}));
+
+            log.truncateTo(2);
+            journaled.disk.append(1, "not flushed");
+            assertThat(log.addTo(round, () -> {})).as("its entry would be discarded").isNull();
+            assertThat(round.write() && round.force()).isTrue();
+            ending.run();
+
+            assertThat(log.flushedOffset()).isEqualTo(2);
+            assertThat(journaled.after(Crash.POWER)).isEqualTo(Disk.expected(0, 2));
+        }
+    }
+
+    @Test
+    void aTruncationAfterAReplayDiscardsTheInheritedEntries() throws IOException {
+        try (JournaledDisk journaled = JournaledDisk.withLargeSegments()) {
+            journaled.produce(6);
+            journaled.disk.crash(Crash.POWER);
+
+            journaled.disk.log.truncateTo(2);
+
+            assertThat(journaled.after(Crash.POWER)).isEqualTo(Disk.expected(0, 2));
+        }
+    }
+
+    @Test
+    void aTruncationOnAFullDiskChangesNothing() throws IOException {
+        try (JournaledDisk journaled = JournaledDisk.withLargeSegments()) {
+            Disk disk = journaled.disk;
+            journaled.produce(6);
+            disk.log.flush();
+            disk.faults().capacityBytes(disk.store.usedBytes());
+
+            assertThatThrownBy(() -> disk.log.truncateTo(2))
+                    .isInstanceOfSatisfying(
+                            MlogException.class,
+                            e -> assertThat(e.code()).isEqualTo(ErrorCode.DISK_FULL));
+            assertThat(disk.readAll()).isEqualTo(Disk.expected(0, 6));
+
+            disk.faults().capacityBytes(Long.MAX_VALUE);
+            disk.log.truncateTo(2);
+            assertThat(journaled.after(Crash.POWER)).isEqualTo(Disk.expected(0, 2));
+        }
+    }
+
+    @Test
+    void aReplicaThatIsCopiedAgainGetsNoOldRecords() throws IOException {
+        try (JournaledDisk journaled = JournaledDisk.withLargeSegments()) {
+            journaled.produce(6);
+
+            journaled.disk.log.restartAt(0);
+            String copied = appendLarge(journaled.disk);
+
+            assertThat(journaled.after(Crash.POWER)).containsExactly(copied);
+        }
+    }
+
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void aPartitionThatIsDeletedAndCreatedAgainGetsNoOldRecords(boolean sameTopicId)
+            throws IOException {
+        try (JournaledDisk journaled = JournaledDisk.withLargeSegments()) {
+            Disk disk = journaled.disk;
+            journaled.produce(6);
+
+            disk.directory.deleteLog(disk.log);
+            TopicId id = sameTopicId ? Disk.ORDERS_ID : new TopicId(9, 9);
+            disk.log = disk.directory.createLog(Disk.ORDERS, id, disk.config, ProducerState.NONE);
+            assertThat(journaled.produce(1)).isEqualTo(1);
+
+            assertThat(journaled.after(Crash.POWER)).isEqualTo(Disk.expected(0, 1));
+            journaled.maintain();
+            assertThat(journaled.format()).as("nothing keeps the journal").isEqualTo(1);
+        }
+    }
+
+    @Test
+    void aDeletedLogDoesNotKeepItsJournalSpace() throws IOException {
+        try (JournaledDisk journaled = JournaledDisk.withLargeSegments()) {
+            Disk disk = journaled.disk;
+            PartitionLog other =
+                    disk.directory.createLog(
+                            OTHER, Disk.ORDERS_ID, disk.config, ProducerState.NONE);
+            other.append(Batches.batch(disk.nowMs.get(), "v"), 0, disk.nowMs.get());
+            assertThat(journaled.flush(other)).isTrue();
+
+            disk.directory.deleteLog(other);
+
+            assertThat(journaled.produce(100)).isEqualTo(100);
+        }
+    }
+
+    @ParameterizedTest
+    @EnumSource(Crash.class)
+    void recordsInManySegmentsSurvive(Crash crash) throws IOException {
+        try (JournaledDisk journaled = new JournaledDisk(Disk.small())) {
+            assertThat(journaled.produce(45)).isBetween(35, 44);
+
+            assertThat(journaled.after(crash)).isEqualTo(Disk.expected(0, 45));
+        }
+    }
+
+    @ParameterizedTest
+    @EnumSource(Crash.class)
+    void aSegmentThatRetentionDroppedBeforeItsFsyncIsNotCorruption(Crash crash) throws IOException {
+        try (JournaledDisk journaled = JournaledDisk.withLargeSegments()) {
+            Disk disk = journaled.disk;
+            journaled.produce(3);
+            disk.nowMs.addAndGet(10);
+
+            assertThat(disk.log.deleteExpired(new RetentionLimits(1, -1, 3), disk.nowMs.get(), 0))
+                    .isEqualTo(1);
+            journaled.produce(2);
+
+            assertThat(journaled.after(crash)).isEqualTo(Disk.expected(3, 5));
+            assertThat(disk.report.damages()).isEmpty();
+        }
+    }
+
+    @Test
+    void deletedRecordsStayDeleted() throws IOException {
+        try (JournaledDisk journaled = JournaledDisk.withLargeSegments()) {
+            journaled.produce(5);
+
+            journaled.disk.log.advanceLogStart(3);
+            journaled.disk.log.saveLogStart();
+            journaled.produce(2);
+
+            assertThat(journaled.after(Crash.POWER)).isEqualTo(Disk.expected(3, 7));
+        }
+    }
+
+    @Test
+    void nothingIsReplayedIntoACompactedSegmentEvenWithoutRecoveryPoints() throws IOException {
+        try (KeyedDisk keyed = KeyedDisk.small()) {
+            JournaledDisk journaled = new JournaledDisk(keyed.disk, 1 << 20);
+            for (int i = 0; i < 30; i++) {
+                keyed.append("k" + i % 3 + "=v" + i);
+                journaled.flush(keyed.disk.log);
+            }
+            keyed.rollAndFlush();
+            keyed.compact();
+            List<KeyedDisk.Keyed> compacted = keyed.read();
+            assertThat(compacted).hasSize(3);
+
+            keyed.disk.store.delete(Disk.ROOT.resolve(Checkpoints.RECOVERY_POINTS));
+            keyed.disk.crash(Crash.PROCESS);
+
+            assertThat(keyed.disk.report.damages()).isEmpty();
+            assertThat(keyed.read()).isEqualTo(compacted);
+        }
+    }
+
+    // ---- torn and corrupt rounds
+
+    @Test
+    void aTornLastRoundIsANoteAndIsNotReplayed() throws IOException {
+        try (JournaledDisk journaled = JournaledDisk.withLargeSegments()) {
+            Disk disk = journaled.disk;
+            journaled.produce(3);
+            losePower(disk);
+            disk.store.flipBit(journaled.files().getFirst(), 2 * BLOCK + 100, 0);
+
+            Heard heard = Heard.checking(disk);
+            disk.reopen();
+
+            assertThat(heard.findings).isEmpty();
+            assertThat(heard.notes)
+                    .extracting(Damage::expected)
+                    .containsExactlyInAnyOrder(
+                            "the batches that the next start copies from the journal",
+                            "a complete round");
+            assertThat(disk.readAll()).isEqualTo(Disk.expected(0, 2));
+            assertThat(disk.directory.hadCorruptJournal()).isFalse();
+        }
+    }
+
+    /** Four rounds fill a file, so these are a file's first, middle and last rounds. */
+    @ParameterizedTest
+    @ValueSource(ints = {0, 1, 3, 4, 7})
+    void aCorruptRoundBeforeAValidOneIsReported(int round) throws IOException {
+        for (int position : new int[] {0, 20, 33, 100}) {
+            try (JournaledDisk journaled = JournaledDisk.withLargeSegments()) {
+                Disk disk = journaled.disk;
+                journaled.produce(9);
+                losePower(disk);
+                Path file = journaled.files().get(round / 4);
+                disk.store.flipBit(file, round % 4 * BLOCK + position, 0);
+
+                assertThat(Heard.checking(disk).findings).hasSize(1);
+                disk.reopen();
+
+                assertThat(disk.directory.hadCorruptJournal()).isTrue();
+                assertThat(disk.readAll()).isEqualTo(Disk.expected(0, round));
+                assertThat(disk.directory.promisedOffset(Disk.ORDERS, Disk.ORDERS_ID)).isEqualTo(9);
+            }
+        }
+    }
+
+    @Test
+    void entriesAfterCorruptionAreNotReplayedOverNewRecords() throws IOException {
+        try (JournaledDisk journaled = JournaledDisk.withLargeSegments()) {
+            Disk disk = journaled.disk;
+            journaled.produce(4);
+            losePower(disk);
+            disk.store.flipBit(journaled.files().getFirst(), BLOCK + 100, 0);
+            disk.reopen();
+            List<String> expected = Disk.expected(0, 1);
+            expected.add(appendLarge(disk));
+
+            assertThat(journaled.after(Crash.POWER)).isEqualTo(expected);
+
+            journaled.maintain();
+            assertThat(journaled.format()).isEqualTo(1);
+            assertThat(disk.store.list(Disk.ROOT.resolve("journal.corrupt.0"))).isNotEmpty();
+        }
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"state", "0000000000.journal", "0000000001.journal"})
+    void aMissingFileIsReportedAndCostsNothingThatTheSegmentsHave(String name) throws IOException {
+        try (JournaledDisk journaled = JournaledDisk.withLargeSegments()) {
+            Disk disk = journaled.disk;
+            journaled.produce(9);
+            disk.store.delete(JournaledDisk.JOURNAL.resolve(name));
+
+            assertThat(journaled.after(Crash.PROCESS)).isEqualTo(Disk.expected(0, 9));
+            assertThat(disk.directory.hadCorruptJournal()).isTrue();
+        }
+    }
+
+    @Test
+    void aJournalThatCannotBeReadStopsTheStart() throws IOException {
+        try (JournaledDisk journaled = JournaledDisk.withLargeSegments()) {
+            Disk disk = journaled.disk;
+            journaled.produce(3);
+            disk.faults().failReads(file -> file.toString().endsWith(".journal"));
+
+            assertThatThrownBy(() -> disk.crash(Crash.POWER))
+                    .hasMessageContaining("cannot read the journal in /data/journal");
+
+            disk.faults().failReads(file -> false);
+            assertThat(journaled.after(Crash.POWER)).isEqualTo(Disk.expected(0, 3));
+        }
+    }
+
+    // ---- partitions that are not opened
+
+    @Test
+    void aPartitionThatCannotBeWrittenKeepsTheJournalUntilItIsReplayed() throws IOException {
+        try (JournaledDisk journaled = JournaledDisk.withLargeSegments()) {
+            Disk disk = journaled.disk;
+            journaled.produce(3);
+            disk.faults().failWrites(disk.segment(0)::equals, 0);
+            disk.stop(Crash.POWER);
+
+            OpenedLog failed = disk.openFound();
+            journaled.after(60_000);
+
+            assertThat(failed).isInstanceOf(OpenedLog.Failed.class);
+            assertThat(journaled.format()).isEqualTo(2);
+            LogToOpen wanted = new LogToOpen(failed.partition(), disk.config, ProducerState.NONE);
+            assertThat(disk.directory.openAgain(wanted)).isInstanceOf(OpenedLog.Failed.class);
+
+            disk.faults().failWrites(file -> false, 0);
+            disk.log = ((OpenedLog.Ready) disk.directory.openAgain(wanted)).log();
+            assertThat(disk.readAll()).isEqualTo(Disk.expected(0, 3));
+            journaled.maintain();
+            assertThat(journaled.format()).isEqualTo(1);
+        }
+    }
+
+    @Test
+    void onAFullDiskTheSpareFilesMakeRoomForTheReplay() throws IOException {
+        try (JournaledDisk journaled = JournaledDisk.withLargeSegments()) {
+            Disk disk = journaled.disk;
+            journaled.produce(7);
+            losePower(disk);
+            disk.faults().capacityBytes(disk.store.usedBytes() + 200);
+
+            disk.reopen();
+
+            assertThat(disk.readAll()).isEqualTo(Disk.expected(0, 7));
+        }
+    }
+
+    @Test
+    void aStopBeforeTheLogsAreOpenKeepsTheJournal() throws IOException {
+        try (JournaledDisk journaled = JournaledDisk.withLargeSegments()) {
+            journaled.produce(3);
+            journaled.disk.stop(Crash.POWER);
+
+            journaled.disk.directory.closeCleanly(Map.of());
+
+            assertThat(journaled.after(Crash.POWER)).isEqualTo(Disk.expected(0, 3));
+        }
+    }
+
+    @Test
+    void aPartitionThatIsSetAsideKeepsItsRecords() throws IOException {
+        try (JournaledDisk journaled = JournaledDisk.withLargeSegments()) {
+            Disk disk = journaled.disk;
+            journaled.produce(3);
+            long size = disk.sizeOf(disk.segment(0));
+            disk.stop(Crash.POWER);
+
+            Path aside = disk.directory.setAside(disk.directory.found().getFirst());
+            journaled.maintain();
+            losePower(disk);
+
+            assertThat(journaled.format()).isEqualTo(1);
+            assertThat(disk.sizeOf(aside.resolve(disk.segment(0).getFileName()))).isEqualTo(size);
+        }
+    }
+
+    @Test
+    void aPartitionWithCorruptMetadataIsReplayedToo() throws IOException {
+        try (JournaledDisk journaled = JournaledDisk.withLargeSegments()) {
+            journaled.produce(3);
+            journaled.disk.checkpoint();
+            journaled.disk.store.flipBit(
+                    Disk.LOG_DIR.resolve(PartitionDirectories.METADATA), 20, 0);
+
+            assertThat(journaled.after(Crash.POWER)).isEqualTo(Disk.expected(0, 3));
+        }
+    }
+
+    // ---- mlog dump
+
+    @Test
+    void aDumpShowsTheRoundsOfThePresentLapWithTheirRecords() throws IOException {
+        try (JournaledDisk journaled = JournaledDisk.withLargeSegments()) {
+            journaled.produce(102);
+            Path current = JournaledDisk.JOURNAL.resolve("0000000025.journal");
+            List<DumpLine> lines = new ArrayList<>();
+            FileDump dump = new FileDump(journaled.disk.store, true, _ -> List.of(), lines::add);
+
+            assertThat(dump.run(current)).isZero();
+            assertThat(lines)
+                    .extracting(DumpLine::type)
+                    .containsExactly(
+                            "file",
+                            "round",
+                            "journalEntry",
+                            "batch",
+                            "record",
+                            "round",
+                            "journalEntry",
+                            "batch",
+                            "record");
+            assertThat(lines.get(2).fields()).containsEntry("topic", "orders");
+            assertThat(lines.get(7).fields()).containsEntry("baseOffset", 101L);
+
+            journaled.disk.store.flipBit(current, 0, 0);
+            assertThat(dump.run(current)).isEqualTo(1);
+
+            lines.clear();
+            dump.run(JournaledDisk.JOURNAL.resolve("state"));
+            assertThat(lines).extracting(DumpLine::type).containsExactly("file", "journalState");
+        }
+    }
+}
