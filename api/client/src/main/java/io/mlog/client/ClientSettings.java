@@ -140,6 +140,23 @@ public final class ClientSettings {
     }
 
     /**
+     * Returns the settings by name, for configuring another client with them. Paths are resolved,
+     * and {@code password-file} and {@code token-file} are replaced by {@code password} and {@code
+     * token} with the file's content. The result therefore contains secrets.
+     */
+    public Map<String, String> resolved() {
+        Map<String, String> all = new HashMap<>();
+        values.forEach((name, value) -> {
+            if (name.endsWith("-file")) {
+                all.put(name.replace("-file", ""), SmallFile.secret(value.path()).text());
+            } else {
+                all.put(name, name.startsWith("tls-") ? value.path().toString() : value.text);
+            }
+        });
+        return Map.copyOf(all);
+    }
+
+    /**
      * Returns a builder with these settings and the defaults for everything else. Reads the files
      * that the settings name.
      */

@@ -3,6 +3,7 @@ package io.mlog.cli;
 import io.mlog.cli.access.AclCommand;
 import io.mlog.cli.access.QuotaCommand;
 import io.mlog.cli.access.UserCommand;
+import io.mlog.cli.bench.BenchCommand;
 import io.mlog.cli.cluster.ClusterCommand;
 import io.mlog.cli.cluster.ConfigCommand;
 import io.mlog.cli.completion.CompletionCommand;
@@ -78,6 +79,7 @@ public final class Mlog {
                     AclCommand.tree(),
                     QuotaCommand.tree(),
                     CommandTree.of(WhyCommand.class),
+                    CommandTree.of(BenchCommand.class),
                     CommandTree.of(DumpCommand.class),
                     CommandTree.of(VerifyCommand.class),
                     ProducerCommand.tree(),

@@ -216,7 +216,12 @@ final class ArchitectureTest {
     @TestFactory
     List<DynamicTest> libraryIsKnownToItsOwnModulesOnly() {
         return List.of(
-                onlyIn("org.apache.kafka..", "io.mlog.kafka..", "io.mlog.groups.."),
+                onlyIn(
+                        "org.apache.kafka..",
+                        "io.mlog.kafka..",
+                        "io.mlog.groups..",
+                        "io.mlog.cli.bench.."),
+                onlyIn("org.HdrHistogram..", "io.mlog.cli.bench.."),
                 onlyIn("org.apache.kafka.coordinator..", "io.mlog.groups.."),
                 onlyIn("org.apache.kafka.image..", "io.mlog.groups.embed.."),
                 onlyIn("org.apache.kafka.server..", "io.mlog.groups.."),

@@ -23,6 +23,7 @@ import io.mlog.protocol.NewRecord;
 import io.mlog.systemtests.harness.BrokerProcess;
 import io.mlog.systemtests.harness.Commands;
 import io.mlog.systemtests.harness.Launch;
+import io.mlog.systemtests.harness.Ran;
 import io.mlog.systemtests.harness.SecureFiles;
 import java.io.PrintWriter;
 import java.io.StringWriter;
@@ -132,6 +133,44 @@ class SecureCommandsTest {
         mlog("user delete --user alice");
         assertThat(Commands.run(LIMIT, write).err()).contains("authentication as 'alice'");
         assertThatThrownBy(() -> admin.deleteUser("alice")).hasMessageContaining("no user 'alice'");
+    }
+
+    @Test
+    void benchConnectsWithTlsAndAPasswordOrAToken() throws Exception {
+        Path password = Files.writeString(folder.resolve("bench"), "größe \\ \"2\"; =\n");
+        Path token = Files.writeString(folder.resolve("bench-token"), issuer.token("admin"));
+        Commands.run(
+                        LIMIT,
+                        files.as("admin")
+                                .with(
+                                        "user",
+                                        "set",
+                                        "bench",
+                                        "--new-password-file",
+                                        password.toString()))
+                .ok();
+        Launch bench =
+                Launch.bin(
+                                "mlog",
+                                "bench",
+                                "-b",
+                                broker.address(),
+                                "--tls-ca",
+                                files.ca().toString())
+                        .with("--rate", "50", "-p", "1", "--warmup", "0", "--duration", "300ms");
+
+        Ran withToken = Commands.run(LIMIT, bench.with("--token-file", token.toString()));
+        Ran unauthorized =
+                Commands.run(
+                        LIMIT,
+                        bench.with("--login", "bench", "--password-file", password.toString()));
+        mlog("user delete --user bench");
+
+        assertThat(withToken.ok().out()).contains("Check passed");
+        assertThat(unauthorized.exit()).isEqualTo(1);
+        assertThat(unauthorized.err())
+                .containsIgnoringCase("authorization")
+                .doesNotContain("größe");
     }
 
     @Test

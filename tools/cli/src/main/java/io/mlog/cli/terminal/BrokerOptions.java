@@ -1,10 +1,13 @@
 package io.mlog.cli.terminal;
 
+import io.mlog.client.ClientSettings;
 import io.mlog.client.ConnectionConfig;
 import io.mlog.model.HostPort;
 import java.io.PrintWriter;
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.stream.Collectors;
 import picocli.CommandLine.ArgGroup;
@@ -40,16 +43,41 @@ public class BrokerOptions {
     /** The client's configuration; requests that keep failing are reported on stderr. */
     public ConnectionConfig connection() {
         if (connection.isEmpty()) {
-            String addresses =
-                    addrs.stream().map(HostPort::toString).collect(Collectors.joining(","));
             try {
-                connection = Optional.of(configure(login.builder(addresses)).build());
+                connection = Optional.of(configure(login.builder(addresses())).build());
             } catch (IllegalArgumentException e) {
                 throw refused(String.valueOf(e.getMessage()));
             }
             new NoBrokerHint(connection.get().addresses(), connection.get().notices()).start();
         }
         return connection.get();
+    }
+
+    /**
+     * The settings for another client than mlog's own, as {@link ClientSettings#resolved} returns
+     * them. They are checked like those of a {@link #connection}. {@code addrs} is always present
+     * and has ports, and {@code tls} is {@code true} or {@code false}. Call it once.
+     */
+    public Map<String, String> settings() {
+        try {
+            Map<String, String> settings = new HashMap<>(login.settings(addresses()).resolved());
+            ConnectionConfig checked =
+                    configure(ClientSettings.none().with(settings).builder()).build();
+            new NoBrokerHint(checked.addresses(), checked.notices()).start();
+            settings.put("addrs", joined(checked.addresses()));
+            settings.put("tls", Boolean.toString(checked.tls().isPresent()));
+            return settings;
+        } catch (IllegalArgumentException e) {
+            throw refused(String.valueOf(e.getMessage()));
+        }
+    }
+
+    private String addresses() {
+        return joined(addrs);
+    }
+
+    private static String joined(List<HostPort> addresses) {
+        return addresses.stream().map(HostPort::toString).collect(Collectors.joining(","));
     }
 
     /** Sets what the options say. */

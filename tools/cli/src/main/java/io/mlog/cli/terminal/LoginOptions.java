@@ -86,38 +86,25 @@ final class LoginOptions {
      * @throws IllegalArgumentException with the mistake
      */
     ConnectionConfig.Builder builder(String addresses) {
-        if (secret.isPresent()) {
+        if (nodeConfig.isEmpty()) {
+            return settings(addresses).builder();
+        }
+        Map<String, String> flags = flags(addresses);
+        if (!Stream.of(clientConfig, login, passwordFile, mechanism, tokenFile)
+                .allMatch(String::isEmpty)) {
             throw new IllegalArgumentException(
-                    "every user of this machine can see flags: put the secret in a file and use --password-file, --new-password-file or --token-file");
+                    "--node-config authenticates as the broker and cannot be combined with --client-config, --login, --password-file, --mechanism or --token-file");
         }
-        Map<String, String> flags =
-                Map.of(
-                        "addrs",
-                        addresses,
-                        "tls",
-                        tls ? "true" : "",
-                        "tls-ca",
-                        ca,
-                        "tls-certificate",
-                        certificate,
-                        "tls-key",
-                        key,
-                        "login",
-                        login,
-                        "password-file",
-                        passwordFile,
-                        "mechanism",
-                        mechanism,
-                        "token-file",
-                        tokenFile);
+        return NodeConnection.builder(nodeConfig, flags);
+    }
+
+    /** The settings of a user's connection. Prompts for a missing password. */
+    ClientSettings settings(String addresses) {
         if (!nodeConfig.isEmpty()) {
-            if (!Stream.of(clientConfig, login, passwordFile, mechanism, tokenFile)
-                    .allMatch(String::isEmpty)) {
-                throw new IllegalArgumentException(
-                        "--node-config authenticates as the broker and cannot be combined with --client-config, --login, --password-file, --mechanism or --token-file");
-            }
-            return NodeConnection.builder(nodeConfig, flags);
+            throw new IllegalArgumentException(
+                    "this command cannot authenticate as a broker: use --client-config or --login instead of --node-config");
         }
+        Map<String, String> flags = flags(addresses);
         ClientSettings below =
                 clientConfig.isEmpty()
                         ? ClientSettings.ofEnvironment(System.getenv())
@@ -127,6 +114,32 @@ final class LoginOptions {
                 settings.userWithoutPassword()
                         .flatMap(user -> Terminal.askSecret("Password for " + user))
                         .orElse("");
-        return settings.with(Map.of("password", typed)).builder();
+        return settings.with(Map.of("password", typed));
+    }
+
+    private Map<String, String> flags(String addresses) {
+        if (secret.isPresent()) {
+            throw new IllegalArgumentException(
+                    "every user of this machine can see flags: put the secret in a file and use --password-file, --new-password-file or --token-file");
+        }
+        return Map.of(
+                "addrs",
+                addresses,
+                "tls",
+                tls ? "true" : "",
+                "tls-ca",
+                ca,
+                "tls-certificate",
+                certificate,
+                "tls-key",
+                key,
+                "login",
+                login,
+                "password-file",
+                passwordFile,
+                "mechanism",
+                mechanism,
+                "token-file",
+                tokenFile);
     }
 }
