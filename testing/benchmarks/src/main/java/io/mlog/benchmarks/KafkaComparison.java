@@ -45,13 +45,14 @@ public final class KafkaComparison {
         }
         try {
             Options options = Options.parse(asked);
+            Path checkout = Path.of(arguments[0]);
             Rows rows =
                     new Rows(
                             ClientProgram.kafkaTool(Path.of(arguments[2])),
                             ClientProgram.inTurn(),
+                            checkout.resolve("bin/mlog"),
                             options.scale());
             List<Setup> setups = options.chosenOf(rows.setups());
-            Path checkout = Path.of(arguments[0]);
             List<Candidate> candidates =
                     options.chosenFrom(candidates(checkout, Path.of(arguments[1]), options));
             prepare(checkout, "make -s -C \"$0\" build");
@@ -70,6 +71,9 @@ public final class KafkaComparison {
         Path java = Path.of(System.getProperty("java.home"), "bin", "java");
         List<Candidate> all = new ArrayList<>();
         all.add(new Candidate.Kafka("kafka", java, kafkaJars));
+        all.add(
+                new Candidate.Kafka(
+                        "kafka fsync", java, kafkaJars, List.of("log.flush.interval.messages=1")));
         options.before()
                 .ifPresent(before -> {
                     all.add(new Candidate.Mlog("before os", before, "os"));

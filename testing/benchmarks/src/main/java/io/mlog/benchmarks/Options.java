@@ -33,7 +33,7 @@ record Options(
               --rows NAME,…      only these: start, small, large, single, steady, consume, memory;
                                  partitions; neighbour; transactions;
                                  large-3, single-3, steady-3, transactions-3 (three brokers)
-              --brokers NAME,…   only these: kafka, before os, before group, mlog os, mlog group;
+              --brokers NAME,…   only these: kafka, kafka fsync, before os, before group, mlog os, mlog group;
                                  only when named: mlog files, mlog acls, kafka tls, mlog tls;
                                  ratios refer to the first that runs
               --with CHECKOUT    another checkout of mlog with its dist/ runs too, as "before"

@@ -5,6 +5,7 @@ import io.mlog.benchmarks.Setup.Row;
 import io.mlog.benchmarks.Workload.Consume;
 import io.mlog.benchmarks.Workload.Produce;
 import io.mlog.benchmarks.brokers.Cluster;
+import java.nio.file.Path;
 import java.util.List;
 
 /**
@@ -12,9 +13,11 @@ import java.util.List;
  *
  * @param kafkaTool writes to one partition
  * @param inTurn writes to many, and measures latencies below a millisecond
+ * @param launcher {@code bin/mlog}, for the loads that produce and consume at once
  * @param scale of the number of records, 1.0 for the full size
  */
-record Rows(ClientProgram kafkaTool, ClientProgram inTurn, double scale) {
+record Rows(ClientProgram kafkaTool, ClientProgram inTurn, Path launcher, double scale) {
+    private static final double MIXED_SECONDS = 10;
     private static final String BATCHED = "acks=all batch.size=65536 linger.ms=5";
 
     private static final String TRANSACTIONAL = "acks=all transactional.id=benchmark";
@@ -44,7 +47,13 @@ record Rows(ClientProgram kafkaTool, ClientProgram inTurn, double scale) {
             new Records("transactions-3", 1, 10_000, 100, 0, TRANSACTIONAL);
 
     List<Setup> setups() {
-        return List.of(oneBroker(), manyPartitions(), transactions(), threeBrokers(), neighbour());
+        return List.of(
+                oneBroker(),
+                mixed(),
+                manyPartitions(),
+                transactions(),
+                threeBrokers(),
+                neighbour());
     }
 
     /** What brokers take before any load that counts, so that their code is compiled. */
@@ -69,6 +78,33 @@ record Rows(ClientProgram kafkaTool, ClientProgram inTurn, double scale) {
                                 "consume 1 M x 1 KB",
                                 new Consume(new Produce(kafkaTool, LARGE.scaled(scale)))::measure),
                         new Row("memory", "RSS after load, MiB", Rows::rssMiB)));
+    }
+
+    private Setup mixed() {
+        return new Setup(
+                1,
+                List.of(),
+                List.of(
+                        mixed("mixed-16", "mixed: 1 KB at 5,000/s, 16 partitions", 16, 5000, 1000),
+                        mixed(
+                                "mixed-100",
+                                "mixed: 1 KB at 5,000/s, 100 partitions",
+                                100,
+                                5000,
+                                1000),
+                        mixed("mixed-1", "mixed: 1 KB at 2,000/s, 1 partition", 1, 2000, 1000),
+                        mixed(
+                                "mixed-1000",
+                                "mixed: 200 B at 5,000/s, 1,000 partitions",
+                                1000,
+                                5000,
+                                200)));
+    }
+
+    private Row mixed(String name, String title, int partitions, int perSecond, int bytes) {
+        MixedLoad load =
+                new MixedLoad(launcher, name, partitions, perSecond, bytes, MIXED_SECONDS * scale);
+        return new Row(name, title, load::measure);
     }
 
     private Setup manyPartitions() {
@@ -109,6 +145,12 @@ record Rows(ClientProgram kafkaTool, ClientProgram inTurn, double scale) {
                         row("3 brokers: 500 k x 1 KB, acks=all, 64 KB batches", kafkaTool, LARGE_3),
                         row("3 brokers: 100 k x 100 B unbatched, acks=all", kafkaTool, SINGLE_3),
                         row("3 brokers: 1 KB at 2,000/s, acks=all", inTurn, STEADY_3),
+                        mixed(
+                                "mixed-3",
+                                "3 brokers, mixed: 1 KB at 2,000/s, 16 partitions",
+                                16,
+                                2000,
+                                1000),
                         row(
                                 "3 brokers: 1,000 transactions of 10 records",
                                 inTurn,

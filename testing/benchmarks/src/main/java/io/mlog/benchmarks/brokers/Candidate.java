@@ -113,8 +113,18 @@ public interface Candidate {
         }
     }
 
-    /** Apache Kafka in KRaft mode with its defaults, each process broker and controller. */
-    record Kafka(String name, Path java, Path brokerJars) implements Candidate {
+    /**
+     * Apache Kafka in KRaft mode, each process broker and controller.
+     *
+     * @param overrides settings that differ from its defaults, as name=value
+     */
+    record Kafka(String name, Path java, Path brokerJars, List<String> overrides)
+            implements Candidate {
+        /** With its defaults. */
+        public Kafka(String name, Path java, Path brokerJars) {
+            this(name, java, brokerJars, List.of());
+        }
+
         @Override
         public List<String> prepare(Node node, List<Node> all)
                 throws IOException, InterruptedException {
@@ -157,7 +167,9 @@ public interface Candidate {
                         "the directory could not be formatted: "
                                 + Files.readString(node.directory().resolve("format.log")));
             }
-            return java("kafka.Kafka", settings.toString());
+            List<String> command = java("kafka.Kafka", settings.toString());
+            overrides.forEach(setting -> command.addAll(List.of("--override", setting)));
+            return command;
         }
 
         private List<String> java(String... arguments) {
