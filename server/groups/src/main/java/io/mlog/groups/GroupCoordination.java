@@ -40,6 +40,12 @@ public interface GroupCoordination extends AutoCloseable {
      */
     void metadataChanged(GroupTopics topics);
 
+    /**
+     * Takes topics that {@link #metadataChanged} has not reported yet, so that requests may already
+     * name them. Any thread; does not block.
+     */
+    default void topicsPublished(GroupTopics topics) {}
+
     /** The group has exactly these configs from now on; called by the same thread. */
     void configure(String group, Map<String, String> configs);
 

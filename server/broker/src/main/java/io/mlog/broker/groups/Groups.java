@@ -162,7 +162,7 @@ public final class Groups implements GroupService {
     }
 
     private CompletableFuture<ByteBuffer> answer(GroupRequest request) {
-        return local.running()
+        return local.running(topics.metadata())
                 .thenCompose(here ->
                         here.isPresent()
                                 ? here.get().handle(request)
@@ -287,7 +287,7 @@ public final class Groups implements GroupService {
 
     private <T> CompletableFuture<T> once(
             String group, Function<GroupCoordination, CompletableFuture<T>> call) {
-        return local.running()
+        return local.running(topics.metadata())
                 .thenCompose(started ->
                         started.map(call)
                                 .orElseGet(() ->

@@ -64,6 +64,11 @@ public final class LocalCoordinator implements AutoCloseable {
     /** Callers that wait until the coordinator knows the present metadata. */
     private List<CompletableFuture<Void>> asked = new ArrayList<>(); // guarded by this
 
+    /** The topics that requests may name; guarded by itself. */
+    private final SubscribableTopics published = new SubscribableTopics();
+
+    private volatile long publishedIndex = -1;
+
     // owned by the serial executor
     private @Nullable GroupCoordination coordination;
     private final SubscribableTopics topics = new SubscribableTopics();
@@ -125,6 +130,29 @@ public final class LocalCoordinator implements AutoCloseable {
             }
         }
         return started;
+    }
+
+    /**
+     * As {@link #running()}, and the coordinator accepts the topics of this image. A client can
+     * learn of a topic before the reconciler and the serial executor have come to it.
+     */
+    CompletableFuture<Optional<GroupCoordination>> running(MetadataImage image) {
+        return running()
+                .thenApply(here -> {
+                    here.ifPresent(coordinator -> publish(coordinator, image));
+                    return here;
+                });
+    }
+
+    private void publish(GroupCoordination coordinator, MetadataImage image) {
+        if (image.appliedIndex() > publishedIndex) {
+            synchronized (published) {
+                if (image.appliedIndex() > publishedIndex) {
+                    published.changed(image).ifPresent(coordinator::topicsPublished);
+                    publishedIndex = image.appliedIndex();
+                }
+            }
+        }
     }
 
     /** See {@link GroupCoordination#complete}. */

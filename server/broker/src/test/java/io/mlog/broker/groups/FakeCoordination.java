@@ -22,11 +22,13 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.OptionalInt;
+import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 
 /** A coordinator that notes what it is told, and knows what was committed through it. */
 final class FakeCoordination implements GroupCoordination {
     final List<String> told = new ArrayList<>();
+    final List<Set<String>> published = new ArrayList<>();
     private final Map<TopicPartition, CommittedOffset> offsets = new HashMap<>();
     private ErrorCode refusal = ErrorCode.NONE;
 
@@ -48,6 +50,11 @@ final class FakeCoordination implements GroupCoordination {
     @Override
     public void metadataChanged(GroupTopics topics) {
         told.add("topics " + topics.topics().keySet().stream().sorted().toList());
+    }
+
+    @Override
+    public void topicsPublished(GroupTopics topics) {
+        published.add(topics.topics().keySet());
     }
 
     @Override

@@ -3,12 +3,14 @@ package io.mlog.broker.groups;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.mlog.core.metadata.image.ConfigOwner;
+import io.mlog.core.metadata.image.MetadataImage;
 import io.mlog.groups.CoordinatorLogs;
 import io.mlog.groups.GroupCoordination;
 import java.util.ArrayDeque;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.concurrent.AbstractExecutorService;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
@@ -60,6 +62,18 @@ class LocalCoordinatorTest {
         assertThat(coordination.told)
                 .containsExactly("topics [__consumer_offsets]", "leads 1 in 4");
         assertThat(local.running().join()).contains(coordination);
+    }
+
+    @Test
+    void aRequestMayNameATopicBeforeThePartitionsHaveActedOnIt() {
+        logs.leads(0, 1);
+        acted(images.offsets(1, 1));
+        MetadataImage newer = images.topic("orders", List.of(Images.partition(0, 1, 0))).image();
+
+        assertThat(local.running(newer).join()).contains(coordination);
+        assertThat(local.running(newer).join()).contains(coordination);
+
+        assertThat(coordination.published).containsExactly(Set.of("__consumer_offsets", "orders"));
     }
 
     @Test

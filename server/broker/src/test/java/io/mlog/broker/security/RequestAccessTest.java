@@ -3,12 +3,10 @@ package io.mlog.broker.security;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.mlog.broker.security.Needs.Row;
-import io.mlog.fixtures.Await;
 import io.mlog.protocol.RpcRequest;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.time.Duration;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
@@ -116,21 +114,12 @@ final class RequestAccessTest {
 
     private static void check(Row row, Callable<List<String>> answers) throws Exception {
         broker.topic("orders");
-        // An earlier row may have deleted the topic, and the coordinator learns of a new one later.
-        Await.until(
-                Duration.ofSeconds(30),
-                "an offset to be committed",
-                () -> {
-                    broker.admin()
-                            .alterConsumerGroupOffsets(
-                                    "billing",
-                                    Map.of(
-                                            new TopicPartition("orders", 0),
-                                            new OffsetAndMetadata(0)))
-                            .all()
-                            .get();
-                    return true;
-                });
+        broker.admin()
+                .alterConsumerGroupOffsets(
+                        "billing",
+                        Map.of(new TopicPartition("orders", 0), new OffsetAndMetadata(0)))
+                .all()
+                .get();
         for (String need : row.needs()) {
             String type = typeOf(need);
             grant(

@@ -159,8 +159,15 @@ public final class KafkaGroups implements GroupCoordination {
 
     @Override
     public void metadataChanged(GroupTopics view) {
-        topics = new TopicDirectory(view);
+        topicsPublished(view);
         coordinator.metadataChanged(view);
+    }
+
+    @Override
+    public synchronized void topicsPublished(GroupTopics view) {
+        if (view.version() >= topics.version()) {
+            topics = new TopicDirectory(view);
+        }
     }
 
     @Override
