@@ -1,5 +1,8 @@
 package io.mlog.systemtests.clients;
 
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.mlog.fixtures.Await;
 import io.mlog.systemtests.harness.Commands;
 import io.mlog.systemtests.harness.Ran;
 import java.time.Duration;
@@ -33,6 +36,8 @@ enum KafkaTool {
 
     private static final Duration OWN_PROCESS_LIMIT = Duration.ofSeconds(90);
 
+    private static final Duration LISTING_LIMIT = Duration.ofSeconds(60);
+
     private final String mainClass;
 
     KafkaTool(String mainClass) {
@@ -46,6 +51,22 @@ enum KafkaTool {
     /** Runs it against the row's brokers; it must succeed. Returns its stdout. */
     String ok(Stage stage, String... arguments) throws Exception {
         return run(stage, arguments).ok().out();
+    }
+
+    /**
+     * Waits until {@code --list} prints a line that matches. The tool asks each broker separately,
+     * so it can miss a group whose coordinator is moving after a restart. A single broker gets one
+     * try.
+     */
+    void awaitListed(Stage stage, String line) throws Exception {
+        if (stage.scene().brokers() == 1) {
+            assertThat(ok(stage, "--list").lines()).anyMatch(each -> each.matches(line));
+        } else {
+            Await.until(
+                    LISTING_LIMIT,
+                    "--list to print " + line,
+                    () -> ok(stage, "--list").lines().anyMatch(each -> each.matches(line)));
+        }
     }
 
     /** Runs it against the row's brokers. */

@@ -45,9 +45,8 @@ final class ToolGroupRows {
             members.join(Map.of("client.id", "shown"), stage.topic());
             members.awaitRecords(2 * COUNT);
             members.commit();
-            assertThat(groups(stage, "--list").lines()).contains(group);
-            assertThat(KafkaTool.GROUPS.ok(stage, "--list"))
-                    .containsPattern(group + " +Classic +consumer");
+            KafkaTool.CONSUMER_GROUPS.awaitListed(stage, group);
+            KafkaTool.GROUPS.awaitListed(stage, group + " +Classic +consumer *");
             assertThat(groups(stage, "--describe", "--group", group))
                     .containsPattern(
                             stage.topic() + " +1 +" + COUNT + " +" + COUNT + " +0 +shown-");

@@ -47,8 +47,8 @@ final class ToolStreamsRows {
 
     private static void describes(Stage stage) throws Exception {
         String group = stage.group();
-        assertThat(groups(stage, "--list").lines()).contains(group);
-        assertThat(KafkaTool.GROUPS.ok(stage, "--list")).containsPattern(group + " +Streams");
+        KafkaTool.STREAMS_GROUPS.awaitListed(stage, group);
+        KafkaTool.GROUPS.awaitListed(stage, group + " +Streams.*");
         assertThat(groups(stage, "--describe", "--group", group, "--state"))
                 .containsPattern("Stable +1");
         assertThat(groups(stage, "--describe", "--group", group, "--members"))
