@@ -128,7 +128,7 @@ final class HostedPartitionDiff {
                 present.apply(view);
             }
             // Reported as unusable, an intact log would lose the election to a shorter one.
-            if (partition.hasLeader() || !store.awaitsSpace(name)) {
+            if (!store.awaitsSpace(name)) {
                 reports.look(image, topic, partition, hosted.find(name));
             }
         }

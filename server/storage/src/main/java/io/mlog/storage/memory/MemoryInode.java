@@ -157,8 +157,10 @@ final class MemoryInode {
                 put(write.position(), write.after().array(), count);
                 boolean sizeFirst = count < write.after().capacity() && random.nextBoolean();
                 if (sizeFirst) {
+                    // Bytes that the file already had are kept: only new space reads as zeros.
                     int zeros = Math.min(PAGE_BYTES, write.after().capacity() - count);
-                    put(write.position() + count, new byte[zeros], zeros);
+                    int end = write.position() + count + zeros;
+                    put(Math.max(size, end), new byte[0], 0);
                 }
             }
             case Change.Cut cut -> {
