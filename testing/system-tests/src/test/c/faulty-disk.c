@@ -209,7 +209,8 @@ static void unmount_all(void) {
     struct stat inside, outside;
     char parent[4096];
     snprintf(parent, sizeof parent, "%s/..", mountpoint);
-    if (!stat(mountpoint, &inside) && !stat(parent, &outside) && inside.st_dev != outside.st_dev)
+    /* After a failed write XFS shuts down, and stat fails too. */
+    if (stat(mountpoint, &inside) || stat(parent, &outside) || inside.st_dev != outside.st_dev)
         umount2(mountpoint, MNT_DETACH);
     umount2(image_path, MNT_DETACH);
 }

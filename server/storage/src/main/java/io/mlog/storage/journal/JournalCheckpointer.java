@@ -46,6 +46,10 @@ public final class JournalCheckpointer {
     private static final long MAX_DUE_MS = 30_000;
     private static final long DUE_MS_PER_LOG = 10;
 
+    // Fsyncs in quick succession would delay the rounds, so a checkpoint is spread over some time.
+    private static final long SPREAD_MS = 1000;
+    private static final long MAX_PAUSE_MS = 20;
+
     private static final long NEVER = Long.MIN_VALUE;
 
     private final Journal journal;
@@ -66,9 +70,11 @@ public final class JournalCheckpointer {
      * A checkpoint in progress.
      *
      * @param head the new head: every entry before it belongs to one of the logs
+     * @param pauseMs between two logs
      * @param failed the logs that could not be flushed
      */
-    private record Checkpoint(long head, Deque<JournaledLog> logs, List<MlogException> failed) {}
+    private record Checkpoint(
+            long head, Deque<JournaledLog> logs, long pauseMs, List<MlogException> failed) {}
 
     /**
      * Does nothing yet.
@@ -99,8 +105,7 @@ public final class JournalCheckpointer {
         }
         try {
             if (running != null) {
-                proceed(running, ring, nowMs);
-                return 0;
+                return proceed(running, ring, nowMs);
             }
             if (ring != null) {
                 return maintain(ring, nowMs);
@@ -221,18 +226,20 @@ public final class JournalCheckpointer {
     }
 
     private void begin(long head) {
-        running =
-                new Checkpoint(head, new ArrayDeque<>(entries.takeUnflushed()), new ArrayList<>());
+        List<JournaledLog> logs = entries.takeUnflushed();
+        long pauseMs = Math.min(MAX_PAUSE_MS, SPREAD_MS / Math.max(1, logs.size()));
+        running = new Checkpoint(head, new ArrayDeque<>(logs), pauseMs, new ArrayList<>());
         unflushedSinceMs = NEVER;
     }
 
-    private void proceed(Checkpoint checkpoint, @Nullable JournalRing ring, long nowMs)
+    /** Flushes one log or ends the checkpoint; returns the pause before the next step. */
+    private long proceed(Checkpoint checkpoint, @Nullable JournalRing ring, long nowMs)
             throws IOException {
         JournaledLog log = checkpoint.logs().poll();
         if (log == null) {
             running = null;
             finish(checkpoint, ring, nowMs);
-            return;
+            return 0;
         }
         try {
             log.flushSegments();
@@ -240,6 +247,8 @@ public final class JournalCheckpointer {
             checkpoint.failed().add(e);
             entries.stillUnflushed(log);
         }
+        boolean urgent = ring == null || ring.spares() < SPARES - 1;
+        return urgent || checkpoint.logs().isEmpty() ? 0 : checkpoint.pauseMs();
     }
 
     @SuppressWarnings("NonAtomicVolatileUpdate") // Only this thread writes the counter.

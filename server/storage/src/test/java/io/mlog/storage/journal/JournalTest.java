@@ -162,6 +162,33 @@ class JournalTest {
     }
 
     @Test
+    void aCheckpointPausesBetweenLogsAndMovesTheHeadOnlyAfterTheLastOne() throws IOException {
+        try (JournaledDisk journaled = new JournaledDisk(Disk.with(JournaledDisk.LARGE), 1 << 20)) {
+            Disk disk = journaled.disk;
+            PartitionLog other =
+                    disk.directory.createLog(
+                            new TopicPartition("other", 0),
+                            Disk.ORDERS_ID,
+                            disk.config,
+                            ProducerState.NONE);
+            journaled.produce(40);
+            other.append(Batches.batch(disk.nowMs.get(), "v"), 0, disk.nowMs.get());
+            journaled.flush(other);
+            journaled.maintain();
+            List<Path> forced = recordForces(disk);
+
+            journaled.after(5000);
+            assertThat(forced)
+                    .contains(disk.segment(0))
+                    .allMatch(file -> file.startsWith(Disk.LOG_DIR));
+
+            journaled.maintain();
+            assertThat(forced).anyMatch(file -> file.startsWith(other.directory()));
+            assertThat(forced.getLast()).isEqualTo(JournaledDisk.JOURNAL);
+        }
+    }
+
+    @Test
     void filesThatAreNotNeededForAMinuteAreDeleted() throws IOException {
         try (JournaledDisk journaled = JournaledDisk.withLargeSegments()) {
             journaled.produce(100);

@@ -104,7 +104,15 @@ class FailedFlushTest {
                 admin.createTopics(List.of(new NewTopic(TOPIC, PARTITIONS, (short) 1))).all().get();
             }
             Map<String, Object> impatient =
-                    Map.of("delivery.timeout.ms", 3000, "request.timeout.ms", 2000, "linger.ms", 0);
+                    Map.of(
+                            "delivery.timeout.ms",
+                            3000,
+                            "request.timeout.ms",
+                            2000,
+                            "max.block.ms",
+                            3000,
+                            "linger.ms",
+                            0);
             KafkaProducer<byte[], byte[]> producer =
                     KafkaClients.producer(broker.address(), impatient);
             try {
