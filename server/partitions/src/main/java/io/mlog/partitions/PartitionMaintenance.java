@@ -62,8 +62,13 @@ public final class PartitionMaintenance implements FlushTarget {
 
     /** No request waits for a topic with {@code flush=os}, so it is not written twice. */
     @Override
+    public boolean usesJournal() {
+        return replica.stopped() == null && replica.flushesBeforeItCounts();
+    }
+
+    @Override
     public @Nullable JournaledFlush addTo(JournalRound round) {
-        if (replica.stopped() != null || !replica.flushesBeforeItCounts()) {
+        if (!usesJournal()) {
             return null;
         }
         long before = replica.log().flushedOffset();

@@ -185,7 +185,7 @@ public final class DataDirectory implements AutoCloseable {
             throws IOException {
         Optional<DirectoryIdentity> present = identity.claimed();
         if (present.isPresent()) {
-            return checkSame(present.get(), clusterId, nodeId);
+            return metadata.checkSame(present.get(), clusterId, nodeId);
         }
         DirectoryMetadata.Identity mine =
                 new DirectoryMetadata.Identity(
@@ -193,25 +193,6 @@ public final class DataDirectory implements AutoCloseable {
         metadata.save(mine);
         identity = mine;
         return new DirectoryIdentity(clusterId, nodeId, mine.directoryId());
-    }
-
-    private DirectoryIdentity checkSame(DirectoryIdentity own, String clusterId, String nodeId)
-            throws IOException {
-        if (!own.clusterId().equals(clusterId) || !own.nodeId().equals(nodeId)) {
-            throw new IOException(
-                    "data directory "
-                            + root
-                            + " belongs to node '"
-                            + own.nodeId()
-                            + "' of cluster "
-                            + own.clusterId()
-                            + ", not to node '"
-                            + nodeId
-                            + "' of cluster "
-                            + clusterId
-                            + ": correct --data-dir or --node-id");
-        }
-        return own;
     }
 
     /** Random name of this directory, made when it was first opened. */

@@ -187,6 +187,26 @@ public final class DirectoryMetadata {
         return made;
     }
 
+    /** Returns {@code own} if it names this cluster and this node; throws otherwise. */
+    DirectoryIdentity checkSame(DirectoryIdentity own, String clusterId, String nodeId)
+            throws IOException {
+        if (!own.clusterId().equals(clusterId) || !own.nodeId().equals(nodeId)) {
+            throw new IOException(
+                    "data directory "
+                            + root
+                            + " belongs to node '"
+                            + own.nodeId()
+                            + "' of cluster "
+                            + own.clusterId()
+                            + ", not to node '"
+                            + nodeId
+                            + "' of cluster "
+                            + clusterId
+                            + ": correct --data-dir or --node-id");
+        }
+        return own;
+    }
+
     void save(Identity identity) throws IOException {
         ByteBuffer body =
                 ByteBuffer.allocate(4 + 3 * 2 + 3 * Short.MAX_VALUE).putInt(identity.format());

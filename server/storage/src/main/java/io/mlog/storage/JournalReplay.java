@@ -22,6 +22,7 @@ import java.nio.file.Path;
 import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
 import java.util.TreeSet;
 import org.jspecify.annotations.Nullable;
@@ -98,6 +99,10 @@ final class JournalReplay {
      */
     synchronized void run() throws IOException {
         try {
+            if (store.isDirectory(files.path())) {
+                // The previous process may have died before its last state file was durable.
+                store.syncDirectory(files.path());
+            }
             JournalState state = replay();
             if (state != null && !corrupt && lacksSpace()) {
                 long last = state.head();
@@ -150,7 +155,9 @@ final class JournalReplay {
                     }
                 };
         try {
-            JournalState state = DescriptorWait.call(new JournalReader(files, listener)::run);
+            JournalReader reader = new JournalReader(files, listener);
+            JournalState state =
+                    DescriptorWait.call(() -> Optional.ofNullable(reader.run())).orElse(null);
             targets.values().forEach(target -> target.pending &= target.failure != null);
             return state;
         } finally {

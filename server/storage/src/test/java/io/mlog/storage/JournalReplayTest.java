@@ -105,6 +105,22 @@ class JournalReplayTest {
     }
 
     @Test
+    void aDiscardingThatACrashInterruptedIsMadeDurableBeforeItIsReliedOn() throws IOException {
+        try (JournaledDisk journaled = JournaledDisk.withLargeSegments()) {
+            Disk disk = journaled.disk;
+            journaled.produce(6);
+            disk.faults().failForces(JournaledDisk.JOURNAL::equals);
+            assertThatThrownBy(() -> disk.log.truncateTo(2)).isInstanceOf(MlogException.class);
+            disk.faults().failForces(file -> false);
+            disk.crash(Crash.PROCESS);
+
+            disk.log.truncateTo(2);
+
+            assertThat(journaled.after(Crash.POWER)).isEqualTo(Disk.expected(0, 2));
+        }
+    }
+
+    @Test
     void aTruncationOnAFullDiskChangesNothing() throws IOException {
         try (JournaledDisk journaled = JournaledDisk.withLargeSegments()) {
             Disk disk = journaled.disk;

@@ -14,6 +14,11 @@ public interface FlushTarget {
      */
     long flush();
 
+    /** Whether {@link #addTo} is worth a try. A journal is created only for such targets. */
+    default boolean usesJournal() {
+        return false;
+    }
+
     /**
      * Copies the records that are not durable yet into a round of the journal, instead of a {@link
      * #flush}. Does not wait for the disk.

@@ -54,12 +54,20 @@ public final class JournalFlusher implements Flusher {
     private void work() throws InterruptedException {
         for (FlushTarget next = queue.take(); !(next instanceof Stop); next = queue.take()) {
             next.ticket().begin();
-            JournalRound round = journal.begin(queue.size() + 1);
-            if (round == null) {
-                flushUnlessJournalReturns(next);
+            if (next.usesJournal()) {
+                beginRound(next);
             } else {
-                run(new FlushRound(round, this::flushSeparately), next);
+                flushSeparately(next);
             }
+        }
+    }
+
+    private void beginRound(FlushTarget first) {
+        JournalRound round = journal.begin(queue.size() + 1);
+        if (round == null) {
+            flushUnlessJournalReturns(first);
+        } else {
+            run(new FlushRound(round, this::flushSeparately), first);
         }
     }
 

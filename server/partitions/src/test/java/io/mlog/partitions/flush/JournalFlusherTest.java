@@ -44,6 +44,7 @@ class JournalFlusherTest {
         private final Semaphore flushed = new Semaphore(0);
         private final Semaphore separateBegun = new Semaphore(0);
         private final AtomicInteger separate = new AtomicInteger();
+        private boolean journaled = true;
         private CompletableFuture<Void> mayEnd = CompletableFuture.completedFuture(null);
 
         Target() throws IOException {
@@ -78,6 +79,11 @@ class JournalFlusherTest {
             log.flush();
             flushed.release();
             return 1;
+        }
+
+        @Override
+        public boolean usesJournal() {
+            return journaled;
         }
 
         @Override
@@ -147,6 +153,17 @@ class JournalFlusherTest {
             target.awaitDurable();
             assertThat(target.separate).hasValue(0);
         }
+    }
+
+    @Test
+    void noJournalIsCreatedForTargetsThatDoNotUseIt() throws Exception {
+        Target target = new Target();
+        target.journaled = false;
+
+        target.produce(10).awaitDurable();
+
+        assertThat(checkpointer.step(0)).isEqualTo(JournalCheckpointer.IDLE);
+        assertThat(directory.journal().isPresent()).isFalse();
     }
 
     @Test
