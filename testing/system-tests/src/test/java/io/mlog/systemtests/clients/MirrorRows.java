@@ -82,6 +82,9 @@ final class MirrorRows {
                         "source->target.groups = " + stage.group(),
                         "source->target.sync.group.offsets.enabled = true",
                         "sync.group.offsets.interval.seconds = 1",
+                        // A listing can miss a group whose coordinator is moving. By default,
+                        // MirrorMaker lists the groups again only after ten minutes.
+                        "refresh.groups.interval.seconds = 5",
                         "emit.checkpoints.interval.seconds = 1",
                         "replication.factor = " + stage.replicas(),
                         "checkpoints.topic.replication.factor = " + stage.replicas(),
