@@ -113,7 +113,15 @@ async function administerGroups() {
   await admin.setOffsets({ groupId: group, topic, partitions: [{ partition: 0, offset: "40" }] });
   const [{ partitions }] = await admin.fetchOffsets({ groupId: group, topics: [topic] });
   assert.strictEqual(partitions[0].offset, "40");
-  const listed = async () => (await admin.listGroups()).groups.some(({ groupId }) => groupId === group);
+  const listed = async () => {
+    try {
+      return (await admin.listGroups()).groups.some(({ groupId }) => groupId === group);
+    } catch (error) {
+      // kafkajs does not retry a listing while a restarted coordinator loads its groups.
+      if (error.type === "GROUP_LOAD_IN_PROGRESS") return "loading";
+      throw error;
+    }
+  };
   await eventually(true, listed);
   // Offsets are set by a member, whose goodbye may be lost with the coordinator that restarts.
   await eventually("Empty", async () => (await admin.describeGroups([group])).groups[0].state);
