@@ -13,14 +13,11 @@ public enum FileSystem {
     /** Few inodes and a small journal: a large disk, too, is made at once. */
     EXT4("mkfs.ext4 -q -m 0 -N 16384 -J size=16 -E nodiscard,lazy_itable_init=0", "loop", 512),
 
-    /**
-     * After a power loss it must be repaired with e2fsck, as at a boot. It overwrites directory
-     * blocks in place, so a torn one loses files that were fsynced long before.
-     */
+    /** After a power loss it must be repaired with e2fsck, as at a boot. */
     EXT4_WITHOUT_JOURNAL(
             "mkfs.ext4 -q -m 0 -N 16384 -O ^has_journal -E nodiscard,lazy_itable_init=0",
             "loop",
-            4096),
+            512),
 
     /** Needs 300 MB. Copies of an image, which have one name, may be mounted at the same time. */
     XFS("mkfs.xfs -q -K", "loop,nouuid", 512),
