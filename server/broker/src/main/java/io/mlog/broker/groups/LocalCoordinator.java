@@ -64,7 +64,7 @@ public final class LocalCoordinator implements AutoCloseable {
     /** Callers that wait until the coordinator knows the present metadata. */
     private List<CompletableFuture<Void>> asked = new ArrayList<>(); // guarded by this
 
-    /** The topics that requests may name; guarded by itself. */
+    /** The topics that requests may name. This object is its own lock. */
     private final SubscribableTopics published = new SubscribableTopics();
 
     private volatile long publishedIndex = -1;

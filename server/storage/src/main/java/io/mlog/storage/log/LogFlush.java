@@ -14,7 +14,7 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Makes the segments of a log durable while its writer goes on, and knows the flushed position. The
+ * Makes the segments of a log durable while appends continue, and knows the flushed position. The
  * journal can make further records durable ({@link JournalLink}). One flush at a time; a truncation
  * waits for the flush in progress and holds {@link #exclusively the same lock}, so no flush that
  * began earlier can report truncated records as durable.
