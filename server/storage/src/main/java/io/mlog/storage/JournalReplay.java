@@ -100,6 +100,7 @@ final class JournalReplay {
     synchronized void run() throws IOException {
         try {
             if (store.isDirectory(files.path())) {
+                files.completeStateChange();
                 // The previous process may have died before its last state file was durable.
                 store.syncDirectory(files.path());
             }

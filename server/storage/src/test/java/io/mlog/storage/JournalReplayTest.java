@@ -8,6 +8,7 @@ import io.mlog.model.MlogException;
 import io.mlog.model.TopicId;
 import io.mlog.model.TopicPartition;
 import io.mlog.storage.file.Damage;
+import io.mlog.storage.file.FileStore;
 import io.mlog.storage.inspect.DumpLine;
 import io.mlog.storage.inspect.FileDump;
 import io.mlog.storage.journal.JournalRound;
@@ -323,6 +324,25 @@ class JournalReplayTest {
 
             assertThat(journaled.after(Crash.PROCESS)).isEqualTo(Disk.expected(0, 9));
             assertThat(disk.directory.hadCorruptJournal()).isTrue();
+        }
+    }
+
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void aStateFileThatAPowerLossLeftUnderItsTemporaryNameIsUsed(boolean oldNameRemains)
+            throws IOException {
+        try (JournaledDisk journaled = JournaledDisk.withLargeSegments()) {
+            Disk disk = journaled.disk;
+            assertThat(journaled.produce(3)).isEqualTo(3);
+            Path state = JournaledDisk.JOURNAL.resolve("state");
+            disk.store.rename(state, state.resolveSibling("state.tmp"));
+            if (oldNameRemains) {
+                disk.store.open(state, FileStore.Open.CREATE).close();
+            }
+            disk.store.syncDirectory(JournaledDisk.JOURNAL);
+
+            assertThat(journaled.after(Crash.POWER)).isEqualTo(Disk.expected(0, 3));
+            assertThat(disk.directory.hadCorruptJournal()).isFalse();
         }
     }
 

@@ -144,6 +144,13 @@ public final class ProducerSnapshots {
         } catch (DamagedFileException e) {
             discard(offset, e);
             return null;
+        } catch (IOException e) {
+            // After a file system repair, the name of a deleted snapshot can refer to a directory.
+            if (!store.isDirectory(path(offset))) {
+                throw e;
+            }
+            discard(offset, e);
+            return null;
         }
     }
 

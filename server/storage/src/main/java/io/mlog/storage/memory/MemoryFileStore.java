@@ -146,6 +146,9 @@ public final class MemoryFileStore implements FileStore {
             parent.names().put(name(file), made);
             return new MemoryFile(file, made);
         }
+        if (present instanceof MemoryDirectory) {
+            throw new IOException(file + ": Is a directory");
+        }
         return new MemoryFile(file, inode(file));
     }
 

@@ -172,6 +172,23 @@ class ProducerStateTest {
     }
 
     @Test
+    void aSnapshotThatAFileSystemRepairTurnedIntoADirectoryIsRebuilt() throws IOException {
+        LastSequence producers = new LastSequence();
+        try (Disk disk = disk(producers)) {
+            append(disk, producers, 50);
+            disk.log.flush();
+            Path snapshot = snapshots(disk).getLast();
+            disk.store.delete(snapshot);
+            disk.store.createDirectories(snapshot);
+
+            disk.crash(Crash.PROCESS);
+
+            assertThat(producers.last).isEqualTo(49);
+            assertThat(disk.store.isDirectory(snapshot)).isFalse();
+        }
+    }
+
+    @Test
     void truncationTakesTheStateBackToWhereTheLogEnds() throws IOException {
         for (int to = 0; to < 60; to += 5) {
             LastSequence producers = new LastSequence();
