@@ -3,9 +3,13 @@ package io.mlog.simulation;
 import io.mlog.model.Acks;
 import io.mlog.records.BatchHeader;
 import io.mlog.services.ProduceCommand;
+import java.nio.ByteBuffer;
 import java.util.List;
 
-/** Writes now and then with acks=1 and expects no more, so that logs get uncommitted tails. */
+/**
+ * Writes now and then with acks=1 and expects no more, so that logs get uncommitted tails. Some of
+ * its batches are so large that they bypass the journal.
+ */
 final class AcksOneProducer {
     private static final int SERVER_TIMEOUT_MS = 1000;
 
@@ -34,6 +38,10 @@ final class AcksOneProducer {
     }
 
     private void append(BrokerLife life) {
+        ByteBuffer batch =
+                clients.random().nextInt(4) == 0
+                        ? Batches.large()
+                        : Batches.of(BatchHeader.NO_PRODUCER_ID, -1, 1);
         life.records()
                 .produce(
                         new ProduceCommand(
@@ -42,7 +50,7 @@ final class AcksOneProducer {
                                 List.of(
                                         new ProduceCommand.PartitionBatches(
                                                 clients.machines().settings().partition(partition),
-                                                Batches.of(BatchHeader.NO_PRODUCER_ID, -1, 1),
+                                                batch,
                                                 1))),
                         results -> {});
     }

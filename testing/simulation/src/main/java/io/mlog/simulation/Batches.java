@@ -13,6 +13,8 @@ import java.util.Objects;
 final class Batches {
     private static final long TIMESTAMP_MS = 1_800_000_000_000L;
 
+    private static final int LARGE_BYTES = 4096;
+
     private Batches() {}
 
     /**
@@ -29,6 +31,14 @@ final class Batches {
             byte[] value = (producerId + "/" + (sequence + i)).getBytes(StandardCharsets.US_ASCII);
             builder.appendValue(TIMESTAMP_MS, value, 0, value.length);
         }
+        return copy(builder.build());
+    }
+
+    /** A batch with one record that is too large for the simulated journal. */
+    static ByteBuffer large() {
+        RecordBatchBuilder builder = new RecordBatchBuilder(2 * LARGE_BYTES, 1 << 20);
+        builder.reset(Codec.NONE);
+        builder.appendValue(TIMESTAMP_MS, new byte[LARGE_BYTES], 0, LARGE_BYTES);
         return copy(builder.build());
     }
 
