@@ -12,7 +12,6 @@ import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
 import java.util.stream.IntStream;
-import org.apache.kafka.clients.admin.GroupListing;
 
 /** What Kafka Connect does: a file becomes a topic, and the topic another file. */
 final class ConnectRows {
@@ -56,10 +55,7 @@ final class ConnectRows {
         append(from(stage), lines);
         try (ConnectWorker worker = firstWorker(stage)) {
             awaitLines(worker, stage, lines);
-            assertThat(stage.admin().listGroups().all().get())
-                    .filteredOn(group -> group.groupId().equals(stage.group()))
-                    .extracting(GroupListing::protocol)
-                    .containsExactly("connect");
+            assertThat(stage.listedGroup().protocol()).isEqualTo("connect");
             worker.stop();
         }
         List<String> more = lines("more ");

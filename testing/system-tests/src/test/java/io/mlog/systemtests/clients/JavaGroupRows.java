@@ -208,9 +208,7 @@ final class JavaGroupRows {
                     .singleElement()
                     .matches(member -> member.assignment().topicPartitions().size() == 2)
                     .matches(member -> member.groupInstanceId().equals(Optional.of("only")));
-            assertThat(stage.admin().listGroups().all().get())
-                    .extracting(GroupListing::groupId)
-                    .contains(stage.group());
+            assertThat(stage.listedGroup().type()).contains(GroupType.CLASSIC);
         }
         stage.admin()
                 .removeMembersFromConsumerGroup(

@@ -2,9 +2,11 @@ package io.mlog.systemtests.clients;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.mlog.fixtures.Await;
 import io.mlog.systemtests.harness.KafkaClients;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
@@ -15,6 +17,7 @@ import java.util.concurrent.Future;
 import java.util.stream.IntStream;
 import org.apache.kafka.clients.admin.Admin;
 import org.apache.kafka.clients.admin.Config;
+import org.apache.kafka.clients.admin.GroupListing;
 import org.apache.kafka.clients.admin.NewTopic;
 import org.apache.kafka.clients.admin.ProducerState;
 import org.apache.kafka.clients.admin.TopicDescription;
@@ -130,6 +133,24 @@ record Stage(Scene scene, String name, Path folder) {
             expected.put(partition(partition), offsets[partition]);
         }
         assertThat(committed(group)).as("committed by group %s", group).isEqualTo(expected);
+    }
+
+    /**
+     * The row's group in a listing of all groups. The client asks each broker separately, so it can
+     * miss a group whose coordinator is moving after a restart. A single broker gets one try.
+     */
+    GroupListing listedGroup() throws Exception {
+        List<GroupListing> found = new ArrayList<>();
+        Await.until(
+                scene.brokers() == 1 ? Duration.ZERO : Duration.ofMinutes(1),
+                "group " + group() + " to be listed",
+                () ->
+                        found.addAll(
+                                admin().listGroups().all().get().stream()
+                                        .filter(each -> each.groupId().equals(group()))
+                                        .toList()));
+        assertThat(found).hasSize(1);
+        return found.getFirst();
     }
 
     /** What a group has committed. */
