@@ -2,7 +2,9 @@ package io.mlog.systemtests.groups;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.mlog.client.AdminClient;
 import io.mlog.fixtures.Await;
+import io.mlog.model.TopicPartition;
 import io.mlog.systemtests.harness.ClusterProcesses;
 import io.mlog.systemtests.harness.Commands;
 import io.mlog.systemtests.harness.KafkaClients;
@@ -87,33 +89,42 @@ class WhyTest {
     private void aFollowerThatHoldsTheHighWatermarkBack() throws Exception {
         int leader = cluster.leader(1, "copied");
         int follower = leader % NODES + 1;
-        try {
-            try (KafkaProducer<byte[], byte[]> producer = producer("1")) {
-                // It must know the leader before: whom it asks is left to chance.
-                producer.partitionsFor("copied");
-                cluster.node(follower).process().signal("STOP");
+        TopicPartition partition = new TopicPartition("copied", 0);
+        // A stopped follower stays in the ISR for at most six seconds. On a busy machine, that is
+        // too
+        // short to start a command, or to close a producer that has a request pending there.
+        try (KafkaProducer<byte[], byte[]> producer = producer("1");
+                AdminClient admin = AdminClient.connect(cluster.node(leader).address())) {
+            write(producer, "copied", 1);
+            Await.until(
+                    LIMIT,
+                    "the first record to be committed",
+                    () -> why(admin, partition).contains("committed and readable up to offset 1"));
+            cluster.node(follower).process().signal("STOP");
+            try {
                 write(producer, "copied", 10);
+                assertThat(why(admin, partition))
+                        .contains(
+                                "The leader of copied-0 is node-" + leader,
+                                "10 records above it are not committed yet",
+                                "node-"
+                                        + follower
+                                        + " is holding back the high watermark: it is in the ISR, but is 10 records behind");
+                // The one that is asked first is the one that is stopped.
+                awaitWhy(
+                        cluster.node(follower).address() + "," + cluster.addresses(),
+                        List.of("partition", "copied-0"),
+                        "node-" + follower + " is not in sync: the broker is ",
+                        "The log has 11 records, committed and readable up to offset 11");
+            } finally {
+                cluster.node(follower).process().signal("CONT");
             }
-            // This is so for the six seconds in which the follower is not given up: no time to
-            // lose.
-            awaitWhy(
-                    cluster.node(leader).address(),
-                    List.of("partition", "copied-0"),
-                    "The leader of copied-0 is node-" + leader,
-                    "10 records above it are not committed yet",
-                    "node-"
-                            + follower
-                            + " is holding back the high watermark: it is in the ISR, but is 10 records behind");
-            // The one that is asked first is the one that is stopped.
-            awaitWhy(
-                    cluster.node(follower).address() + "," + cluster.addresses(),
-                    List.of("partition", "copied-0"),
-                    "node-" + follower + " is not in sync: the broker is ",
-                    "The log has 10 records, committed and readable up to offset 10");
-        } finally {
-            cluster.node(follower).process().signal("CONT");
         }
         cluster.awaitInSync(leader, "copied", NODES);
+    }
+
+    private static String why(AdminClient admin, TopicPartition partition) {
+        return String.join("\n", admin.whyPartition(partition));
     }
 
     private void aTopicWhoseLeaderIsGone() throws Exception {
