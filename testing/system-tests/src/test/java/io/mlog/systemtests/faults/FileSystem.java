@@ -13,11 +13,15 @@ public enum FileSystem {
     /** Few inodes and a small journal: a large disk, too, is made at once. */
     EXT4("mkfs.ext4 -q -m 0 -N 16384 -J size=16 -E nodiscard,lazy_itable_init=0", "loop", 512),
 
-    /** After a power loss it must be repaired with e2fsck, as at a boot. */
+    /**
+     * After a power loss it must be repaired with e2fsck, as at a boot. It overwrites directory
+     * blocks in place, and a torn one loses the names of fsynced files. Blocks have 4 KiB, which is
+     * the default on disks of 512 MB or more.
+     */
     EXT4_WITHOUT_JOURNAL(
-            "mkfs.ext4 -q -m 0 -N 16384 -O ^has_journal -E nodiscard,lazy_itable_init=0",
+            "mkfs.ext4 -q -m 0 -b 4096 -N 16384 -O ^has_journal -E nodiscard,lazy_itable_init=0",
             "loop",
-            512),
+            4096),
 
     /** Needs 300 MB. Copies of an image, which have one name, may be mounted at the same time. */
     XFS("mkfs.xfs -q -K", "loop,nouuid", 512),
