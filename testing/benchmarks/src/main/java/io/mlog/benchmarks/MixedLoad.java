@@ -18,10 +18,16 @@ import java.util.regex.Pattern;
  *
  * @param launcher {@code bin/mlog} of this checkout, whichever broker is measured
  * @param perSecond records per second
- * @param seconds length of the warm-up, and of the measurement
+ * @param seconds length of the measurement
  */
 record MixedLoad(
-        Path launcher, String topic, int partitions, int perSecond, int bytes, double seconds) {
+        Path launcher,
+        String topic,
+        int partitions,
+        int perSecond,
+        int bytes,
+        double warmUpSeconds,
+        double seconds) {
     private static final String ACKNOWLEDGEMENTS = "\"acknowledgementLatency\"";
 
     Measurement measure(Cluster cluster) throws IOException, InterruptedException {
@@ -60,7 +66,6 @@ record MixedLoad(
         try (Writer out = Files.newBufferedWriter(file)) {
             connection.store(out, null);
         }
-        long ms = Math.max(1, Math.round(seconds * 1000));
         return List.of(
                 launcher.toString(),
                 "bench",
@@ -69,10 +74,14 @@ record MixedLoad(
                 "--command-config=" + file,
                 "--rate=" + perSecond,
                 "--size=" + bytes,
-                "--warmup=" + ms + "ms",
-                "--duration=" + ms + "ms",
+                "--warmup=" + duration(warmUpSeconds),
+                "--duration=" + duration(seconds),
                 "--timeout=120s",
                 "--output=json");
+    }
+
+    private static String duration(double seconds) {
+        return Math.max(1, Math.round(seconds * 1000)) + "ms";
     }
 
     private static String phase(String name) {

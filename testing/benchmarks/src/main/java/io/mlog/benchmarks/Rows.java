@@ -18,6 +18,11 @@ import java.util.List;
  */
 record Rows(ClientProgram kafkaTool, ClientProgram inTurn, Path launcher, double scale) {
     private static final double MIXED_SECONDS = 10;
+    private static final String MIXED_3 = "mixed-3";
+
+    /** Three brokers and the clients compile their code on the same cores, which takes longer. */
+    private static final int CLUSTER_WARM_UPS = 4;
+
     private static final String BATCHED = "acks=all batch.size=65536 linger.ms=5";
 
     private static final String TRANSACTIONAL = "acks=all transactional.id=benchmark";
@@ -102,8 +107,10 @@ record Rows(ClientProgram kafkaTool, ClientProgram inTurn, Path launcher, double
     }
 
     private Row mixed(String name, String title, int partitions, int perSecond, int bytes) {
+        double seconds = MIXED_SECONDS * scale;
+        double warmUp = name.equals(MIXED_3) ? CLUSTER_WARM_UPS * seconds : seconds;
         MixedLoad load =
-                new MixedLoad(launcher, name, partitions, perSecond, bytes, MIXED_SECONDS * scale);
+                new MixedLoad(launcher, name, partitions, perSecond, bytes, warmUp, seconds);
         return new Row(name, title, load::measure);
     }
 
@@ -146,7 +153,7 @@ record Rows(ClientProgram kafkaTool, ClientProgram inTurn, Path launcher, double
                         row("3 brokers: 100 k x 100 B unbatched, acks=all", kafkaTool, SINGLE_3),
                         row("3 brokers: 1 KB at 2,000/s, acks=all", inTurn, STEADY_3),
                         mixed(
-                                "mixed-3",
+                                MIXED_3,
                                 "3 brokers, mixed: 1 KB at 2,000/s, 16 partitions",
                                 16,
                                 2000,
