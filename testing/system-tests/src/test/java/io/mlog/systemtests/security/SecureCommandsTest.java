@@ -174,6 +174,30 @@ class SecureCommandsTest {
     }
 
     @Test
+    void benchAuthenticatesWithAClientCertificate() throws Exception {
+        Authority ca = new Authority(Identity.read(files.dir().resolve("ca-key.pem")));
+        Path certificate =
+                Files.writeString(
+                        folder.resolve("bench.pem"),
+                        ca.issue("CN=bench", List.of("127.0.0.1"), Validity.forDays(1)).pem());
+        mlog("topic create measured");
+        mlog("acl add --user CN=bench --producer --topic measured");
+
+        Ran ran =
+                Commands.run(
+                        LIMIT,
+                        Launch.bin("mlog", "bench", "measured", "-b", broker.address())
+                                .with("--tls-ca", files.ca().toString())
+                                .with("--tls-certificate", certificate.toString())
+                                .with(
+                                        "--rate 50 --consumers 0 --warmup 0 --duration 300ms"
+                                                .split(" ")));
+        mlog("acl remove --user CN=bench --producer --topic measured");
+
+        assertThat(ran.ok().out()).containsPattern("Records: ([1-9]\\d*) sent, \\1 acknowledged");
+    }
+
+    @Test
     void quotasAreSetListedAndRemoved() throws Exception {
         mlog(
                 "quota set --user bulk --default-client-id --producer-byte-rate 50000000 --request-percentage 12.5");
