@@ -121,13 +121,17 @@ final class LogFlush {
         lock.lock();
         try {
             log.health().check();
-            FlushPlan plan = FlushPlan.of(log, namesDirty.getAndSet(false), flushed.segmentBase());
+            boolean syncsNames = namesDirty.getAndSet(false);
+            if (syncsNames) {
+                changeSnapshots(snapshots::deleteReplaced);
+            }
+            FlushPlan plan = FlushPlan.of(log, syncsNames, flushed.segmentBase());
             if (plan.hasFiles() || plan.epochs() != savedEpochs) {
                 force(plan);
                 saveEpochs(plan.epochs());
                 flushed = plan.done();
             }
-            writeSnapshot();
+            changeSnapshots(snapshots::writeTaken);
             return flushed.offset();
         } finally {
             lock.unlock();
@@ -181,9 +185,9 @@ final class LogFlush {
         }
     }
 
-    private void writeSnapshot() {
+    private void changeSnapshots(Action change) {
         try {
-            snapshots.writeTaken();
+            change.run();
         } catch (IOException e) {
             LOGGER.warn(
                     "cannot save the producer state of {}, so the next start may take longer: {}",

@@ -7,6 +7,7 @@ import io.mlog.storage.file.FileStore;
 import io.mlog.storage.segment.SegmentFiles;
 import java.io.IOException;
 import java.nio.ByteBuffer;
+import java.nio.file.DirectoryNotEmptyException;
 import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
 import java.util.List;
@@ -58,6 +59,18 @@ public final class ProducerSnapshots {
 
     void take(long offset, Supplier<byte[]> bytes) {
         taken.set(new Taken(offset, bytes));
+    }
+
+    /**
+     * Deletes the snapshot that {@link #writeTaken} would delete. Call it before a sync of the
+     * directory: on ext4 without a journal, a deleted name that is not synced can return after a
+     * power loss, and then refers to whatever has reused its inode.
+     */
+    void deleteReplaced() throws IOException {
+        Taken next = taken.get();
+        if (next != null && saved.size() >= KEPT && !saved.contains(next.offset())) {
+            delete(saved.first());
+        }
     }
 
     /** Writes the latest snapshot taken, and deletes the ones that it replaces. */
@@ -145,7 +158,6 @@ public final class ProducerSnapshots {
             discard(offset, e);
             return null;
         } catch (IOException e) {
-            // After a file system repair, the name of a deleted snapshot can refer to a directory.
             if (!store.isDirectory(path(offset))) {
                 throw e;
             }
@@ -163,7 +175,13 @@ public final class ProducerSnapshots {
     }
 
     private void delete(long offset) throws IOException {
-        store.delete(path(offset));
+        Path file = path(offset);
+        try {
+            store.delete(file);
+        } catch (DirectoryNotEmptyException e) {
+            // After a file system repair, the name of a deleted snapshot can refer to a directory.
+            store.rename(file, file.resolveSibling(file.getFileName() + ".corrupt"));
+        }
         saved.remove(offset);
     }
 

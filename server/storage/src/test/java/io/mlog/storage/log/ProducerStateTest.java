@@ -14,7 +14,10 @@ import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import java.util.SplittableRandom;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 class ProducerStateTest {
     /** The last sequence of one producer, and how it came to be known. */
@@ -172,14 +175,33 @@ class ProducerStateTest {
     }
 
     @Test
-    void aSnapshotThatAFileSystemRepairTurnedIntoADirectoryIsRebuilt() throws IOException {
+    void aSnapshotThatARollReplacesIsDeletedDurably() throws IOException {
+        LastSequence producers = new LastSequence();
+        try (Disk disk = disk(producers)) {
+            append(disk, producers, 50);
+            disk.log.flush();
+            Path oldest = snapshots(disk).getFirst();
+            for (int roll = 0; roll < 2; roll++) {
+                append(disk, producers, 50);
+                disk.log.flush();
+            }
+
+            assertThat(disk.store.crash(Crash.POWER, new SplittableRandom(1)).exists(oldest))
+                    .isFalse();
+        }
+    }
+
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void aSnapshotThatAFileSystemRepairTurnedIntoADirectoryIsRebuilt(boolean empty)
+            throws IOException {
         LastSequence producers = new LastSequence();
         try (Disk disk = disk(producers)) {
             append(disk, producers, 50);
             disk.log.flush();
             Path snapshot = snapshots(disk).getLast();
             disk.store.delete(snapshot);
-            disk.store.createDirectories(snapshot);
+            disk.store.createDirectories(empty ? snapshot : snapshot.resolve("other"));
 
             disk.crash(Crash.PROCESS);
 
