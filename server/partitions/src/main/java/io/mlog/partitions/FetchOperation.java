@@ -119,7 +119,7 @@ final class FetchOperation implements WaitingFetch, AdvanceListener {
 
     @Override
     public void advanced() {
-        attempt(false, false);
+        WakeUps.fetch(() -> attempt(false, false));
     }
 
     @Override
