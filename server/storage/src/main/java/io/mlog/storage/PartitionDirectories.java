@@ -257,6 +257,11 @@ public final class PartitionDirectories {
     /** Makes the directory of a new partition, durably. */
     FoundPartition create(Path directory, TopicPartition partition, TopicId topicId)
             throws IOException {
+        if (store.exists(directory) && !store.isDirectory(directory)) {
+            // A file system repair can turn a directory that was being created into a file.
+            Path aside = renameTo(directory, UNKNOWN + ".", "");
+            LOGGER.warn("{} is not a directory, so it was renamed to {}", directory, aside);
+        }
         store.createDirectories(directory);
         writeName(directory, new PartitionName(partition, topicId));
         store.syncDirectory(root);

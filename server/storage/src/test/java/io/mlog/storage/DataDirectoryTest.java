@@ -10,6 +10,7 @@ import io.mlog.model.TopicPartition;
 import io.mlog.records.RecordsSlice;
 import io.mlog.storage.file.CheckedFile;
 import io.mlog.storage.file.FileKind;
+import io.mlog.storage.file.FileStore;
 import io.mlog.storage.file.NoSpaceException;
 import io.mlog.storage.log.PartitionLog;
 import io.mlog.storage.log.ProducerState;
@@ -192,6 +193,18 @@ class DataDirectoryTest {
             create(directory, "orders", 2);
             assertThat(directory.found()).hasSize(1);
             assertThat(directory.setAside(directory.found().get(0))).isNotEqualTo(aside);
+        }
+    }
+
+    @Test
+    void aFileWithTheNameOfANewPartitionIsRenamedAndKept() throws IOException {
+        try (DataDirectory directory = openAt(1)) {
+            store.open(ROOT.resolve("orders-0"), FileStore.Open.CREATE).close();
+
+            create(directory, "orders", 1);
+
+            assertThat(directory.found()).hasSize(1);
+            assertThat(store.exists(ROOT.resolve("orders-0.unknown.0"))).isTrue();
         }
     }
 

@@ -347,6 +347,17 @@ class JournalReplayTest {
     }
 
     @Test
+    void aFileWithTheNameOfTheJournalIsRenamedAndKept() throws IOException {
+        Disk disk = Disk.small();
+        disk.store.open(JournaledDisk.JOURNAL, FileStore.Open.CREATE).close();
+
+        try (JournaledDisk journaled = new JournaledDisk(disk)) {
+            assertThat(journaled.produce(2)).isPositive();
+            assertThat(disk.store.exists(Disk.ROOT.resolve("journal.corrupt.0"))).isTrue();
+        }
+    }
+
+    @Test
     void aJournalThatCannotBeReadStopsTheStart() throws IOException {
         try (JournaledDisk journaled = JournaledDisk.withLargeSegments()) {
             Disk disk = journaled.disk;
