@@ -86,6 +86,9 @@ final class FlushPlan {
             forceHeld(each.segment);
         }
         if (names) {
+            if (end.position() == 0) {
+                forceHeld(last); // The journal may continue it without any fsync of the segment.
+            }
             context.store().syncDirectory(context.directory());
         }
     }

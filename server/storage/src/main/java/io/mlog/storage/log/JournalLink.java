@@ -17,7 +17,7 @@ import org.jspecify.annotations.Nullable;
  * Connects a log to the journal, and knows how far the journal has made the log durable beyond the
  * flushed part of its segments.
  *
- * <p>An entry always continues the durable part of the log, in a segment whose name is durable. A
+ * <p>An entry always continues the durable part of the log, in a segment whose file is durable. A
  * replay therefore never leaves a gap and never has to create a file. Any thread.
  */
 final class JournalLink implements JournaledLog {

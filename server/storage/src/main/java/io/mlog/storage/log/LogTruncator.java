@@ -168,6 +168,7 @@ final class LogTruncator {
             log.dropped().add(list[i]);
         }
         log.segments().replaceAll(first(log.context().files(offset)));
+        log.segments().active().force();
         log.store().syncDirectory(log.directory());
     }
 

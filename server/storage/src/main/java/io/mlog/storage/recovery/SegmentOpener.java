@@ -96,7 +96,9 @@ public final class SegmentOpener {
 
     /** Begins a new segment, durably. */
     void startAt(long offset) throws IOException {
-        notes.segments.add(Segment.create(context.store(), context.files(offset)));
+        Segment first = Segment.create(context.store(), context.files(offset));
+        notes.segments.add(first);
+        first.force();
         context.store().syncDirectory(context.directory());
     }
 

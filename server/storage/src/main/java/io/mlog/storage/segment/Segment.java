@@ -78,7 +78,10 @@ public final class Segment {
         this.transactions = new TransactionIndex(store, this, end.position() == 0);
     }
 
-    /** A new, empty, active segment. */
+    /**
+     * A new, empty, active segment. Force it before it counts as durable, also while it is empty:
+     * on ext4 without a journal, a sync of the directory writes the file's name but not its inode.
+     */
     public static Segment create(FileStore store, SegmentFiles files) throws IOException {
         StoreFile file = store.openCached(files.log(), FileStore.Open.CREATE);
         Segment segment =

@@ -48,6 +48,28 @@ class JournalTest {
     }
 
     @Test
+    void everyEmptySegmentIsFsyncedBeforeTheJournalContinuesIt() throws IOException {
+        try (JournaledDisk journaled = JournaledDisk.withLargeSegments()) {
+            Disk disk = journaled.disk;
+            disk.directory.deleteLog(disk.log);
+            List<Path> forced = recordForces(disk);
+
+            disk.log =
+                    disk.directory.createLog(
+                            Disk.ORDERS, Disk.ORDERS_ID, disk.config, ProducerState.NONE);
+            assertThat(forced).as("of a new log").contains(disk.segment(0));
+
+            journaled.produce(2);
+            disk.log.rollIfOlder(Long.MAX_VALUE / 2, 1, 2);
+            disk.log.flush();
+            assertThat(forced).as("after a roll").contains(disk.segment(2));
+
+            disk.log.restartAt(9);
+            assertThat(forced).as("of a log that starts anew").contains(disk.segment(9));
+        }
+    }
+
+    @Test
     void oneFsyncServesAllLogsOfARound() throws IOException {
         try (JournaledDisk journaled = JournaledDisk.withLargeSegments()) {
             Disk disk = journaled.disk;
