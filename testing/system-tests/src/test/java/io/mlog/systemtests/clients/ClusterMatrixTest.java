@@ -13,6 +13,10 @@ import java.net.http.HttpResponse;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.List;
+import org.apache.kafka.clients.admin.Admin;
+import org.apache.kafka.clients.admin.ListTopicsOptions;
+import org.apache.kafka.clients.admin.TopicListing;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
@@ -75,7 +79,10 @@ class ClusterMatrixTest {
                 while (!run.isOver() || restarts < NODES) {
                     run.awaitEnds(ROWS_BETWEEN_RESTARTS);
                     int node = restarts++ % NODES + 1;
-                    scene.without(() -> restart(node));
+                    scene.without(() -> {
+                        restart(node);
+                        awaitPreferredCoordinators(scene.admin());
+                    });
                 }
                 assertThat(run.failures()).isEmpty();
             }
@@ -83,6 +90,27 @@ class ClusterMatrixTest {
             assertThat(writer.failed()).isZero();
             System.out.printf("%d restarts while the rows ran; %s%n", restarts, writer);
         }
+    }
+
+    /** A restart is over when the coordinators have moved back, a few seconds later. */
+    private static void awaitPreferredCoordinators(Admin admin) {
+        Await.until(
+                LIMIT,
+                "the preferred leaders of the internal topics",
+                () -> {
+                    List<String> internal =
+                            admin
+                                    .listTopics(new ListTopicsOptions().listInternal(true))
+                                    .listings()
+                                    .get()
+                                    .stream()
+                                    .filter(TopicListing::isInternal)
+                                    .map(TopicListing::name)
+                                    .toList();
+                    return admin.describeTopics(internal).allTopicNames().get().values().stream()
+                            .flatMap(topic -> topic.partitions().stream())
+                            .allMatch(each -> each.replicas().getFirst().equals(each.leader()));
+                });
     }
 
     /** As an operator does it: when the others can do without it, and until it has caught up. */

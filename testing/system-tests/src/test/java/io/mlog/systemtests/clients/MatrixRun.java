@@ -22,7 +22,7 @@ import org.opentest4j.TestAbortedException;
  * the clients side by side, because most of what a row takes is waiting. Each row is a test.
  */
 final class MatrixRun implements AutoCloseable {
-    private static final int MOST_CHARACTERS_OF_A_FAILURE = 2_000;
+    private static final int MOST_CHARACTERS_OF_A_FAILURE = 8_000;
     private static final Duration END_LIMIT = Duration.ofSeconds(10);
 
     private final Map<Row, CompletableFuture<Void>> ends = new LinkedHashMap<>();

@@ -28,7 +28,8 @@ final class NodeRows {
                         "admin: topics, partitions, configs, offsets, cluster",
                         stage -> administers(stage, KAFKAJS)),
                 kafkajs("consumer in a group", stage -> readsAsMember(stage, KAFKAJS, "group")),
-                kafkajs(ScriptTransactions.WHAT, NodeRows::transacts),
+                // kafkajs does not retry AddOffsetsToTxn or EndTxn when their coordinator moves.
+                kafkajs(ScriptTransactions.WHAT, NodeRows::transacts).onWholeCluster(),
                 kafkajs(
                         "admin: set and fetch offsets, list, describe and delete groups",
                         NodeRows::administersGroups),
