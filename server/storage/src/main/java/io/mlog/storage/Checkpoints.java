@@ -66,6 +66,7 @@ public final class Checkpoints {
      */
     synchronized void read(boolean fresh) throws IOException {
         Path file = root.resolve(RECOVERY_POINTS);
+        CheckedFile.completeReplace(store, file, FileKind.RECOVERY_POINTS);
         if (fresh && !store.exists(file)) {
             savePoints(Map.of());
         }

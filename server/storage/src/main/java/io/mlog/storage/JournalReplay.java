@@ -1,9 +1,11 @@
 package io.mlog.storage;
 
 import io.mlog.model.Plural;
+import io.mlog.storage.file.CheckedFile;
 import io.mlog.storage.file.Damage;
 import io.mlog.storage.file.DescriptorWait;
 import io.mlog.storage.file.FileFailure;
+import io.mlog.storage.file.FileKind;
 import io.mlog.storage.file.FileStore;
 import io.mlog.storage.file.NoSpaceException;
 import io.mlog.storage.file.PartitionName;
@@ -100,7 +102,7 @@ final class JournalReplay {
     synchronized void run() throws IOException {
         try {
             if (store.isDirectory(files.path())) {
-                files.completeStateChange();
+                CheckedFile.completeReplace(store, files.stateFile(), FileKind.JOURNAL_STATE);
                 // The previous process may have died before its last state file was durable.
                 store.syncDirectory(files.path());
             }

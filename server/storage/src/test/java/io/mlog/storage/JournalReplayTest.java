@@ -347,6 +347,23 @@ class JournalReplayTest {
     }
 
     @Test
+    void recoveryPointsThatAPowerLossLeftUnderTheirTemporaryNameAreUsed() throws IOException {
+        try (JournaledDisk journaled = JournaledDisk.withLargeSegments()) {
+            Disk disk = journaled.disk;
+            disk.appendMany(3);
+            disk.log.flush();
+            disk.checkpoint();
+            Path points = Disk.ROOT.resolve(Checkpoints.RECOVERY_POINTS);
+            disk.store.rename(points, Disk.ROOT.resolve("recovery-point.tmp"));
+            disk.store.syncDirectory(Disk.ROOT);
+
+            disk.crash(Crash.POWER);
+
+            assertThat(disk.directory.promisedOffset(Disk.ORDERS, Disk.ORDERS_ID)).isEqualTo(3);
+        }
+    }
+
+    @Test
     void aFileWithTheNameOfTheJournalIsRenamedAndKept() throws IOException {
         Disk disk = Disk.small();
         disk.store.open(JournaledDisk.JOURNAL, FileStore.Open.CREATE).close();

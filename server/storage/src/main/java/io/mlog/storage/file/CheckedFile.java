@@ -42,6 +42,32 @@ public final class CheckedFile {
         store.syncDirectory(parent(path));
     }
 
+    /**
+     * Completes a {@link #replace} that a power loss interrupted. On ext4 without a journal, a
+     * rename is not atomic: the old file can be gone while the new one still has its temporary
+     * name.
+     */
+    public static void completeReplace(FileStore store, Path path, FileKind kind)
+            throws IOException {
+        Path temporary = path.resolveSibling(path.getFileName() + TEMPORARY);
+        if (isIntact(store, temporary, kind) && !isIntact(store, path, kind)) {
+            store.rename(temporary, path);
+            store.syncDirectory(parent(path));
+        }
+    }
+
+    private static boolean isIntact(FileStore store, Path path, FileKind kind) throws IOException {
+        try {
+            if (store.exists(path) && !store.isDirectory(path)) {
+                read(store, path, kind);
+                return true;
+            }
+            return false;
+        } catch (DamagedFileException corrupt) {
+            return false;
+        }
+    }
+
     /** Replaces the file without waiting for the disk: after a crash it may be damaged. */
     public static void replaceLazily(FileStore store, Path path, FileKind kind, ByteBuffer body)
             throws IOException {

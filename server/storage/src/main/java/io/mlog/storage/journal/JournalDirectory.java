@@ -1,12 +1,10 @@
 package io.mlog.storage.journal;
 
 import io.mlog.storage.file.CheckedFile;
-import io.mlog.storage.file.DamagedFileException;
 import io.mlog.storage.file.FileStore;
 import io.mlog.storage.file.StoreFile;
 import java.io.IOException;
 import java.nio.ByteBuffer;
-import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.OptionalInt;
@@ -30,30 +28,6 @@ public record JournalDirectory(FileStore store, Path root) {
 
     public Path stateFile() {
         return path().resolve(JournalState.FILE);
-    }
-
-    private Path nextStateFile() {
-        return path().resolve(JournalState.FILE + CheckedFile.TEMPORARY);
-    }
-
-    /**
-     * Completes a replacement of the state file that a power loss interrupted. On ext4 without a
-     * journal, a rename is not atomic: the old file can be gone while the new one still has its
-     * temporary name.
-     */
-    public void completeStateChange() throws IOException {
-        if (isState(nextStateFile()) && !isState(stateFile())) {
-            store.rename(nextStateFile(), stateFile());
-        }
-    }
-
-    private boolean isState(Path file) throws IOException {
-        try {
-            JournalState.read(store, file);
-            return true;
-        } catch (NoSuchFileException | DamagedFileException unusable) {
-            return false;
-        }
     }
 
     Path file(int number) {
@@ -112,7 +86,7 @@ public record JournalDirectory(FileStore store, Path root) {
         if (!store.isDirectory(path())) {
             return;
         }
-        store.delete(nextStateFile());
+        store.delete(path().resolve(JournalState.FILE + CheckedFile.TEMPORARY));
         store.delete(stateFile());
         store.syncDirectory(path());
         for (int number : numbers()) {
