@@ -25,7 +25,9 @@ final class KcatRows {
                         KcatRows::producesAndConsumesEveryCodec),
                 Row.works(Client.KCAT, "-L: list brokers and topics", KcatRows::lists)
                         .onWholeCluster(),
-                Row.works(Client.KCAT, "-Q: query offsets by timestamp", KcatRows::queries),
+                // kcat does not repeat this request when the leader moves.
+                Row.works(Client.KCAT, "-Q: query offsets by timestamp", KcatRows::queries)
+                        .onWholeCluster(),
                 Row.works(Client.KCAT, "-G: consume in a consumer group", KcatRows::readsAsMember));
     }
 
