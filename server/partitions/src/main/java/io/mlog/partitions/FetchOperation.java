@@ -119,7 +119,7 @@ final class FetchOperation implements WaitingFetch, AdvanceListener {
 
     @Override
     public void advanced() {
-        WakeUps.fetch(() -> attempt(false, false));
+        attempt(false, false);
     }
 
     @Override
