@@ -73,8 +73,8 @@ public record JournalDirectory(FileStore store, Path root) {
     /** Creates the directory durably, without any files of an earlier journal. */
     void create() throws IOException {
         if (store.exists(path()) && !store.isDirectory(path())) {
-            setAside(); // A file system repair can turn a directory that was being created into a
-            // file.
+            // A file system repair can turn a directory that was being created into a file.
+            setAside();
         }
         delete();
         store.createDirectories(path());
