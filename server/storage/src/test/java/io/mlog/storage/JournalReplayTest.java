@@ -355,6 +355,7 @@ class JournalReplayTest {
             disk.checkpoint();
             Path points = Disk.ROOT.resolve(Checkpoints.RECOVERY_POINTS);
             disk.store.rename(points, Disk.ROOT.resolve("recovery-point.tmp"));
+            disk.store.delete(Disk.ROOT.resolve(Checkpoints.HIGH_WATERMARKS));
             disk.store.syncDirectory(Disk.ROOT);
 
             disk.crash(Crash.POWER);
