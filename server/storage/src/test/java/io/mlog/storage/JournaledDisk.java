@@ -124,6 +124,14 @@ public final class JournaledDisk implements AutoCloseable {
         return new DirectoryMetadata(disk.store, Disk.ROOT).readIdentity(file).format();
     }
 
+    /** Appends one record that is too large for the journal, and fsyncs its segment. */
+    String appendLarge() {
+        String value = "y".repeat(5000);
+        long offset = disk.append(1, value);
+        disk.log.flush();
+        return offset + "=" + value;
+    }
+
     @Override
     public void close() {
         disk.close();
