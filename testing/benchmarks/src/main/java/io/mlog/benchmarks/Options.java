@@ -31,8 +31,9 @@ record Options(
               ROUNDS             how often each broker is measured (3)
               SCALE              of the number of records; 0.05 is a quick check (1.0)
               --rows NAME,…      only these: start, small, large, single, steady, consume, memory;
+                                 mixed-1, mixed-16, mixed-100, mixed-1000;
                                  partitions; neighbour; transactions;
-                                 large-3, single-3, steady-3, transactions-3 (three brokers)
+                                 large-3, single-3, steady-3, mixed-3, transactions-3 (three brokers)
               --brokers NAME,…   only these: kafka, kafka fsync, before os, before group, mlog os, mlog group;
                                  only when named: mlog files, mlog acls, kafka tls, mlog tls;
                                  ratios refer to the first that runs
