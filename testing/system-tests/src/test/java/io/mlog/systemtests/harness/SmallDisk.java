@@ -5,7 +5,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 
-/** A tmpfs of a few megabytes, mounted for one test. Closing it unmounts. */
+/** A tmpfs of a limited size, mounted for one test. Closing it unmounts. */
 public final class SmallDisk implements AutoCloseable {
     private static final Duration LIMIT = Duration.ofSeconds(30);
 

@@ -3,6 +3,7 @@ package io.mlog.systemtests.power;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.mlog.systemtests.harness.Checkout;
+import io.mlog.systemtests.harness.SmallDisk;
 import io.mlog.systemtests.history.RecordId;
 import io.mlog.systemtests.history.Violation;
 import java.io.IOException;
@@ -26,6 +27,13 @@ import org.apache.kafka.common.TopicPartition;
 final class PowerCuts {
     /** Much of a start and of an end is waiting. */
     private static final int AT_ONCE = 2;
+
+    /**
+     * The images are kept in a tmpfs, because each state copies one and mounting it would write all
+     * of the copy to the disk. There is room for the flushed image, and for an image and a data
+     * directory for each worker.
+     */
+    private static final long MEMORY_BYTES = (1 + 2 * AT_ONCE) * RecordedLoad.DISK_BYTES;
 
     /** Disks with something wrong, as files for {@code mount -o loop}. */
     private static final Path KEPT =
@@ -83,11 +91,12 @@ final class PowerCuts {
                         count,
                         new SplittableRandom(seed));
         List<Outcome> outcomes = new ArrayList<>();
-        try (CutDisks disks = disks(cuts, folder.resolve("flushed"));
+        try (SmallDisk memory = SmallDisk.mountOrSkip(folder.resolve("memory"), MEMORY_BYTES);
+                CutDisks disks = disks(cuts, memory.root().resolve("flushed"));
                 ExecutorService threads = Executors.newFixedThreadPool(AT_ONCE)) {
             List<Future<List<Outcome>>> workers = new ArrayList<>();
             for (int i = 0; i < AT_ONCE; i++) {
-                Path own = Files.createDirectory(folder.resolve("worker" + i));
+                Path own = Files.createDirectory(memory.root().resolve("worker" + i));
                 workers.add(threads.submit(() -> work(disks, own)));
             }
             for (Future<List<Outcome>> worker : workers) {
