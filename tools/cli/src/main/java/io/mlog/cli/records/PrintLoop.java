@@ -157,6 +157,11 @@ final class PrintLoop {
         if (records.isEmpty()) {
             return;
         }
+        if (pipe.isPresent() && !uncommitted) {
+            // A reader such as head takes a whole block, uses a part and exits. A commit that is
+            // already due would come before that exit, and would skip the rest of the block.
+            committedNanos = clock.getAsLong();
+        }
         uncommitted = task.place() != Place.FORGOTTEN;
         for (ConsumedRecord record : records) {
             printer.print(record);
