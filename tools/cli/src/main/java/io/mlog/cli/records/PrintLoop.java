@@ -157,7 +157,7 @@ final class PrintLoop {
         if (records.isEmpty()) {
             return;
         }
-        if (pipe.isPresent() && !uncommitted) {
+        if (pipe.isPresent() && (printed == 0 || !uncommitted)) {
             // A reader such as head takes a whole block, uses a part and exits. A commit that is
             // already due would come before that exit, and would skip the rest of the block.
             committedNanos = clock.getAsLong();
