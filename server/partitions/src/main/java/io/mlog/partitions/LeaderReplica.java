@@ -420,11 +420,21 @@ final class LeaderReplica implements Role {
                         logEnd);
         if (agreement instanceof LogComparison.Agrees) {
             IsrMember follower = new IsrMember(who.brokerId(), who.bootEpoch());
-            leadership.reportedLogStart(follower, ask.logStartOffset());
+            leadership.reportedLogStart(
+                    follower, mayStartLower(ask, logEnd) ? 0 : ask.logStartOffset());
             leadership.fetched(follower, ask.fetchOffset(), logEnd, replica.nowMs());
             decided();
         }
         return agreement;
+    }
+
+    /**
+     * Whether the follower has reset its log and has not copied a batch yet. If its log start
+     * offset is inside a batch, it moves back to the start of that batch, so the offset is not
+     * final (R13).
+     */
+    private static boolean mayStartLower(ReplicaFetchPartition ask, long logEnd) {
+        return ask.lastFetchedEpoch() < 0 && ask.fetchOffset() < logEnd;
     }
 
     /**

@@ -3,6 +3,7 @@ package io.mlog.partitions;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.mlog.core.replication.HighWatermark.Durability;
+import io.mlog.model.Acks;
 import io.mlog.model.ErrorCode;
 import io.mlog.model.MlogException;
 import io.mlog.storage.memory.MemoryFileStore.Crash;
@@ -106,6 +107,32 @@ class DeleteRecordsTest extends ThreeReplicas {
         third.fetchFrom(second);
 
         assertThat(second.proposals).hasSize(1);
+    }
+
+    /** The third has reset its log to offset 2, and will move back to copy the whole batch. */
+    @Test
+    void aLogStartOffsetInsideABatchCountsOnlyWhenTheFollowerHasThatBatch() {
+        all(1, 1, 1, 1, 2);
+        leader.produce(Acks.LEADER, "a", "b", "c");
+        leader.flush();
+        second.catchUpWith(leader);
+        leader.deleteBefore(2);
+        leader.flush();
+        second.catchUpWith(leader);
+        all(1, 2, 1, 1, 2, 3); // As if its disk had lost the records.
+        CompletableFuture<Long> deleted = leader.deleteBefore(2);
+
+        third.fetchFrom(leader);
+        third.flush();
+        assertThat(third.position().logStartOffset()).isEqualTo(2);
+        third.fetchFrom(leader);
+        assertThat(deleted).isNotDone();
+
+        third.flush();
+        third.catchUpWith(leader);
+        assertThat(deleted).isCompletedWithValue(2L);
+        third.crash(Crash.POWER);
+        assertThat(third.partition.log().logStartOffset()).isEqualTo(2);
     }
 
     @Test
