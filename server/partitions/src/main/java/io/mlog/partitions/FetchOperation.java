@@ -10,9 +10,7 @@ import io.mlog.services.Timer;
 import io.mlog.services.WaitingFetch;
 import java.io.IOException;
 import java.util.ArrayList;
-import java.util.LinkedHashSet;
 import java.util.List;
-import java.util.Set;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -42,12 +40,15 @@ final class FetchOperation implements WaitingFetch, AdvanceListener {
     private final MemoryBudget memory;
     private final FetchCommand command;
     private final Consumer<List<PartitionFetched>> answer;
-    private final Set<ReplicaReader> watched = new LinkedHashSet<>();
+
+    /** The reader of each partition in the last read; null for a partition that is not hosted. */
+    private final @Nullable ReplicaReader[] readers;
 
     /** The change number of each partition before it was read. */
     private final long[] seen;
 
     private Timer.@Nullable Cancellable timeout;
+    private boolean watching;
     private boolean finished;
     private long countedBytes;
 
@@ -60,6 +61,7 @@ final class FetchOperation implements WaitingFetch, AdvanceListener {
         this.memory = memory;
         this.command = command;
         this.answer = answer;
+        this.readers = new ReplicaReader[command.partitions().size()];
         this.seen = new long[command.partitions().size()];
     }
 
@@ -119,7 +121,7 @@ final class FetchOperation implements WaitingFetch, AdvanceListener {
 
     @Override
     public void advanced() {
-        attempt(false, false);
+        WakeUps.fetch(() -> attempt(false, false));
     }
 
     @Override
@@ -168,17 +170,14 @@ final class FetchOperation implements WaitingFetch, AdvanceListener {
         boolean first = true;
         for (PartitionFetch wanted : command.partitions()) {
             Partition partition = partitions.find(wanted.partition());
-            seen[found.size()] = partition == null ? 0 : partition.reader().changes();
+            ReplicaReader reader = partition == null ? null : partition.reader();
+            readers[found.size()] = reader;
+            seen[found.size()] = reader == null ? 0 : reader.changes();
             PartitionFetched next =
-                    partition == null
+                    reader == null
                             ? partitions.absent(wanted.partition())
-                            : partition
-                                    .reader()
-                                    .read(
-                                            wanted,
-                                            command,
-                                            Math.min(left, wanted.maxBytes()),
-                                            first);
+                            : reader.read(
+                                    wanted, command, Math.min(left, wanted.maxBytes()), first);
             int bytes = next.records().sizeBytes();
             first = first && bytes == 0;
             left = Math.max(0, left - bytes);
@@ -214,16 +213,14 @@ final class FetchOperation implements WaitingFetch, AdvanceListener {
     /** Whether the operation now waits; false when a partition has advanced meanwhile. */
     private boolean watchAll(List<PartitionFetched> found) {
         found.forEach(each -> each.records().release());
-        boolean waiting = true;
+        watching = true;
         for (int i = 0; i < seen.length; i++) {
-            Partition partition = partitions.find(command.partitions().get(i).partition());
-            if (partition == null || !partition.reader().watch(this, seen[i])) {
-                waiting = false;
-            } else {
-                watched.add(partition.reader());
+            ReplicaReader reader = readers[i];
+            if (reader == null || !reader.watch(this, seen[i])) {
+                return false;
             }
         }
-        return waiting;
+        return true;
     }
 
     private void finish() {
@@ -231,7 +228,13 @@ final class FetchOperation implements WaitingFetch, AdvanceListener {
         if (countedBytes > 0) {
             memory.add(MemoryKind.WAITING_REQUESTS, -countedBytes);
         }
-        watched.forEach(reader -> reader.unwatch(this));
+        // A reader that was replaced meanwhile has stopped, and has removed its waiting fetches.
+        for (int i = 0; watching && i < readers.length; i++) {
+            ReplicaReader reader = readers[i];
+            if (reader != null) {
+                reader.unwatch(this);
+            }
+        }
         if (timeout != null) {
             timeout.cancel();
         }

@@ -84,9 +84,11 @@ public final class LocalRecords implements RecordService {
     public void produce(ProduceCommand command, Consumer<List<PartitionProduced>> done) {
         List<PartitionBatches> parts = command.partitions();
         ProduceOperation operation = new ProduceOperation(parts.size(), done);
-        for (int i = 0; i < parts.size(); i++) {
-            append(command, parts.get(i), i, operation);
-        }
+        WakeUps.after(() -> {
+            for (int i = 0; i < parts.size(); i++) {
+                append(command, parts.get(i), i, operation);
+            }
+        });
     }
 
     private void append(

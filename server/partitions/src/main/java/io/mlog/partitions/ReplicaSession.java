@@ -113,7 +113,7 @@ final class ReplicaSession {
     /** Takes a request. Any thread. */
     WaitingFetch request(ReplicaFetchCommand command, Consumer<ReplicaFetched> done) {
         Parked request = new Parked(command, context.clock().millis(), done);
-        turn(() -> arrived(request));
+        WakeUps.after(() -> turn(() -> arrived(request)));
         return () -> turn(this::forget);
     }
 
@@ -205,9 +205,9 @@ final class ReplicaSession {
         turn(() -> {
             if (stands(ask)) {
                 becomesReady(ask);
-                answer();
             }
         });
+        WakeUps.fetch(() -> turn(this::answer));
     }
 
     @SuppressWarnings("ReferenceEquality") // an earlier ask is another object

@@ -313,7 +313,7 @@ final class ReplicaState {
 
     /** Requests a flush of the log. Any thread. */
     void flushSoon() {
-        flushRequest.run();
+        WakeUps.flush(flushRequest);
     }
 
     /** Has the flusher save the log start offset, unless that is durable already. */

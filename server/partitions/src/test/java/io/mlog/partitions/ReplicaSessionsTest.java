@@ -45,6 +45,20 @@ final class ReplicaSessionsTest extends ReplicaSessionScene {
     }
 
     @Test
+    void theAppendsOfOneRequestShareOneResponse() {
+        open(ask(0, 0), ask(1, 0));
+        onlyAnswer();
+        request();
+
+        WakeUps.after(() -> {
+            first.append(2);
+            second.append(1);
+        });
+
+        assertThat(onlyAnswer().found()).extracting(Found::partition).containsExactly(id(0), id(1));
+    }
+
+    @Test
     void anAnsweredAskIsOverAndTheOthersGoOn() {
         open(ask(0, 0), ask(1, 0));
         onlyAnswer();

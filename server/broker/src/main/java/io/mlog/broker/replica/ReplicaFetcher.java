@@ -5,6 +5,7 @@ import io.mlog.partitions.FetchPosition;
 import io.mlog.partitions.FetchTarget;
 import io.mlog.partitions.FollowerListener;
 import io.mlog.partitions.ReplicaData;
+import io.mlog.partitions.WakeUps;
 import io.mlog.services.LeaderAnswer;
 import io.mlog.services.ReplicaFetchCommand;
 import io.mlog.services.ReplicaFetchPartition;
@@ -186,7 +187,7 @@ final class ReplicaFetcher {
         } else if (session instanceof SessionState.Open open
                 && open.sessionId() == answer.sessionId()) {
             failures = 0;
-            answer.entries().forEach(this::take);
+            WakeUps.after(() -> answer.entries().forEach(this::take));
         } else {
             end(
                     "the leader responded for session "

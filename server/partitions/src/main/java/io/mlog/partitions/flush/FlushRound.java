@@ -1,5 +1,6 @@
 package io.mlog.partitions.flush;
 
+import io.mlog.partitions.WakeUps;
 import io.mlog.storage.journal.JournalRound;
 import java.util.ArrayList;
 import java.util.List;
@@ -61,7 +62,8 @@ public final class FlushRound {
         for (JournaledFlush part : parts) {
             records += part.end();
         }
-        parts.forEach(JournaledFlush::wakeRequests);
+        // Producers get their responses first. The waiting fetches are completed afterwards.
+        WakeUps.after(() -> parts.forEach(JournaledFlush::wakeRequests));
         targets.forEach(done);
         return records;
     }

@@ -1,0 +1,79 @@
+package io.mlog.partitions;
+
+import static io.mlog.partitions.PartitionFixture.FIRST;
+import static io.mlog.partitions.PartitionFixture.SECOND;
+import static io.mlog.partitions.PartitionFixture.batch;
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import io.mlog.core.replication.HighWatermark.Durability;
+import io.mlog.model.Acks;
+import io.mlog.services.FetchCommand;
+import io.mlog.services.ProduceCommand;
+import java.io.IOException;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+class WakeUpsTest {
+    private final List<String> events = new ArrayList<>();
+
+    @Test
+    void aWaitingFetchGetsAllPartitionsOfAProduceRequestInOneResponse(@TempDir Path root)
+            throws IOException {
+        try (PartitionFixture broker = new PartitionFixture(root, Durability.OS)) {
+            broker.records.fetch(
+                    FetchCommand.ofConsumer(
+                            5000,
+                            1,
+                            1 << 20,
+                            List.of(
+                                    FetchCommand.PartitionFetch.ofConsumer(
+                                            FIRST, 0, 1 << 20, FetchCommand.NO_EPOCH),
+                                    FetchCommand.PartitionFetch.ofConsumer(
+                                            SECOND, 0, 1 << 20, FetchCommand.NO_EPOCH))),
+                    broker.fetched::add);
+
+            broker.records.produce(
+                    new ProduceCommand(
+                            Acks.ALL,
+                            5000,
+                            List.of(
+                                    new ProduceCommand.PartitionBatches(FIRST, batch("a"), 1),
+                                    new ProduceCommand.PartitionBatches(SECOND, batch("b"), 1))),
+                    broker.produced::addAll);
+
+            assertThat(broker.fetched).hasSize(1);
+            assertThat(broker.fetched.getFirst())
+                    .hasSize(2)
+                    .allMatch(each -> each.records().sizeBytes() > 0);
+        }
+    }
+
+    @Test
+    void flushesAreRequestedAfterTheOutermostWorkAndBeforeTheFetches() {
+        WakeUps.after(() -> {
+            WakeUps.fetch(() -> events.add("fetch"));
+            WakeUps.after(() -> WakeUps.flush(() -> events.add("flush")));
+            events.add("work");
+        });
+
+        assertThat(events).containsExactly("work", "flush", "fetch");
+    }
+
+    @Test
+    void failingWorkLosesNoWakeUpAndPostponesNoLaterOne() {
+        assertThatThrownBy(() ->
+                        WakeUps.after(() -> {
+                            WakeUps.flush(() -> events.add("postponed"));
+                            throw new IllegalStateException("planted");
+                        }))
+                .hasMessage("planted");
+
+        WakeUps.flush(() -> events.add("later"));
+
+        assertThat(events).containsExactly("postponed", "later");
+    }
+}
