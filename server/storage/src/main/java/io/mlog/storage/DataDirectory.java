@@ -123,6 +123,7 @@ public final class DataDirectory implements AutoCloseable {
 
         @Override
         public void writeRecoveryPoints() throws IOException {
+            checkpoints.logs().forEach(PartitionLog::persistIndexes);
             checkpoints.writeRecoveryPoints();
         }
 

@@ -16,12 +16,20 @@ import java.util.List;
  * file for every other thread. Implementations are safe for use by many threads.
  */
 public interface FileStore {
+    /** The alignment of positions, sizes and native buffers for {@link Open#WRITE_BLOCKS}. */
+    int BLOCK_BYTES = 4096;
+
     /** How to open a file. */
     enum Open {
         /** For reading; the file must exist. */
         READ,
         /** For reading and writing; the file must exist. */
         WRITE,
+        /**
+         * As {@link #WRITE}, for whole blocks of {@link #BLOCK_BYTES} that are fsynced at once and
+         * not read soon. They bypass the page cache if the file system supports that.
+         */
+        WRITE_BLOCKS,
         /** For reading and writing; the file must not exist. */
         CREATE
     }

@@ -62,6 +62,7 @@ public final class RealFileStore implements FileStore {
         return switch (how) {
             case READ -> FileChannel.open(file, READ);
             case WRITE -> FileChannel.open(file, WRITE);
+            case WRITE_BLOCKS -> DirectIo.openIfSupported(file);
             case CREATE -> FileChannel.open(file, CREATE);
         };
     }

@@ -3,6 +3,7 @@ package io.mlog.storage.journal;
 import io.mlog.storage.file.FileFailure;
 import io.mlog.storage.file.PartitionName;
 import java.io.IOException;
+import java.nio.ByteBuffer;
 import java.util.Map;
 import java.util.concurrent.atomic.LongAdder;
 import org.jspecify.annotations.Nullable;
@@ -166,6 +167,12 @@ public final class Journal {
     }
 
     // ---- logs
+
+    /** Keeps a copy of appended batches for the next round, if possible. Does not block. */
+    public RecentAppends.@Nullable Copy copy(ByteBuffer batches, int from) {
+        JournalRing active = ring;
+        return active == null ? null : active.recent().add(batches, from);
+    }
 
     /** Whether a start would replay entries for this partition. Does not block. */
     public boolean hasEntries(PartitionName name) {

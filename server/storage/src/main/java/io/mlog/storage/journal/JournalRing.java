@@ -5,6 +5,7 @@ import io.mlog.storage.file.NoDescriptorException;
 import io.mlog.storage.file.StoreFile;
 import java.io.IOException;
 import java.nio.ByteBuffer;
+import java.nio.file.Path;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -27,6 +28,9 @@ final class JournalRing {
     private static final int MAX_ENTRY_BYTES = 256 << 10;
     private static final int MAX_ROUND_BYTES = 1 << 20;
 
+    /** Rounds count as large if at most this many fill a file. */
+    private static final int LARGE_ROUNDS_PER_FILE = 64;
+
     /** A ring is divided into at least this many files, so that it can be reused in parts. */
     private static final int PARTS = 8;
 
@@ -40,6 +44,7 @@ final class JournalRing {
     private final int fileBytes;
     private final int maxFiles;
     private final ByteBuffer buffer;
+    private final RecentAppends recent;
 
     private int oldest; // guarded by this
     private int current; // guarded by this
@@ -48,6 +53,10 @@ final class JournalRing {
     private int ready;
 
     private volatile long tail;
+
+    /** A moving average of the size of rounds. */
+    private volatile int roundBytes;
+
     private @Nullable StoreFile open;
     private int openNumber;
 
@@ -64,8 +73,19 @@ final class JournalRing {
         this.maxFiles = Math.clamp(maxBytes / fileBytes, PARTS, Integer.MAX_VALUE);
         this.buffer =
                 fileBytes > JournalDirectory.WINDOW_BYTES
-                        ? ByteBuffer.allocateDirect(Math.min(fileBytes, MAX_ROUND_BYTES))
+                        ? aligned(Math.min(fileBytes, MAX_ROUND_BYTES))
                         : ByteBuffer.allocate(fileBytes);
+        this.recent = new RecentAppends(fileBytes / 2);
+    }
+
+    private static ByteBuffer aligned(int bytes) {
+        return ByteBuffer.allocateDirect(bytes + RoundHeader.BLOCK_BYTES)
+                .alignedSlice(RoundHeader.BLOCK_BYTES)
+                .slice(0, bytes);
+    }
+
+    RecentAppends recent() {
+        return recent;
     }
 
     int fileBytes() {
@@ -129,7 +149,10 @@ final class JournalRing {
             close();
             openNumber = Address.file(address);
             try {
-                open = directory.store().open(directory.file(openNumber), FileStore.Open.WRITE);
+                open =
+                        directory
+                                .store()
+                                .open(directory.file(openNumber), FileStore.Open.WRITE_BLOCKS);
             } catch (NoDescriptorException later) {
                 return FULL;
             }
@@ -144,12 +167,14 @@ final class JournalRing {
     }
 
     /** Writes the entries in the buffer as the round at this address. */
+    @SuppressWarnings("NonAtomicVolatileUpdate") // Only this thread writes the average.
     void write(long address) throws IOException {
         RoundHeader header =
                 new RoundHeader(journalId, address, tail, buffer.position() - RoundHeader.BYTES);
         header.write(buffer);
         buffer.put(PADDING, 0, header.sizeBytes() - buffer.position());
         tail = address + header.sizeBytes();
+        roundBytes = (roundBytes * 7 + header.sizeBytes()) / 8;
         opened().write(buffer.flip(), Address.position(address));
     }
 
@@ -183,13 +208,9 @@ final class JournalRing {
         FileStore store = directory.store();
         int number = ready();
         store.delete(directory.file(number));
-        try (StoreFile file = store.open(directory.file(number), FileStore.Open.CREATE)) {
-            ByteBuffer zeros =
-                    ByteBuffer.allocate(Math.min(fileBytes, JournalDirectory.WINDOW_BYTES));
-            for (int at = 0; at < fileBytes; at += zeros.capacity()) {
-                file.write(zeros.clear().limit(Math.min(zeros.capacity(), fileBytes - at)), at);
-            }
-            file.force();
+        try {
+            store.open(directory.file(number), FileStore.Open.CREATE).close();
+            fill(directory.file(number));
             store.syncDirectory(directory.path());
         } catch (IOException e) {
             store.delete(directory.file(number));
@@ -197,6 +218,25 @@ final class JournalRing {
         }
         synchronized (this) {
             ready++;
+        }
+    }
+
+    /**
+     * While rounds are large, the file stays sparse. The zeros would double the load on the disk,
+     * and the metadata adds little to the fsync of a large round.
+     */
+    private void fill(Path path) throws IOException {
+        boolean sparse =
+                roundBytes
+                        >= Math.max(fileBytes / LARGE_ROUNDS_PER_FILE, 2 * RoundHeader.BLOCK_BYTES);
+        int from = sparse ? fileBytes - RoundHeader.BLOCK_BYTES : 0;
+        ByteBuffer zeros =
+                ByteBuffer.allocate(Math.min(fileBytes - from, JournalDirectory.WINDOW_BYTES));
+        try (StoreFile file = directory.store().open(path, FileStore.Open.WRITE_BLOCKS)) {
+            for (int at = from; at < fileBytes; at += zeros.capacity()) {
+                file.write(zeros.clear().limit(Math.min(zeros.capacity(), fileBytes - at)), at);
+            }
+            file.force();
         }
     }
 

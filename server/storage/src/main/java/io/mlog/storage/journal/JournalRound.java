@@ -4,12 +4,13 @@ import io.mlog.storage.file.PartitionName;
 import io.mlog.storage.file.StoreFile;
 import java.io.IOException;
 import java.nio.ByteBuffer;
+import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * The entries that one write and one fsync make durable. The batches are read back from the
- * segments' page cache, so an append does nothing for the journal and holds no memory for it.
+ * The entries that one write and one fsync make durable. The batches come from {@link
+ * RecentAppends} or from the segments' page cache, so an append never waits for the journal.
  *
  * <p>One thread. A round with entries must be written and forced before the next round begins.
  */
@@ -52,6 +53,7 @@ public final class JournalRound {
      *
      * @param position where the batches start in {@code segment}
      * @param baseOffset the offset of the first batch
+     * @param copy of the append at that position, if there is one
      * @return false if the batches must be fsynced in their segment instead
      */
     public boolean add(
@@ -60,7 +62,8 @@ public final class JournalRound {
             long segmentBase,
             int position,
             int sizeBytes,
-            long baseOffset) {
+            long baseOffset,
+            RecentAppends.@Nullable Copy copy) {
         PartitionName name = log.name();
         int at = buffer.position() + name.sizeBytes() + JournalEntry.PLACE_BYTES;
         long entryBytes = (long) at - buffer.position() + sizeBytes;
@@ -72,8 +75,10 @@ public final class JournalRound {
         try {
             // After a failed writeback, the page cache can return other bytes than were appended.
             // The fsync of the segment then reports the failure.
-            if (segment.read(batches, position) < sizeBytes
-                    || JournalEntry.endOffset(batches, baseOffset) == JournalEntry.INVALID) {
+            boolean whole =
+                    (copy != null && copy.copyTo(batches))
+                            || segment.read(batches, position) == sizeBytes;
+            if (!whole || JournalEntry.endOffset(batches, baseOffset) == JournalEntry.INVALID) {
                 return false;
             }
         } catch (IOException e) {

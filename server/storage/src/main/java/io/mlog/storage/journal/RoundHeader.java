@@ -1,5 +1,6 @@
 package io.mlog.storage.journal;
 
+import io.mlog.storage.file.FileStore;
 import java.nio.ByteBuffer;
 import java.util.zip.CRC32C;
 import org.jspecify.annotations.Nullable;
@@ -24,7 +25,7 @@ import org.jspecify.annotations.Nullable;
  */
 public record RoundHeader(long journalId, long address, long previousEnd, int entriesBytes) {
     static final int BYTES = 36;
-    public static final int BLOCK_BYTES = 4096;
+    public static final int BLOCK_BYTES = FileStore.BLOCK_BYTES;
 
     private static final int MAGIC = 0x6d6a_6e6c;
     private static final int CRC_AT = 4;

@@ -1,16 +1,19 @@
 package io.mlog.storage.log;
 
 import io.mlog.model.MlogException;
+import io.mlog.records.BatchHeader;
 import io.mlog.storage.file.NoSpaceException;
 import io.mlog.storage.file.PartitionName;
 import io.mlog.storage.journal.Journal;
 import io.mlog.storage.journal.JournalRound;
 import io.mlog.storage.journal.JournaledLog;
+import io.mlog.storage.journal.RecentAppends;
 import io.mlog.storage.recovery.LogPosition;
 import io.mlog.storage.segment.BatchBoundary;
 import io.mlog.storage.segment.Boundaries;
 import io.mlog.storage.segment.Segment;
 import java.io.IOException;
+import java.nio.ByteBuffer;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -36,6 +39,14 @@ final class JournalLink implements JournaledLog {
     /** Rises when entries are discarded, so that their rounds no longer count. Guarded by this. */
     private int generation;
 
+    /** The end of the last entry that a round took; null if there is none. */
+    private volatile @Nullable LogPosition taken;
+
+    private volatile @Nullable Appended appended;
+
+    /** A copy of the append that follows an entry. */
+    private record Appended(LogPosition from, RecentAppends.Copy copy) {}
+
     JournalLink(LogState log, LogFlush flush, Journal journal) {
         this.log = log;
         this.flush = flush;
@@ -56,6 +67,19 @@ final class JournalLink implements JournaledLog {
         return entries != null && entries.offset() > segments.offset() ? entries : segments;
     }
 
+    /**
+     * Takes note of an append, from index {@code first} of the buffer. Only an append directly
+     * after an entry is copied, so a log that does not use the journal copies nothing. The log's
+     * writer.
+     */
+    void appended(ByteBuffer batches, int first) {
+        LogPosition from = taken;
+        if (from != null && from.offset() == BatchHeader.baseOffset(batches, first)) {
+            RecentAppends.Copy copy = journal.copy(batches, first);
+            appended = copy == null ? null : new Appended(from, copy);
+        }
+    }
+
     /** See {@link PartitionLog#addTo}. */
     synchronized @Nullable Runnable addTo(JournalRound round, Runnable whenFlushFails) {
         LogPosition from = durable();
@@ -74,12 +98,21 @@ final class JournalLink implements JournaledLog {
             return () -> {};
         }
         this.whenFlushFails = whenFlushFails;
+        Appended last = appended;
+        RecentAppends.Copy copy = last != null && last.from().equals(from) ? last.copy() : null;
         if (!round.add(
-                this, active.file(), from.segmentBase(), from.position(), bytes, from.offset())) {
+                this,
+                active.file(),
+                from.segmentBase(),
+                from.position(),
+                bytes,
+                from.offset(),
+                copy)) {
             return null;
         }
         boundaries.remember(end); // The high watermark will be here, so reads will end here.
         LogPosition to = new LogPosition(from.segmentBase(), end.position(), end.offset());
+        taken = to;
         int added = generation;
         return () -> reached(to, added);
     }
@@ -138,6 +171,8 @@ final class JournalLink implements JournaledLog {
         synchronized (this) {
             generation++;
             journaled = null;
+            taken = null;
+            appended = null;
         }
     }
 

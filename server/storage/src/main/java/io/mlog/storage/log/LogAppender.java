@@ -19,6 +19,7 @@ import java.nio.ByteBuffer;
 final class LogAppender {
     private final LogState log;
     private final LogFlush flush;
+    private final JournalLink journal;
     private final ProducerState producers;
     private final ProducerSnapshots snapshots;
     private volatile LogConfig config;
@@ -27,11 +28,13 @@ final class LogAppender {
     LogAppender(
             LogState log,
             LogFlush flush,
+            JournalLink journal,
             ProducerState producers,
             ProducerSnapshots snapshots,
             LogConfig config) {
         this.log = log;
         this.flush = flush;
+        this.journal = journal;
         this.producers = producers;
         this.snapshots = snapshots;
         this.config = config;
@@ -157,8 +160,10 @@ final class LogAppender {
     }
 
     private void write(Segment active, ByteBuffer batches, long nowMs, LeaderEpochs before) {
+        int first = batches.position();
         try {
             active.append(batches, nowMs, config.indexIntervalBytes());
+            journal.appended(batches, first);
             log.moved();
         } catch (NoDescriptorException nothingWritten) {
             log.epochs(before);

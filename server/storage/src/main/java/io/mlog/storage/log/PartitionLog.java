@@ -85,7 +85,7 @@ public final class PartitionLog {
         this.reader = new LogReader(log);
         this.stable = new StableReader(log, reader);
         this.scrubber = new LogScrubber(log);
-        this.appender = new LogAppender(log, flush, producers, snapshots, config);
+        this.appender = new LogAppender(log, flush, journal, producers, snapshots, config);
         this.compactor = new LogCompactor(log, flush, journal, cleaned);
         this.truncator = new LogTruncator(log, flush, journal, compactor);
         this.retention = new Retention(log, appender, truncator);

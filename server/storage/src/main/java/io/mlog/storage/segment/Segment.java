@@ -352,11 +352,11 @@ public final class Segment {
         retired = yes;
     }
 
-    /** Writes the index entries that are not yet in files. */
+    /** Writes the index entries that are not yet in files, if they are due. */
     public void persistIndex() throws IOException {
         SegmentIndex present = index;
         if (present != null && !retired) {
-            present.persist();
+            present.persist(flushedPosition);
         }
         if (!retired) {
             transactions.persist();

@@ -44,6 +44,9 @@ public final class SegmentIndex {
     /** Entries in arrays at which {@link #persist} moves them to mapped memory. */
     private static final int REMAP_ENTRIES = 1024;
 
+    /** This many new entries are written even if their batches are not flushed. */
+    private static final int DEFERRED_ENTRIES = 256;
+
     /** Entries from which {@link #load} maps a file. */
     private static final int SHORT_ENTRIES = 64;
 
@@ -273,13 +276,19 @@ public final class SegmentIndex {
         sealedEnd = end;
     }
 
-    /** Writes new entries to the files; durable only for a closed segment. */
-    void persist() throws IOException {
+    /**
+     * Writes new entries to the files; durable only for a closed segment. A few entries after the
+     * flushed position are left for later, because a start reads that part of the segment anyway.
+     */
+    void persist(int flushedPosition) throws IOException {
         synchronized (persistLock) {
             int known = count;
             BatchBoundary end = sealedEnd;
             boolean writeEnd = end != null && !endPersisted;
-            if (known == persisted && !writeEnd && !stale) {
+            boolean due =
+                    known - persisted >= DEFERRED_ENTRIES
+                            || (known > persisted && entries.position(persisted) < flushedPosition);
+            if (!due && !writeEnd && !stale) {
                 return;
             }
             if (persisted == 0) {

@@ -13,6 +13,7 @@ import io.mlog.storage.file.StoreFile;
 import io.mlog.storage.log.PartitionLog;
 import io.mlog.storage.log.ProducerState;
 import io.mlog.storage.memory.MemoryFileStore.Crash;
+import io.mlog.storage.segment.SegmentFiles;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.file.Path;
@@ -302,6 +303,77 @@ class JournalTest {
 
             assertThat(disk.log.addTo(round, () -> {})).isNull();
             assertThat(round.isEmpty()).isTrue();
+        }
+    }
+
+    @Test
+    void aRoundDoesNotReadASmallAppendFromItsSegment() throws IOException {
+        try (JournaledDisk journaled = JournaledDisk.withLargeSegments()) {
+            journaled.produce(1);
+            long read = journaled.disk.store.readBytes();
+
+            assertThat(journaled.produce(2)).isEqualTo(2);
+
+            assertThat(journaled.disk.store.readBytes()).isEqualTo(read);
+            assertThat(journaled.after(Crash.POWER)).isEqualTo(Disk.expected(0, 3));
+        }
+    }
+
+    @Test
+    void theCopyOfATruncatedAppendIsNotJournaled() throws IOException {
+        try (JournaledDisk journaled = JournaledDisk.withLargeSegments()) {
+            Disk disk = journaled.disk;
+            journaled.produce(1);
+            disk.append("old");
+            disk.log.truncateTo(1);
+            disk.log.flush();
+            disk.append("new");
+
+            assertThat(journaled.flush(disk.log)).isTrue();
+
+            assertThat(journaled.after(Crash.POWER)).endsWith("1=new");
+        }
+    }
+
+    @Test
+    void newFilesAreFilledWithZerosUnlessRoundsAreLarge() throws IOException {
+        assertThat(writesToAddAFile("small")).isGreaterThan(1);
+        assertThat(writesToAddAFile("x".repeat(20_000))).isOne();
+    }
+
+    /** Journals this value until the ring needs its second file, which has 1 MiB. */
+    private static int writesToAddAFile(String value) throws IOException {
+        try (JournaledDisk journaled = new JournaledDisk(Disk.with(JournaledDisk.LARGE), 8 << 20)) {
+            Disk disk = journaled.disk;
+            while (journaled.journal().writtenBytes() < 512 << 10) {
+                disk.append(value);
+                assertThat(journaled.flush(disk.log)).isTrue();
+            }
+            List<Path> written = new ArrayList<>();
+            disk.faults().failWrites(file -> !written.add(file), 0);
+
+            journaled.step();
+
+            assertThat(disk.sizeOf(journaled.files().get(1))).isEqualTo(1 << 20);
+            return written.size();
+        }
+    }
+
+    @Test
+    void indexEntriesOfJournaledRecordsAreWrittenWhenTheirSegmentIsFlushed() throws IOException {
+        try (JournaledDisk journaled = new JournaledDisk(Disk.with(JournaledDisk.LARGE), 1 << 20)) {
+            Disk disk = journaled.disk;
+            Path index = new SegmentFiles(Disk.LOG_DIR, 0).index();
+            journaled.produce(5);
+            journaled.after(5000);
+            long before = disk.sizeOf(index);
+            journaled.produce(5);
+
+            disk.checkpoint();
+            assertThat(disk.sizeOf(index)).isEqualTo(before);
+
+            journaled.after(5000);
+            assertThat(disk.sizeOf(index)).isGreaterThan(before);
         }
     }
 

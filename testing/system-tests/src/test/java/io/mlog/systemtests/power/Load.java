@@ -3,6 +3,7 @@ package io.mlog.systemtests.power;
 import io.mlog.systemtests.harness.KafkaClients;
 import io.mlog.systemtests.history.DatedHistory;
 import io.mlog.systemtests.history.RecordId;
+import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
@@ -29,15 +30,29 @@ final class Load implements AutoCloseable {
     private static final int WRITERS = 3;
     private static final int PARTITIONS = 3;
     private static final int RECORDS_OF_A_TOPIC = 1_000;
-    private static final int MOST_UNACKNOWLEDGED = 100;
 
     private final String address;
+    private final Shape shape;
     private final Admin admin;
     private final Map<String, List<DatedHistory>> topics = new ConcurrentHashMap<>();
     private final AtomicReference<@Nullable Exception> refusal = new AtomicReference<>();
 
-    Load(String address) {
+    /**
+     * The size of the records.
+     *
+     * @param keyBytes 0 for no key
+     * @param mostUnacknowledged records of each writer
+     */
+    record Shape(int keyBytes, int mostUnacknowledged) {
+        static final Shape SMALL = new Shape(0, 100);
+
+        /** Every round of the journal has several blocks, and no partition bypasses the journal. */
+        static final Shape LARGE_ROUNDS = new Shape(8200, PARTITIONS);
+    }
+
+    Load(String address, Shape shape) {
         this.address = address;
+        this.shape = shape;
         this.admin = KafkaClients.admin(address);
     }
 
@@ -60,7 +75,11 @@ final class Load implements AutoCloseable {
     }
 
     private void write(int writer, int records) {
-        Semaphore room = new Semaphore(MOST_UNACKNOWLEDGED);
+        Semaphore room = new Semaphore(shape.mostUnacknowledged());
+        byte[] key =
+                shape.keyBytes() == 0
+                        ? null
+                        : "k".repeat(shape.keyBytes()).getBytes(StandardCharsets.UTF_8);
         Map<String, Object> smallBatches = Map.of("batch.size", 500);
         try (KafkaProducer<byte[], byte[]> producer =
                 KafkaClients.producer(address, smallBatches)) {
@@ -72,7 +91,7 @@ final class Load implements AutoCloseable {
                 room.acquireUninterruptibly();
                 history.sent(record);
                 producer.send(
-                        new ProducerRecord<>(topic, partition, null, record.bytes()),
+                        new ProducerRecord<>(topic, partition, key, record.bytes()),
                         (metadata, e) -> {
                             long nanos = System.nanoTime();
                             if (e == null) {

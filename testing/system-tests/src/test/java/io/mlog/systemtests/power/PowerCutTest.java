@@ -31,6 +31,8 @@ class PowerCutTest {
     private static final int MANY = 300;
     private static final int MANY_RECORDS = 8_000;
     private static final int DURING_REPLAY = 40;
+    private static final int IN_SPARSE_FILES = 40;
+    private static final int LARGE_RECORDS = 60;
 
     @TempDir Path folder;
 
@@ -57,6 +59,25 @@ class PowerCutTest {
 
         assertThat(load.checkpoints()).isGreaterThan(3);
         PowerCuts.of(load, folder).assertNothingIsLost(MANY);
+    }
+
+    @ParameterizedTest
+    @EnumSource(FileSystem.class)
+    @Tag("slow")
+    @Timeout(300)
+    void norDoCutsWhileLargeRoundsFillSparseFiles(FileSystem fileSystem) throws Exception {
+        fileSystem.requireOrSkip();
+        List<String> flags = List.of("--journal-bytes", "4194304");
+        RecordedLoad load =
+                RecordedLoad.run(
+                        folder.resolve("disk"),
+                        fileSystem,
+                        Load.Shape.LARGE_ROUNDS,
+                        LARGE_RECORDS,
+                        flags);
+
+        assertThat(load.sparseJournal()).isTrue();
+        PowerCuts.of(load, folder).assertNothingIsLost(IN_SPARSE_FILES);
     }
 
     @ParameterizedTest

@@ -13,6 +13,7 @@ import io.mlog.systemtests.history.DatedHistory;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.SplittableRandom;
@@ -25,6 +26,7 @@ import org.apache.kafka.common.TopicPartition;
  * @param disk what reached the disk, see {@link io.mlog.systemtests.faults.RecordedDisk}
  * @param told what the producers were told
  * @param checkpoints of the journal, each of which reuses space
+ * @param sparseJournal whether the journal had a sparse file at the end
  */
 record RecordedLoad(
         FileSystem fileSystem,
@@ -33,7 +35,8 @@ record RecordedLoad(
         Map<TopicPartition, DatedHistory> told,
         long beganNanos,
         long endedNanos,
-        long checkpoints) {
+        long checkpoints,
+        boolean sparseJournal) {
 
     /** Enough for any file system; what nobody writes takes no room. */
     static final long DISK_BYTES = 320L << 20;
@@ -52,12 +55,21 @@ record RecordedLoad(
      */
     static RecordedLoad run(Path folder, FileSystem fileSystem, int records, List<String> flags)
             throws Exception {
+        List<String> all = new ArrayList<>(List.of("--segment-bytes", "16384"));
+        all.addAll(flags);
+        return run(folder, fileSystem, Load.Shape.SMALL, records, all);
+    }
+
+    /** Runs a load with these records and only these flags. */
+    static RecordedLoad run(
+            Path folder, FileSystem fileSystem, Load.Shape shape, int records, List<String> flags)
+            throws Exception {
         try (FaultyDisk disk =
                 FaultyDisk.mountRecorded(folder, DISK_BYTES, fileSystem, MOST_RECORDED)) {
             disk.behave(Manner.PROMPT, Manner.slow(FLUSH));
             try (BrokerProcess broker = BrokerProcess.in(disk.dataDir())) {
-                broker.flag("--segment-bytes", "16384").flag(flags.toArray(String[]::new)).start();
-                try (Load load = new Load(broker.address())) {
+                broker.flag(flags.toArray(String[]::new)).start();
+                try (Load load = new Load(broker.address(), shape)) {
                     long began = System.nanoTime();
                     load.write(records);
                     long ended = System.nanoTime();
@@ -68,10 +80,29 @@ record RecordedLoad(
                             load.told(),
                             began,
                             ended,
-                            checkpoints(broker));
+                            checkpoints(broker),
+                            hasSparseFile(disk.dataDir().resolve("journal")));
                 }
             }
         }
+    }
+
+    /** In the output of {@code find}, {@code %S} is the allocated fraction of a file's size. */
+    private static boolean hasSparseFile(Path journal) throws Exception {
+        Launch find =
+                Launch.of(
+                        "find",
+                        journal.toString(),
+                        "-name",
+                        "*.journal",
+                        "-size",
+                        "+64k",
+                        "-printf",
+                        "%S\\n");
+        return Commands.run(LIMIT, find)
+                .out()
+                .lines()
+                .anyMatch(fraction -> Double.parseDouble(fraction) < 0.5);
     }
 
     private static long checkpoints(BrokerProcess broker) throws Exception {
@@ -123,7 +154,8 @@ record RecordedLoad(
                         told,
                         began,
                         System.nanoTime(),
-                        0);
+                        0,
+                        false);
             }
         }
     }
