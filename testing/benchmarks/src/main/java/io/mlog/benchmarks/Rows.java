@@ -20,6 +20,9 @@ record Rows(ClientProgram kafkaTool, ClientProgram inTurn, Path launcher, double
     private static final double MIXED_SECONDS = 10;
     private static final String MIXED_3 = "mixed-3";
 
+    /** After a warm-up of 10 s, brokers on two cores still compile much of their code. */
+    private static final int WARM_UPS = 2;
+
     /** Three brokers and the clients compile their code on the same cores, which takes longer. */
     private static final int CLUSTER_WARM_UPS = 4;
 
@@ -108,7 +111,7 @@ record Rows(ClientProgram kafkaTool, ClientProgram inTurn, Path launcher, double
 
     private Row mixed(String name, String title, int partitions, int perSecond, int bytes) {
         double seconds = MIXED_SECONDS * scale;
-        double warmUp = name.equals(MIXED_3) ? CLUSTER_WARM_UPS * seconds : seconds;
+        double warmUp = seconds * (name.equals(MIXED_3) ? CLUSTER_WARM_UPS : WARM_UPS);
         MixedLoad load =
                 new MixedLoad(launcher, name, partitions, perSecond, bytes, warmUp, seconds);
         return new Row(name, title, load::measure);
