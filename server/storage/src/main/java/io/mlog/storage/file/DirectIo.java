@@ -17,7 +17,20 @@ import org.jspecify.annotations.Nullable;
 final class DirectIo {
     private static final @Nullable OpenOption DIRECT = directOption();
 
+    /** The target of reads whose result is ignored. */
+    private static final ByteBuffer SCRATCH = allocate(FileStore.BLOCK_BYTES);
+
     private DirectIo() {}
+
+    /**
+     * Aligned native memory. A heap buffer must not be used with direct I/O: JDK 25 then leaks
+     * temporary buffers that are not aligned.
+     */
+    static ByteBuffer allocate(int bytes) {
+        return ByteBuffer.allocateDirect(bytes + FileStore.BLOCK_BYTES)
+                .alignedSlice(FileStore.BLOCK_BYTES)
+                .slice(0, bytes);
+    }
 
     /** Opens an existing file for writes of whole blocks. */
     static FileChannel openIfSupported(Path file) throws IOException {
@@ -34,7 +47,7 @@ final class DirectIo {
         }
         try {
             // The JDK rejects this read if the file system's blocks are larger, as on ZFS or NFS.
-            channel.read(ByteBuffer.allocate(FileStore.BLOCK_BYTES), FileStore.BLOCK_BYTES);
+            channel.read(SCRATCH.duplicate(), FileStore.BLOCK_BYTES);
             return channel;
         } catch (IOException otherAlignment) {
             channel.close();

@@ -67,6 +67,11 @@ public final class FileCache implements FileStore {
     }
 
     @Override
+    public ByteBuffer allocateBlocks(int bytes) {
+        return store.allocateBlocks(bytes);
+    }
+
+    @Override
     public ByteBuffer readFirst(Path file, int mostBytes) throws IOException {
         return files.withDescriptor(file, () -> store.readFirst(file, mostBytes));
     }

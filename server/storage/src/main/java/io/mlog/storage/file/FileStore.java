@@ -16,7 +16,7 @@ import java.util.List;
  * file for every other thread. Implementations are safe for use by many threads.
  */
 public interface FileStore {
-    /** The alignment of positions, sizes and native buffers for {@link Open#WRITE_BLOCKS}. */
+    /** The alignment of positions and sizes for {@link Open#WRITE_BLOCKS}. */
     int BLOCK_BYTES = 4096;
 
     /** How to open a file. */
@@ -27,7 +27,8 @@ public interface FileStore {
         WRITE,
         /**
          * As {@link #WRITE}, for whole blocks of {@link #BLOCK_BYTES} that are fsynced at once and
-         * not read soon. They bypass the page cache if the file system supports that.
+         * not read soon. They bypass the page cache if the file system supports that. Use only
+         * buffers from {@link #allocateBlocks}.
          */
         WRITE_BLOCKS,
         /** For reading and writing; the file must not exist. */
@@ -49,6 +50,11 @@ public interface FileStore {
      */
     default StoreFile openCached(Path file, Open how) throws IOException {
         return open(file, how);
+    }
+
+    /** A buffer of zeros for {@link Open#WRITE_BLOCKS}. Keep it: it may use native memory. */
+    default ByteBuffer allocateBlocks(int bytes) {
+        return DirectIo.allocate(bytes);
     }
 
     /** Whether a call has found no file descriptor in the last seconds. Does not block. */

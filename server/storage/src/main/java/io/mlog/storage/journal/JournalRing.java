@@ -44,6 +44,7 @@ final class JournalRing {
     private final int fileBytes;
     private final int maxFiles;
     private final ByteBuffer buffer;
+    private final ByteBuffer zeros;
     private final RecentAppends recent;
 
     private int oldest; // guarded by this
@@ -71,17 +72,12 @@ final class JournalRing {
                         MIN_FILE_BYTES,
                         JournalDirectory.MAX_FILE_BYTES);
         this.maxFiles = Math.clamp(maxBytes / fileBytes, PARTS, Integer.MAX_VALUE);
-        this.buffer =
-                fileBytes > JournalDirectory.WINDOW_BYTES
-                        ? aligned(Math.min(fileBytes, MAX_ROUND_BYTES))
-                        : ByteBuffer.allocate(fileBytes);
+        this.buffer = directory.store().allocateBlocks(Math.min(fileBytes, MAX_ROUND_BYTES));
+        this.zeros =
+                directory
+                        .store()
+                        .allocateBlocks(Math.min(fileBytes, JournalDirectory.WINDOW_BYTES));
         this.recent = new RecentAppends(fileBytes / 2);
-    }
-
-    private static ByteBuffer aligned(int bytes) {
-        return ByteBuffer.allocateDirect(bytes + RoundHeader.BLOCK_BYTES)
-                .alignedSlice(RoundHeader.BLOCK_BYTES)
-                .slice(0, bytes);
     }
 
     RecentAppends recent() {
@@ -230,8 +226,6 @@ final class JournalRing {
                 roundBytes
                         >= Math.max(fileBytes / LARGE_ROUNDS_PER_FILE, 2 * RoundHeader.BLOCK_BYTES);
         int from = sparse ? fileBytes - RoundHeader.BLOCK_BYTES : 0;
-        ByteBuffer zeros =
-                ByteBuffer.allocate(Math.min(fileBytes - from, JournalDirectory.WINDOW_BYTES));
         try (StoreFile file = directory.store().open(path, FileStore.Open.WRITE_BLOCKS)) {
             for (int at = from; at < fileBytes; at += zeros.capacity()) {
                 file.write(zeros.clear().limit(Math.min(zeros.capacity(), fileBytes - at)), at);

@@ -112,6 +112,7 @@ final class JournalLink implements JournaledLog {
         }
         boundaries.remember(end); // The high watermark will be here, so reads will end here.
         LogPosition to = new LogPosition(from.segmentBase(), end.position(), end.offset());
+        appended = null;
         taken = to;
         int added = generation;
         return () -> reached(to, added);

@@ -153,6 +153,11 @@ public final class MemoryFileStore implements FileStore {
     }
 
     @Override
+    public ByteBuffer allocateBlocks(int bytes) {
+        return ByteBuffer.allocate(bytes);
+    }
+
+    @Override
     public synchronized boolean exists(Path path) {
         return find(path) != null;
     }

@@ -20,15 +20,15 @@ class DirectIoTest {
     @TempDir Path folder;
 
     @Test
-    void anOrdinaryReadSeesBlocksFromTheHeapAndFromNativeMemory() throws IOException {
+    void anOrdinaryReadSeesTheWrittenBlocks() throws IOException {
         Path file = Files.write(folder.resolve("blocks"), new byte[BLOCK]);
         byte[] wanted = new byte[3 * BLOCK];
         new Random(1).nextBytes(wanted);
-        ByteBuffer aligned = ByteBuffer.allocateDirect(3 * BLOCK).alignedSlice(BLOCK);
+        ByteBuffer buffer = store.allocateBlocks(2 * BLOCK);
 
         try (StoreFile blocks = store.open(file, FileStore.Open.WRITE_BLOCKS)) {
-            blocks.write(aligned.put(wanted, BLOCK, 2 * BLOCK).flip(), BLOCK);
-            blocks.write(ByteBuffer.wrap(wanted, 0, BLOCK), 0);
+            blocks.write(buffer.put(wanted, BLOCK, 2 * BLOCK).flip(), BLOCK);
+            blocks.write(buffer.clear().put(wanted, 0, BLOCK).flip(), 0);
             blocks.force();
         }
 
