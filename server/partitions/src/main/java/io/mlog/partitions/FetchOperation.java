@@ -1,5 +1,6 @@
 package io.mlog.partitions;
 
+import io.mlog.partitions.flush.WakeUps;
 import io.mlog.services.FetchCommand;
 import io.mlog.services.FetchCommand.PartitionFetch;
 import io.mlog.services.Isolation;

@@ -7,6 +7,7 @@ import io.mlog.model.InternalTopics;
 import io.mlog.model.MlogException;
 import io.mlog.model.OffsetAndEpoch;
 import io.mlog.model.TopicPartition;
+import io.mlog.partitions.flush.WakeUps;
 import io.mlog.records.BadRecords;
 import io.mlog.records.BatchCheck;
 import io.mlog.records.BatchHeader;

@@ -2,6 +2,7 @@ package io.mlog.partitions;
 
 import io.mlog.model.ErrorCode;
 import io.mlog.model.TopicIdPartition;
+import io.mlog.partitions.flush.WakeUps;
 import io.mlog.services.ReplicaFetchCommand;
 import io.mlog.services.ReplicaFetchPartition;
 import io.mlog.services.ReplicaFetched;

@@ -8,6 +8,7 @@ import io.mlog.model.ErrorCode;
 import io.mlog.model.MlogException;
 import io.mlog.model.TopicId;
 import io.mlog.model.TopicPartition;
+import io.mlog.partitions.flush.WakeUps;
 import io.mlog.storage.log.PartitionLog;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.concurrent.locks.Condition;

@@ -8,6 +8,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.mlog.core.replication.HighWatermark.Durability;
 import io.mlog.model.Acks;
+import io.mlog.partitions.flush.WakeUps;
 import io.mlog.services.FetchCommand;
 import io.mlog.services.ProduceCommand;
 import java.io.IOException;

@@ -1,6 +1,5 @@
 package io.mlog.partitions.flush;
 
-import io.mlog.partitions.WakeUps;
 import io.mlog.storage.journal.JournalRound;
 import java.util.ArrayList;
 import java.util.List;

@@ -1,4 +1,4 @@
-package io.mlog.partitions;
+package io.mlog.partitions.flush;
 
 import java.util.ArrayDeque;
 import java.util.Queue;
@@ -41,13 +41,13 @@ public final class WakeUps {
     }
 
     /** Requests a flush, at once unless this thread is inside {@link #after}. */
-    static void flush(Runnable request) {
+    public static void flush(Runnable request) {
         WakeUps own = OF_THREAD.get();
         own.runOrPostpone(request, own.flushes);
     }
 
     /** Continues a waiting fetch, at once unless this thread is inside {@link #after}. */
-    static void fetch(Runnable attempt) {
+    public static void fetch(Runnable attempt) {
         WakeUps own = OF_THREAD.get();
         own.runOrPostpone(attempt, own.fetches);
     }
