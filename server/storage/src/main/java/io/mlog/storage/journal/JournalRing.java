@@ -12,8 +12,9 @@ import org.slf4j.LoggerFactory;
 
 /**
  * The files that rounds are written to. They have consecutive numbers and the same size. Each is
- * filled with zeros once, so that the fsync of a round has no file system metadata to write. A file
- * that is no longer needed gets the next free number and is used again.
+ * filled with zeros once, so that the fsync of a round has no file system metadata to write. While
+ * rounds are large, new files are sparse instead. A file that is no longer needed gets the next
+ * free number and is used again.
  *
  * <p>One thread writes rounds, and one thread adds, reuses and deletes files. The monitor is never
  * held during I/O.
