@@ -30,10 +30,7 @@ record ClientProgram(String classPath, String mainClass, Arguments arguments) {
     record Records(
             String topic, int partitions, long count, int bytes, int perSecond, String settings) {
         Records scaled(double factor) {
-            return ofCount(Math.max(1, (long) (count * factor)));
-        }
-
-        Records ofCount(long records) {
+            long records = Math.max(1, (long) (count * factor));
             return new Records(topic, partitions, records, bytes, perSecond, settings);
         }
     }

@@ -41,7 +41,7 @@ record Rows(ClientProgram kafkaTool, ClientProgram inTurn, Path launcher, double
     private static final Records NEIGHBOUR =
             new Records("neighbour", 6, 40_000, 1024, 2_000, "acks=all linger.ms=0");
     private static final Records PARTITIONS =
-            new Records("partitions", 1_000, 1_000_000, 200, 0, "acks=all");
+            new Records("partitions", 1_000, 2_000_000, 200, 0, "acks=all");
 
     private static final Records LARGE_3 = new Records("large-3", 1, 500_000, 1024, 0, BATCHED);
     private static final Records SINGLE_3 =
@@ -123,7 +123,7 @@ record Rows(ClientProgram kafkaTool, ClientProgram inTurn, Path launcher, double
                 List.of(),
                 List.of(
                         row(
-                                "1 M x 200 B to 1,000 partitions in turn, acks=all",
+                                "2 M x 200 B to 1,000 partitions in turn, acks=all",
                                 inTurn,
                                 PARTITIONS)));
     }

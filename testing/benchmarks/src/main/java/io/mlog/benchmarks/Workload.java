@@ -34,19 +34,15 @@ sealed interface Workload {
     /** Records that a program writes to a new topic. */
     record Produce(ClientProgram program, Records records) implements Workload {
         /**
-         * The first records of a partition cost a broker files, and Kafka also an fsync and the
-         * first entry of its index, after 4 KB. Of many partitions that would be most of the
-         * figures, so each gets more than that before, and then another batch.
+         * With many partitions, the load first runs once without being measured. Otherwise most of
+         * the figures would be the compilation of the broker's code, and the creation and the first
+         * fsync of each partition's files.
          */
         @Override
         public void prepare(Cluster cluster) throws IOException, InterruptedException {
             cluster.createTopic(records.topic(), records.partitions());
             if (records.partitions() > 1) {
-                long each = 1L + 5_000 / records.bytes();
-                for (long count : new long[] {each * records.partitions(), records.partitions()}) {
-                    program.write(
-                            records.ofCount(count), cluster.loadSettings(), cluster.directory());
-                }
+                run(cluster);
             }
         }
 
