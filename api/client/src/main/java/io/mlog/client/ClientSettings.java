@@ -27,6 +27,8 @@ public final class ClientSettings {
                     "tls-ca",
                     "tls-certificate",
                     "tls-key",
+                    "tls-key-password",
+                    "tls-ca-password",
                     "login",
                     "password",
                     "password-file",
@@ -150,7 +152,11 @@ public final class ClientSettings {
             if (name.endsWith("-file")) {
                 all.put(name.replace("-file", ""), SmallFile.secret(value.path()).text());
             } else {
-                all.put(name, name.startsWith("tls-") ? value.path().toString() : value.text);
+                all.put(
+                        name,
+                        name.startsWith("tls-") && !name.endsWith("-password")
+                                ? value.path().toString()
+                                : value.text);
             }
         });
         return Map.copyOf(all);
@@ -209,7 +215,8 @@ public final class ClientSettings {
      */
     private static String valueOf(String name, String text) {
         return switch (name) {
-            case "password" -> text.replaceFirst("[\\r\\n]+\\z", "");
+            case "password", "tls-key-password", "tls-ca-password" ->
+                    text.replaceFirst("[\\r\\n]+\\z", "");
             case "addrs" ->
                     Arrays.stream(unquoted(text).split(",", -1))
                             .map(ClientSettings::unquoted)
@@ -236,19 +243,24 @@ public final class ClientSettings {
     }
 
     private Optional<Tls> tls() {
-        Optional<Path> ca = find("tls-ca").map(Value::path);
+        String password = find("tls-key-password").map(Value::text).orElse("");
+        String caPassword = find("tls-ca-password").map(Value::text).orElse(password);
+        Optional<FileContexts.Source> ca =
+                find("tls-ca").map(file -> new FileContexts.Source(file.path(), caPassword));
         Optional<Value> key = find("tls-key");
-        Optional<PemContexts.Own> own =
+        Optional<FileContexts.Own> own =
                 find("tls-certificate")
                         .map(certificate ->
-                                new PemContexts.Own(
-                                        certificate.path(), key.orElse(certificate).path()));
+                                new FileContexts.Own(
+                                        certificate.path(),
+                                        key.orElse(certificate).path(),
+                                        password));
         if (key.isPresent() && own.isEmpty()) {
             throw key.get().refused("a private key requires a certificate: set tls-certificate");
         }
         boolean wanted =
                 find("tls").map(ClientSettings::truth).orElse(ca.isPresent() || own.isPresent());
-        return wanted ? Optional.of(Tls.of(new PemContexts(ca, own))) : Optional.empty();
+        return wanted ? Optional.of(Tls.of(new FileContexts(ca, own))) : Optional.empty();
     }
 
     private static boolean truth(Value value) {

@@ -17,6 +17,14 @@ final class SmallFile {
 
     /** Its text; an {@link IllegalArgumentException} says why there is none. */
     static String text(Path file) {
+        byte[] bytes = bytes(file);
+        if (isUtf16(bytes)) {
+            throw new IllegalArgumentException(file + " is encoded in UTF-16: save it as UTF-8");
+        }
+        return new String(bytes, UTF_8).replaceFirst("^\uFEFF", "");
+    }
+
+    static byte[] bytes(Path file) {
         try (InputStream in = new FileInputStream(file.toFile())) {
             byte[] bytes = in.readNBytes(MAX_BYTES + 1);
             if (bytes.length > MAX_BYTES) {
@@ -26,11 +34,7 @@ final class SmallFile {
                                 + MAX_BYTES
                                 + " bytes: check that the path is correct");
             }
-            if (isUtf16(bytes)) {
-                throw new IllegalArgumentException(
-                        file + " is encoded in UTF-16: save it as UTF-8");
-            }
-            return new String(bytes, UTF_8).replaceFirst("^\uFEFF", "");
+            return bytes;
         } catch (IOException e) {
             throw new IllegalArgumentException("cannot read " + e.getMessage(), e);
         }

@@ -15,9 +15,8 @@ import javax.net.ssl.SSLParameters;
  * The CAs that a client trusts, and its client certificate. The broker's host name is always
  * verified against its certificate. Thread-safe.
  *
- * <p>Files must be PEM, with keys in unencrypted PKCS #8 format. They are read immediately, and an
- * invalid file causes an {@link IllegalArgumentException}. A changed file is reloaded for the next
- * connection.
+ * <p>Files can be PEM, PKCS #12 or JKS. They are read immediately, and an invalid file causes an
+ * {@link IllegalArgumentException}. A changed file is reloaded for the next connection.
  */
 public final class Tls {
     private final Supplier<SSLContext> contexts;
@@ -28,12 +27,12 @@ public final class Tls {
 
     /** Trusts the CAs in the JVM's default trust store. */
     public static Tls system() {
-        return of(new PemContexts(Optional.empty(), Optional.empty()));
+        return of(new FileContexts(Optional.empty(), Optional.empty()));
     }
 
     /** Trusts only the CAs in the given file. */
     public static Tls trusting(Path ca) {
-        return of(new PemContexts(Optional.of(ca), Optional.empty()));
+        return of(new FileContexts(Optional.of(new FileContexts.Source(ca, "")), Optional.empty()));
     }
 
     /**
@@ -41,9 +40,15 @@ public final class Tls {
      * key may be in the same file.
      */
     public static Tls mutual(Path ca, Path certificate, Path key) {
+        return mutual(ca, certificate, key, "");
+    }
+
+    /** As {@link #mutual(Path, Path, Path)}, with the password of encrypted keys and keystores. */
+    public static Tls mutual(Path ca, Path certificate, Path key, String password) {
         return of(
-                new PemContexts(
-                        Optional.of(ca), Optional.of(new PemContexts.Own(certificate, key))));
+                new FileContexts(
+                        Optional.of(new FileContexts.Source(ca, password)),
+                        Optional.of(new FileContexts.Own(certificate, key, password))));
     }
 
     /**

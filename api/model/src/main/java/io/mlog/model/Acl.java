@@ -55,6 +55,14 @@ public record Acl(
         }
     }
 
+    /** Returns this rule with its principal as {@link Principals#normalized} spells it. */
+    public Acl normalized() {
+        String spelled = Principals.normalized(principal);
+        return spelled.equals(principal) || spelled.length() > MAX_LENGTH
+                ? this
+                : new Acl(resourceType, name, prefixed, spelled, host, operation, allow);
+    }
+
     private static void bounded(String what, String text) {
         if (text.isEmpty() || text.length() > MAX_LENGTH) {
             throw invalid(

@@ -1,6 +1,9 @@
 package io.mlog.model;
 
+import java.util.ArrayList;
+import java.util.Collections;
 import java.util.List;
+import javax.security.auth.x500.X500Principal;
 
 /** Principal names as used in ACLs: {@code User:} followed by the user name. */
 public final class Principals {
@@ -27,6 +30,30 @@ public final class Principals {
     /** Whether the text is {@code User:} and a name. */
     public static boolean isWellFormed(String text) {
         return text.startsWith(PREFIX) && text.length() > PREFIX.length();
+    }
+
+    /**
+     * Returns the principal as a broker derives it from a certificate, if the user name is a
+     * distinguished name in another spelling: with spaces, in lower case, or in OpenSSL's form
+     * {@code /O=shop/CN=billing}. Returns any other principal unchanged.
+     */
+    public static String normalized(String principal) {
+        if (!isWellFormed(principal) || principal.indexOf('=') < 0) {
+            return principal;
+        }
+        String name = userOf(principal).strip();
+        if (name.startsWith("/")) {
+            List<String> parts =
+                    new ArrayList<>(
+                            List.of(name.substring(1).replace(",", "\\,").split("/(?=\\w+=)", -1)));
+            Collections.reverse(parts);
+            name = String.join(",", parts);
+        }
+        try {
+            return ofUser(new X500Principal(name).getName());
+        } catch (IllegalArgumentException notADistinguishedName) {
+            return principal;
+        }
     }
 
     /** Whether the name is reserved and cannot be given to a user. */

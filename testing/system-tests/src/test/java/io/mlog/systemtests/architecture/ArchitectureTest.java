@@ -193,6 +193,7 @@ final class ArchitectureTest {
                                 .and(resideOutsideOfPackage("io.mlog.cli.."))
                                 .and(not(name("io.mlog.embedded.TestCertificates")))
                                 .and(not(name("io.mlog.client.SmallFile")))
+                                .and(not(name("io.mlog.protocol.tls.SystemTrust")))
                                 .and(resideOutsideOfPackage("io.mlog.broker.pki.."))
                                 .and(resideOutsideOfPackage("io.mlog.embedded.pack..")))
                 .should()

@@ -1,12 +1,18 @@
 package io.mlog.cli.bench;
 
+import io.mlog.protocol.tls.CertifiedKey;
+import io.mlog.protocol.tls.KeyFile;
+import io.mlog.protocol.tls.SystemTrust;
 import java.io.IOException;
 import java.io.UncheckedIOException;
-import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.security.cert.CertificateException;
+import java.security.cert.X509Certificate;
 import java.time.Duration;
+import java.util.Base64;
 import java.util.HashMap;
+import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 
@@ -42,18 +48,45 @@ final class KafkaSettings {
         return kafka;
     }
 
+    /** Kafka's client reads only some of the formats, so it gets the files as plain PEM. */
     private static void addTls(Map<String, String> settings, Map<String, String> kafka) {
+        String password = settings.getOrDefault("tls-key-password", "");
         String ca = settings.get("tls-ca");
-        if (ca != null) {
+        List<X509Certificate> trusted =
+                ca == null
+                        ? SystemTrust.authorities()
+                        : read(ca, settings.getOrDefault("tls-ca-password", password))
+                                .certificates();
+        if (!trusted.isEmpty()) {
             kafka.put("ssl.truststore.type", "PEM");
-            kafka.put("ssl.truststore.certificates", text(ca));
+            kafka.put("ssl.truststore.certificates", pem(trusted));
         }
         String certificate = settings.get("tls-certificate");
         if (certificate != null) {
+            CertifiedKey own =
+                    read(settings.getOrDefault("tls-key", certificate), password)
+                            .keyOf(read(certificate, password).certificates());
             kafka.put("ssl.keystore.type", "PEM");
-            kafka.put("ssl.keystore.certificate.chain", text(certificate));
-            kafka.put("ssl.keystore.key", text(settings.getOrDefault("tls-key", certificate)));
+            kafka.put("ssl.keystore.certificate.chain", pem(own.chain()));
+            kafka.put("ssl.keystore.key", pem("PRIVATE KEY", own.key().getEncoded()));
         }
+    }
+
+    private static String pem(List<X509Certificate> certificates) {
+        StringBuilder text = new StringBuilder();
+        try {
+            for (X509Certificate certificate : certificates) {
+                text.append(pem("CERTIFICATE", certificate.getEncoded()));
+            }
+        } catch (CertificateException e) {
+            throw new IllegalStateException("a certificate that was read cannot be written", e);
+        }
+        return text.toString();
+    }
+
+    private static String pem(String label, byte[] der) {
+        return "-----BEGIN %1$s-----\n%2$s\n-----END %1$s-----\n"
+                .formatted(label, Base64.getEncoder().encodeToString(der));
     }
 
     private static void addAuthentication(Map<String, String> settings, Map<String, String> kafka) {
@@ -93,9 +126,9 @@ final class KafkaSettings {
                 + '"';
     }
 
-    private static String text(String file) {
+    private static KeyFile read(String file, String password) {
         try {
-            return Files.readString(Path.of(file), StandardCharsets.ISO_8859_1);
+            return new KeyFile(Files.readAllBytes(Path.of(file)), password);
         } catch (IOException e) {
             throw new UncheckedIOException(e);
         }
