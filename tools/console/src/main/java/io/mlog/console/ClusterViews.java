@@ -20,7 +20,12 @@ final class ClusterViews {
 
     private ClusterViews() {}
 
-    record Who(Optional<String> user, boolean mayChange, boolean logins, boolean session) {}
+    record Who(
+            Optional<String> user,
+            boolean mayChange,
+            boolean logins,
+            boolean session,
+            String broker) {}
 
     record Overview(
             Rows<Finding> findings,
@@ -42,7 +47,8 @@ final class ClusterViews {
                         .map(Principals::userOf),
                 visitor.mayChange(),
                 visit.logins(),
-                visitor.session());
+                visitor.session(),
+                visit.address().toString());
     }
 
     static Overview overview(Visit visit) {

@@ -3,6 +3,7 @@ package io.mlog.console;
 import io.mlog.client.AdminClient;
 import io.mlog.client.Inspector;
 import io.mlog.client.Survey;
+import io.mlog.model.HostPort;
 import io.mlog.protocol.DescribeLoad;
 import java.util.HashMap;
 import java.util.Map;
@@ -23,6 +24,7 @@ final class Visit {
     private static final long MAX_RATE_MS = 60_000;
 
     private final AdminClient admin;
+    private final HostPort address;
     private final boolean logins;
     private @Nullable Look last;
     private long keepMs;
@@ -34,7 +36,8 @@ final class Visit {
         }
     }
 
-    Visit(AdminClient admin, boolean logins) {
+    Visit(AdminClient admin, HostPort address, boolean logins) {
+        this.address = address;
         this.admin = admin;
         this.logins = logins;
     }
@@ -45,6 +48,11 @@ final class Visit {
 
     Inspector inspect() {
         return admin.inspect();
+    }
+
+    /** The address of the broker that serves the console, as clients are told. */
+    HostPort address() {
+        return address;
     }
 
     /** Whether the broker knows logins. */

@@ -108,6 +108,7 @@ final class Visits implements AutoCloseable {
         }
         return new Visit(
                 AdminClient.connect(config.build(), network.routes()),
+                network.self(),
                 !network.clusterKeys().isEmpty());
     }
 

@@ -7,6 +7,7 @@ import java.io.IOException;
 import java.io.InputStream;
 import java.io.UncheckedIOException;
 import java.util.Optional;
+import java.util.function.UnaryOperator;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
@@ -23,7 +24,10 @@ final class WebFiles {
 
     static Optional<Pages.Answer> at(String path) {
         if (PAGE.matcher(path).matches()) {
-            return read("index.html", "text/html");
+            // Links are relative, so that the console works below the path prefix of a proxy.
+            long depth = path.chars().filter(c -> c == '/').count() - 1;
+            String root = depth == 0 ? "./" : "../".repeat((int) depth);
+            return read("index.html", "text/html", text -> text.replace("ROOT/", root));
         }
         Matcher file = FILE.matcher(path);
         if (!file.matches()) {
@@ -35,18 +39,19 @@ final class WebFiles {
                     case "js" -> "text/javascript";
                     case "css" -> "text/css";
                     default -> "image/svg+xml";
-                });
+                },
+                // The released hooks import preact by its package name, which a browser cannot
+                // resolve.
+                text -> text.replace("from\"preact\"", "from\"./preact.js\""));
     }
 
-    private static Optional<Pages.Answer> read(String name, String type) {
+    private static Optional<Pages.Answer> read(
+            String name, String type, UnaryOperator<String> edit) {
         try (InputStream in = WebFiles.class.getResourceAsStream("web/" + name)) {
             if (in == null) {
                 return Optional.empty();
             }
-            // The released hooks import preact by its package name, which a browser cannot resolve.
-            String text =
-                    new String(in.readAllBytes(), UTF_8)
-                            .replace("from\"preact\"", "from\"./preact.js\"");
+            String text = edit.apply(new String(in.readAllBytes(), UTF_8));
             return Optional.of(new Pages.Answer(200, type + "; charset=utf-8", UTF_8.encode(text)));
         } catch (IOException e) {
             throw new UncheckedIOException(e);

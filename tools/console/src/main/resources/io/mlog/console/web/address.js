@@ -1,19 +1,27 @@
 // What a page shows is in its address, so that every view can be sent to somebody.
 
-/** A path with those parameters that have a value. */
+/** The path prefix of a reverse proxy; empty without one. */
+export const PREFIX = new URL('..', import.meta.url).pathname.slice(0, -1);
+
+/** The present path without the prefix. */
+export const ownPath = () => location.pathname.slice(PREFIX.length);
+
+/** The address of a path of the broker, with those parameters that have a value. */
 export function url(path, parameters = {}) {
   const given = Object.entries(parameters).filter(([, value]) => (value ?? '') !== '');
-  return given.length ? `${path}?${new URLSearchParams(given)}` : path;
+  return PREFIX + (given.length ? `${path}?${new URLSearchParams(given)}` : path);
 }
 
+const topicPath = name => `/topics/${encodeURIComponent(name)}`;
+
 export const parameters = () => Object.fromEntries(new URLSearchParams(location.search));
-export const here = changes => url(location.pathname, { ...parameters(), ...changes });
-export const topicUrl = name => `/topics/${encodeURIComponent(name)}`;
-export const recordUrl = (topic, { partition, offset }) => url(`${topicUrl(topic)}/record`, { partition, offset });
+export const here = changes => url(ownPath(), { ...parameters(), ...changes });
+export const topicUrl = name => url(topicPath(name));
+export const recordUrl = (topic, { partition, offset }) => url(`${topicPath(topic)}/record`, { partition, offset });
 // Not in the path: a group may be called "..".
 export const groupUrl = name => url('/groups', { name });
 export const brokerUrl = name => url('/brokers', { name });
-export const loginUrl = () => url('/login', { next: location.pathname + location.search });
+export const loginUrl = () => url('/login', { next: ownPath() + location.search });
 
 export const redraw = () => dispatchEvent(new Event('popstate'));
 

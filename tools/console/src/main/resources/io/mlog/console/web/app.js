@@ -1,11 +1,12 @@
 // The frame around the pages, and which page an address means.
 import { html, render, Visitor } from './ui.js';
-import { go, loginUrl, parameters, redraw } from './address.js';
+import { PREFIX, go, loginUrl, ownPath, parameters, redraw, url } from './address.js';
 import { useAnswer } from './api.js';
 import { inUtc, setUtc, zone } from './format.js';
 import { Broker, Brokers } from './brokers.js';
 import { Group, Groups } from './groups.js';
 import { Overview } from './overview.js';
+import { setBroker } from './shell.js';
 import { Topic } from './topic.js';
 import { Topics } from './topics.js';
 
@@ -22,7 +23,7 @@ function page(section, topic, tab = '') {
 }
 
 const Account = ({ user, mayChange, logins, session }) => html`
-  <form class="buttons" method="post" action="/logout">
+  <form class="buttons" method="post" action=${url('/logout')}>
     ${mayChange === false && html`<span class="quiet">read-only</span>`}
     ${user ? html`<span>${user}</span>` : logins && html`<a href=${loginUrl()}>Log in</a>`}
     ${session && html`<button>Log out</button>`}
@@ -30,7 +31,8 @@ const Account = ({ user, mayChange, logins, session }) => html`
 
 function App() {
   const { data: visitor = {} } = useAnswer('visitor', {}, { once: true });
-  const path = location.pathname.split('/').slice(1);
+  setBroker(visitor.broker);
+  const path = ownPath().split('/').slice(1);
   const switchZone = () => {
     setUtc(!inUtc());
     redraw();
@@ -40,7 +42,7 @@ function App() {
       <a class="skip" href="#main">Skip to content</a>
       <strong class="wide">mlog</strong>
       <nav aria-label="Sections">${Object.entries(SECTIONS).map(([section, label]) => html`
-        <a href="/${section}" aria-current=${section === path[0] ? 'page' : undefined}>${label}</a>`)}
+        <a href=${url(`/${section}`)} aria-current=${section === path[0] ? 'page' : undefined}>${label}</a>`)}
       </nav>
       <${Account} ...${visitor} />
     </header>
@@ -48,14 +50,15 @@ function App() {
     <footer class="buttons">
       <span class="quiet">Times are in ${zone()}</span>
       <button onClick=${switchZone}>${inUtc() ? 'Use local time' : 'Use UTC'}</button>
-      <a href="/status">Status page</a>
+      <a href=${url('/status')}>Status page</a>
     </footer>`;
 }
 
 function followLink(event) {
   const address = event.target.closest('a')?.getAttribute('href') ?? '';
   const modified = event.ctrlKey || event.metaKey || event.shiftKey || event.altKey;
-  if (modified || !/^\/($|topics|groups|brokers)/.test(address)) return;
+  const isPage = address.startsWith(PREFIX) && /^\/($|topics|groups|brokers)/.test(address.slice(PREFIX.length));
+  if (modified || !isPage) return;
   event.preventDefault();
   go(address);
   document.querySelector('main').focus();

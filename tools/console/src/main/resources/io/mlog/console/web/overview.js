@@ -1,4 +1,5 @@
 // The first page: whether anything is wrong, who is behind, what is busy.
+import { url } from './address.js';
 import { html } from './ui.js';
 import { useAnswer } from './api.js';
 import { bytes, number, plural } from './format.js';
@@ -16,7 +17,7 @@ const Top = ({ title, of, columns, more, empty }) => html`
   <section>
     <h2>${title}</h2>
     ${of.all ? html`<${Table} label=${title} columns=${columns} rows=${of.rows} id=${row => row.name} />` : empty}
-    ${of.all > of.rows.length && html`<p><a href="/${more}">View all ${number(of.all)} ${more}</a></p>`}
+    ${of.all > of.rows.length && html`<p><a href=${url(`/${more}`)}>View all ${number(of.all)} ${more}</a></p>`}
   </section>`;
 
 const totals = all => [

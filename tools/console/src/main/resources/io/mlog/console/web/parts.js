@@ -1,6 +1,6 @@
 // What several pages show.
 import { html, useEffect } from './ui.js';
-import { go, groupUrl, here, parameters, topicUrl } from './address.js';
+import { go, groupUrl, here, parameters, topicUrl, url } from './address.js';
 import { duration, number } from './format.js';
 
 const PAGE_ROWS = 200;
@@ -52,7 +52,7 @@ export const Shell = ({ children }) => html`<pre class="shell" tabindex="0">${ch
 
 /** Findings, with a link each unless it is about the page's `own` kind of thing. */
 export function Findings({ of, own }) {
-  const link = ({ about, name }) => ({ topic: topicUrl(name), group: groupUrl(name) })[about] ?? '/brokers';
+  const link = ({ about, name }) => ({ topic: topicUrl(name), group: groupUrl(name) })[about] ?? url('/brokers');
   return of.map(finding => html`
     <p class="finding ${finding.level}">
       <span>${finding.sentence}</span>

@@ -1,4 +1,5 @@
 // Commands to paste into a shell. Clients choose the names in them, so every value is quoted as data.
+import { PREFIX } from './address.js';
 
 /** Characters that a terminal may interpret, or that are invisible or change when they are copied. */
 const INVISIBLE = /(?! )[\p{Cc}\p{Cf}\p{Z}]/gu;
@@ -22,10 +23,17 @@ export function quotedJson(json) {
 /** The value is attached with "=" if it would otherwise look like a flag or an argument file. */
 const option = (flag, value) => `--${flag}${/^[-@]/.test(value) ? '=' : ' '}${quoted(value)}`;
 
+let broker;
+
+/** Below a path prefix, the page's address is that of a proxy, so commands get the broker's own address. */
+export function setBroker(address) {
+  broker = address;
+}
+
 /** A command with the flags that have a value: true is a flag without an argument, and a list repeats its flag. */
 export function mlog(words, flags) {
   const port = location.port || (location.protocol === 'https:' ? 443 : 80);
-  const given = Object.entries({ addrs: `${location.hostname}:${port}`, ...flags })
+  const given = Object.entries({ addrs: PREFIX ? broker : `${location.hostname}:${port}`, ...flags })
     .flatMap(([flag, values]) => [values].flat().map(value => [flag, value]))
     .filter(([, value]) => value || value === 0);
   // A shell would cut the value at the NUL, and the command would act on a different name.

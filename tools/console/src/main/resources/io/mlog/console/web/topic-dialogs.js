@@ -1,6 +1,6 @@
 // Creating, changing and deleting a topic.
 import { html } from './ui.js';
-import { go, topicUrl } from './address.js';
+import { go, topicUrl, url } from './address.js';
 import { command } from './api.js';
 import { Dialog, useForm } from './dialog.js';
 import { plural } from './format.js';
@@ -50,7 +50,7 @@ export function DeleteTopic({ summary: { name: topic, records }, onClose }) {
   const [{ typed }, field] = useForm({});
   const run = async () => {
     await command('delete-topic', { topic });
-    go('/topics');
+    go(url('/topics'));
   };
   return html`
     <${Dialog} title="Delete ${topic}" verb="Delete" danger disabled=${typed !== topic} run=${run} onClose=${onClose}
