@@ -3,6 +3,9 @@ package io.mlog.records;
 import io.mlog.model.ErrorCode;
 import io.mlog.model.MlogException;
 import java.io.IOException;
+import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
+import org.slf4j.LoggerFactory;
 import org.xerial.snappy.SnappyError;
 
 /**
@@ -16,6 +19,9 @@ final class NativeCodec {
         T run() throws IOException;
     }
 
+    /** Producers get only an error code, so the cause is logged once. */
+    private static final Set<Codec> REPORTED = ConcurrentHashMap.newKeySet();
+
     private NativeCodec() {}
 
     /**
@@ -27,6 +33,13 @@ final class NativeCodec {
         try {
             return call.run();
         } catch (LinkageError | SnappyError e) {
+            if (REPORTED.add(codec)) {
+                LoggerFactory.getLogger(NativeCodec.class)
+                        .error(
+                                "cannot load the library for {}, so records with that compression are rejected: {}. If the temporary directory is read-only or noexec, set MLOG_JVM_OPTS=-Djava.io.tmpdir=DIR",
+                                codec,
+                                e.toString());
+            }
             throw new MlogException(
                     ErrorCode.UNSUPPORTED_COMPRESSION_TYPE,
                     "the library for "
