@@ -25,6 +25,7 @@ import io.mlog.model.ErrorCode;
 import io.mlog.model.HostPort;
 import io.mlog.model.MlogException;
 import io.mlog.model.PeerId;
+import io.mlog.services.AdvertisedAddresses;
 import io.mlog.services.RegisteredBudgets;
 import io.mlog.storage.DataDirectory;
 import io.mlog.storage.DirectoryIdentity;
@@ -37,7 +38,6 @@ import java.util.concurrent.TimeoutException;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.Consumer;
-import java.util.function.IntSupplier;
 import java.util.random.RandomGenerator;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -73,7 +73,7 @@ record BrokerRegistration(
             DataDirectory directory,
             ClusterServices services,
             PeerCalls peers,
-            IntSupplier boundPort,
+            BrokerPorts ports,
             long memoryBudgetBytes,
             RandomGenerator random,
             Readiness readiness,
@@ -84,7 +84,7 @@ record BrokerRegistration(
 
         HostPort rpcAddress() {
             return advertised(
-                    new HostPort(config.network().clientAddress().host(), boundPort.getAsInt()));
+                    new HostPort(config.network().clientAddress().host(), ports.clientPort()));
         }
 
         HostPort raftAddress() {
@@ -116,7 +116,7 @@ record BrokerRegistration(
     static BrokerRegistration of(Start start, CloseStack closing)
             throws IOException, InterruptedException {
         refuseAnotherNodesDirectory(start);
-        start.directory().identity().ifPresent(known -> checkExposure(start, known.clusterId()));
+        start.directory().identity().ifPresent(known -> applyDefaultsOf(start, known.clusterId()));
         ClusterMembers clusterMembers = closing.begun(new ClusterMembers());
         ClusterMembers.Start gossip =
                 listener ->
@@ -140,7 +140,7 @@ record BrokerRegistration(
                                 start.random())
                         .find();
         if (!returns) {
-            checkExposure(start, cluster.id());
+            applyDefaultsOf(start, cluster.id());
         }
         Optional<BootstrapMark> mark =
                 start.services()
@@ -207,12 +207,14 @@ record BrokerRegistration(
         }
     }
 
-    private static void checkExposure(Start start, String clusterId) {
+    /** A cluster keeps the defaults of the release that bootstrapped it. */
+    private static void applyDefaultsOf(Start start, String clusterId) {
         Exposure exposure = Exposure.of(start.config());
         if (ClusterIds.isSecureByDefault(clusterId)) {
             exposure.requireSecureOrMeant();
         }
         exposure.warning().ifPresent(LOG::warn);
+        start.ports().belongTo(clusterId);
     }
 
     /** Called before other nodes see this process under the wrong name. */
@@ -404,7 +406,10 @@ record BrokerRegistration(
                 start.rpcAddress(),
                 start.raftAddress(),
                 start.config().node().rack().orElse(null),
-                RegisteredBudgets.appendTo(Version.VERSION, start.memoryBudgetBytes()));
+                RegisteredBudgets.appendTo(
+                        AdvertisedAddresses.appendTo(
+                                Version.VERSION, start.ports().registeredGossipPort()),
+                        start.memoryBudgetBytes()));
     }
 
     private static CommandResult.Done done(CommandResult result) throws IOException {

@@ -1,5 +1,6 @@
 package io.mlog.broker;
 
+import io.mlog.broker.config.BoundListener;
 import io.mlog.broker.config.BrokerConfig;
 import io.mlog.broker.config.LiveConfig;
 import io.mlog.broker.disk.StorageLostException;
@@ -9,7 +10,7 @@ import io.mlog.broker.http.Readiness;
 import io.mlog.broker.life.ClusterServices;
 import io.mlog.broker.life.NetworkClusterServices;
 import io.mlog.broker.net.Certificates;
-import io.mlog.broker.net.ListenAddress;
+import io.mlog.broker.net.GossipPort;
 import io.mlog.broker.net.Listener;
 import io.mlog.broker.net.ListenerServices;
 import io.mlog.broker.net.PeerSecurity;
@@ -30,6 +31,7 @@ import io.mlog.storage.file.FileStore;
 import io.mlog.storage.file.RealFileStore;
 import java.io.IOException;
 import java.time.InstantSource;
+import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.concurrent.CountDownLatch;
@@ -65,7 +67,9 @@ public final class BrokerServer implements AutoCloseable {
     private final MemoryBudget memory;
     private final Security security;
     private final Optional<Certificates> certificates;
+    private final PeerSecurity peers;
     private final Listener listener;
+    private final BrokerPorts ports;
     private final Optional<Pages> console;
 
     /**
@@ -99,9 +103,18 @@ public final class BrokerServer implements AutoCloseable {
         memory = new MemoryBudget(MemoryBudget.forHeap(host.heapBytes()));
         live = new LiveConfig(config);
         bindHost = config.network().clientAddress().host();
+        Optional<GossipPort> gossip = host.cluster().gossipPort();
+        BrokerPorts.prepare(config, gossip);
         security = undo.begun(new Security(config));
         certificates =
-                config.security().tls().map(tls -> new Certificates(tls, InstantSource.system()));
+                config.security()
+                        .tls()
+                        .map(tls ->
+                                new Certificates(
+                                        tls,
+                                        !config.node().clusterKeys().isEmpty(),
+                                        InstantSource.system()));
+        peers = new PeerSecurity(config, certificates);
 
         console = makeConsole.map(make -> new LazyConsole(() -> make.apply(consoleNetwork())));
         HttpSite site =
@@ -109,7 +122,7 @@ public final class BrokerServer implements AutoCloseable {
         listener =
                 undo.begun(
                         Listener.bind(
-                                new ListenAddress(config.network().clientAddress(), "--rpc-port"),
+                                BrokerPorts.toBind(config, gossip),
                                 host.sockets(),
                                 NetworkLimits.eventLoops(config.network()),
                                 NetworkLimits.of(config.network(), memory),
@@ -121,6 +134,7 @@ public final class BrokerServer implements AutoCloseable {
                                         security,
                                         certificates,
                                         memory)));
+        ports = new BrokerPorts(config, gossip, listener::port);
         metrics.add(requests);
         metrics.add(security);
     }
@@ -222,8 +236,8 @@ public final class BrokerServer implements AutoCloseable {
                                         host.cluster(),
                                         host.sockets(),
                                         security,
-                                        new PeerSecurity(live.now(), certificates),
-                                        listener::port,
+                                        peers,
+                                        ports,
                                         listener::retire,
                                         readiness,
                                         metrics,
@@ -245,7 +259,7 @@ public final class BrokerServer implements AutoCloseable {
     }
 
     private Pages.Network consoleNetwork() {
-        return LazyConsole.network(live.now(), clientAddress(), siteServices(), certificates);
+        return LazyConsole.network(clientAddress(), siteServices(), peers);
     }
 
     private HttpSite.Services siteServices() {
@@ -267,7 +281,12 @@ public final class BrokerServer implements AutoCloseable {
 
     /** The address for clients, with the port that was bound. */
     public HostPort clientAddress() {
-        return new HostPort(bindHost, listener.port());
+        return new HostPort(bindHost, ports.clientPort());
+    }
+
+    /** Every port that serves clients. */
+    public List<BoundListener> listeners() {
+        return ports.bound();
     }
 
     /** The kind of sockets in use, {@code epoll} or {@code nio}. */

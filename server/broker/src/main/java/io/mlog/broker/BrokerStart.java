@@ -3,6 +3,7 @@ package io.mlog.broker;
 import io.mlog.broker.config.BrokerConfig;
 import io.mlog.broker.config.BrokerConfigs;
 import io.mlog.broker.config.LiveConfig;
+import io.mlog.broker.config.Settings;
 import io.mlog.broker.config.StorageConfig;
 import io.mlog.broker.config.StoredConfigs;
 import io.mlog.broker.config.TopicDefaultConfigs;
@@ -35,6 +36,7 @@ import io.mlog.broker.threads.BrokerThreads;
 import io.mlog.broker.threads.ScheduledTimer;
 import io.mlog.broker.topics.ClientTopics;
 import io.mlog.broker.topics.DamagedLeads;
+import io.mlog.broker.topics.InitialTopics;
 import io.mlog.broker.topics.IsrProposalSender;
 import io.mlog.broker.topics.LogReports;
 import io.mlog.broker.topics.MetadataPlacement;
@@ -60,6 +62,7 @@ import io.mlog.partitions.ProducerBudget;
 import io.mlog.partitions.ReplicaMetrics;
 import io.mlog.partitions.flush.FlushMeter;
 import io.mlog.partitions.flush.Flusher;
+import io.mlog.services.Caller;
 import io.mlog.services.Feature;
 import io.mlog.services.GroupService;
 import io.mlog.services.MemoryBudget;
@@ -72,11 +75,11 @@ import java.io.IOException;
 import java.security.SecureRandom;
 import java.time.Clock;
 import java.util.HashMap;
+import java.util.List;
 import java.util.Map;
 import java.util.concurrent.Executor;
 import java.util.concurrent.ExecutorService;
 import java.util.function.Consumer;
-import java.util.function.IntSupplier;
 
 /**
  * Starts the parts of a broker behind its port, step by step. They are closed in reverse order,
@@ -116,7 +119,6 @@ final class BrokerStart {
      * The environment of a broker's start.
      *
      * @param cluster connects it to the other nodes
-     * @param boundPort the port for clients
      * @param retire takes no further requests and answers the accepted ones; run after other
      *     brokers have taken over this broker's leaderships, while it can still answer
      * @param fatal called with an error after which the broker cannot continue
@@ -129,7 +131,7 @@ final class BrokerStart {
             Sockets sockets,
             Security security,
             PeerSecurity peers,
-            IntSupplier boundPort,
+            BrokerPorts ports,
             Runnable retire,
             Readiness readiness,
             Metrics metrics,
@@ -206,12 +208,12 @@ final class BrokerStart {
     }
 
     /** The features that partitions need, or that must see the metadata before logs are opened. */
-    private static Providers beforeRecovery(
-            Features features, FeatureContext broker, Member member) {
+    private Providers beforeRecovery(Features features, FeatureContext broker, Member member) {
         ProducerIds producerIds = new ProducerIds(broker.log());
         Replication replication =
                 features.add(new Replication(broker, member.participation()::hint));
         features.add(member.participation());
+        features.add(new ListenerRegistration(broker, given.ports().namedAddresses()));
         features.add(new MetadataMetrics(broker.quorum()::quorumLeadership));
         ConsumerGroups groups = features.add(new ConsumerGroups(broker));
         BrokerTransactions transactions =
@@ -257,7 +259,7 @@ final class BrokerStart {
                                 directory,
                                 given.cluster(),
                                 new PeerCalls(given.peers()),
-                                given.boundPort(),
+                                given.ports(),
                                 given.memory().totalBytes(),
                                 random,
                                 given.readiness(),
@@ -421,10 +423,11 @@ final class BrokerStart {
         PeerCalls peers = new PeerCalls(given.peers());
         MetadataPropagation others = new MetadataPropagation(self, log, peers);
         StoredAccess access = new StoredAccess(log, config.security(), others::actedOn);
-        access.createFirstUser(
-                        given.security().caller(Principals.NODE, config.node().nodeId()),
-                        again -> broker.timer().after(TICK_MS, again))
-                .join();
+        Caller node = given.security().caller(Principals.NODE, config.node().nodeId());
+        Executor later = again -> broker.timer().after(TICK_MS, again);
+        access.createFirstUser(node, later).join();
+        access.setConfiguredUsers(node, later).join();
+        given.ports().follow(log::image);
         MetadataTopics topics =
                 new MetadataTopics(
                         log,
@@ -436,6 +439,9 @@ final class BrokerStart {
                         others::actedOn);
         ClientTopics clientTopics =
                 new ClientTopics(topics, () -> live.now().topics().keepUnknownConfigs());
+        new InitialTopics(clientTopics, broker.timer())
+                .create(config.settings().find(Settings.CREATE_TOPICS).orElse(List.of()))
+                .join();
         GroupService groupService =
                 groups.service(self, topics, clientTopics, log::barrier, broker.timer());
         metrics.add(new GroupLagMetrics(groups::coordinates, groupService, hosted, scans, clock));
@@ -461,14 +467,14 @@ final class BrokerStart {
                                 new LeadersQuorum(broker.quorum(), log, peers),
                                 providers.producerIds(),
                                 topicDefaults,
-                                given.boundPort(),
+                                given.ports(),
                                 broker.directory().diskSpace(),
                                 selfCheck),
                         new StoredConfigs(
                                 self,
                                 log,
                                 reconciler::actedOn,
-                                new BrokerConfigs(self, live),
+                                new BrokerConfigs(self, live, given.ports().bound()),
                                 groups::configTable),
                         access);
         return new RunningBroker(

@@ -2,17 +2,13 @@ package io.mlog.broker;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
-import io.mlog.broker.config.BrokerConfig;
-import io.mlog.broker.config.Secret;
-import io.mlog.broker.config.SecurityConfig;
 import io.mlog.broker.http.HttpSite;
-import io.mlog.broker.net.Certificates;
+import io.mlog.broker.net.PeerSecurity;
 import io.mlog.core.metadata.image.BrokerImage;
 import io.mlog.model.HostPort;
+import io.mlog.services.AdvertisedAddresses;
 import io.mlog.services.Pages;
 import java.net.InetAddress;
-import java.util.List;
-import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
@@ -31,29 +27,27 @@ final class LazyConsole implements Pages {
         this.make = make;
     }
 
-    static Pages.Network network(
-            BrokerConfig config,
-            HostPort bound,
-            HttpSite.Services services,
-            Optional<Certificates> certificates) {
+    static Pages.Network network(HostPort bound, HttpSite.Services services, PeerSecurity peers) {
         HostPort self =
                 HostPort.isEveryAddress(bound.host())
                         ? new HostPort(
                                 InetAddress.getLoopbackAddress().getHostAddress(), bound.port())
                         : bound;
         // Not this address itself, which may be what clients are told of another broker.
-        HostPort first = services.broker().advertisedClientAddress().orElse(self);
+        HostPort first =
+                services.broker().advertisedAddress(AdvertisedAddresses.CLIENT_PORT).orElse(self);
         return new Pages.Network(
                 first,
                 told -> route(told, self, services),
-                certificates.map(tls -> tls::jdkClientOfSelfToo),
-                config.security().login() == SecurityConfig.Demand.OFF
-                        ? List.of()
-                        : config.node().clusterKeys().stream().map(Secret::text).toList());
+                peers.certificates().map(tls -> tls::jdkClientOfSelfToo),
+                peers.clusterKeys());
     }
 
     private static HostPort route(HostPort told, HostPort self, HttpSite.Services services) {
-        if (services.broker().advertisedClientAddress().filter(told::equals).isPresent()) {
+        if (services.broker()
+                .advertisedAddress(AdvertisedAddresses.CLIENT_PORT)
+                .filter(told::equals)
+                .isPresent()) {
             return self;
         }
         return services.topics().metadata().brokers().values().stream()

@@ -27,7 +27,6 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
-import java.util.function.IntSupplier;
 
 /** This broker's data about itself: its configuration, its number, its place in the quorum. */
 final class LocalBroker implements BrokerService {
@@ -39,7 +38,7 @@ final class LocalBroker implements BrokerService {
     private final LeadersQuorum quorum;
     private final ProducerIds producerIds;
     private final TopicDefaultConfigs topicDefaults;
-    private final IntSupplier boundPort;
+    private final BrokerPorts ports;
     private final DiskSpace disk;
     private final SelfCheck selfCheck;
 
@@ -51,7 +50,7 @@ final class LocalBroker implements BrokerService {
             LeadersQuorum quorum,
             ProducerIds producerIds,
             TopicDefaultConfigs topicDefaults,
-            IntSupplier boundPort,
+            BrokerPorts ports,
             DiskSpace disk,
             SelfCheck selfCheck) {
         this.config = live.now();
@@ -62,7 +61,7 @@ final class LocalBroker implements BrokerService {
         this.quorum = quorum;
         this.producerIds = producerIds;
         this.topicDefaults = topicDefaults;
-        this.boundPort = boundPort;
+        this.ports = ports;
         this.disk = disk;
         this.selfCheck = selfCheck;
     }
@@ -78,13 +77,8 @@ final class LocalBroker implements BrokerService {
     }
 
     @Override
-    public Optional<HostPort> advertisedClientAddress() {
-        return config.network()
-                .advertisedClientAddress()
-                .map(address ->
-                        address.port() == 0
-                                ? new HostPort(address.host(), boundPort.getAsInt())
-                                : address);
+    public Optional<HostPort> advertisedAddress(String listener) {
+        return ports.advertised(listener);
     }
 
     @Override

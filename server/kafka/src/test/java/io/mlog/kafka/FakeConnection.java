@@ -3,6 +3,7 @@ package io.mlog.kafka;
 import io.mlog.fixtures.FakeSecurity;
 import io.mlog.kafka.api.KafkaConnection;
 import io.mlog.model.HostPort;
+import io.mlog.services.AdvertisedAddresses;
 import io.mlog.services.Login;
 import io.mlog.services.Throttle;
 
@@ -16,6 +17,11 @@ final class FakeConnection implements KafkaConnection {
     @Override
     public HostPort localAddress() {
         return new HostPort("10.1.2.3", 9094);
+    }
+
+    @Override
+    public String listener() {
+        return AdvertisedAddresses.CLIENT_PORT;
     }
 
     @Override

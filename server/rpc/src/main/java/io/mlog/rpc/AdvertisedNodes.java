@@ -7,6 +7,7 @@ import io.mlog.model.ErrorCode;
 import io.mlog.model.HostPort;
 import io.mlog.model.TopicPartition;
 import io.mlog.protocol.ErrorResponse;
+import io.mlog.services.AdvertisedAddresses;
 import io.mlog.services.BrokerService;
 import java.util.List;
 import java.util.Optional;
@@ -15,17 +16,13 @@ import java.util.Optional;
 final class AdvertisedNodes {
     private final BrokerService broker;
     private final MetadataImage image;
-    private final HostPort reachedBy;
+    private final Call call;
 
-    /**
-     * The brokers of an image.
-     *
-     * @param reachedBy the address by which the client reached this broker
-     */
-    AdvertisedNodes(BrokerService broker, MetadataImage image, HostPort reachedBy) {
+    /** The brokers of an image, for the client of that call. */
+    AdvertisedNodes(BrokerService broker, MetadataImage image, Call call) {
         this.broker = broker;
         this.image = image;
-        this.reachedBy = reachedBy;
+        this.call = call;
     }
 
     /** The operator's name of the broker; {@code broker-N} for one that is not registered. */
@@ -43,9 +40,11 @@ final class AdvertisedNodes {
      */
     Optional<HostPort> address(int brokerId) {
         if (brokerId == broker.brokerId()) {
-            return Optional.of(broker.advertisedClientAddress().orElse(reachedBy));
+            return Optional.of(
+                    broker.advertisedAddress(call.listener()).orElseGet(call::localAddress));
         }
-        return Optional.ofNullable(image.brokers().get(brokerId)).map(this::addressOfOther);
+        return Optional.ofNullable(image.brokers().get(brokerId))
+                .map(other -> AdvertisedAddresses.of(other, call.listener(), image));
     }
 
     /** The address at which this client reaches the node; empty for one that is not registered. */
@@ -79,11 +78,6 @@ final class AdvertisedNodes {
             }
         }
         return ErrorResponse.of(code, message);
-    }
-
-    private HostPort addressOfOther(BrokerImage other) {
-        HostPort told = other.clientAddress();
-        return told == null ? other.rpcAddress() : told;
     }
 
     private static boolean hasLeader(PartitionImage partition) {

@@ -216,6 +216,11 @@ final class Call {
         return exchange.localAddress();
     }
 
+    /** The listener through which this client came. */
+    String listener() {
+        return exchange.listener();
+    }
+
     /** The client, as a group's coordinator sees it. */
     GroupCaller groupCaller() {
         return new GroupCaller(CLIENT_ID, exchange.remoteAddress().host(), caller());

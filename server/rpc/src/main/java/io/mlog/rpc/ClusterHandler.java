@@ -185,7 +185,7 @@ final class ClusterHandler {
     }
 
     private AdvertisedNodes nodes(MetadataImage image, Call call) {
-        return new AdvertisedNodes(services.broker(), image, call.localAddress());
+        return new AdvertisedNodes(services.broker(), image, call);
     }
 
     private static MlogException noLeaderOf(TopicPartition partition) {

@@ -297,10 +297,7 @@ final class FetchHandler {
 
     private void refuse(PartitionFetched fetched, Call call) {
         call.answer(
-                new AdvertisedNodes(
-                                services.broker(),
-                                services.topics().metadata(),
-                                call.localAddress())
+                new AdvertisedNodes(services.broker(), services.topics().metadata(), call)
                         .refusal(
                                 fetched.error(),
                                 ErrorMessage.of(fetched.error(), fetched.message()),

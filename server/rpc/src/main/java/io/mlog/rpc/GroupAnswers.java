@@ -84,8 +84,7 @@ final class GroupAnswers {
     /** Never names this broker: it may be about to take over or to give up the group. */
     private ErrorResponse elsewhere(Call call, int coordinator, MlogException refusal) {
         AdvertisedNodes nodes =
-                new AdvertisedNodes(
-                        services.broker(), services.topics().metadata(), call.localAddress());
+                new AdvertisedNodes(services.broker(), services.topics().metadata(), call);
         Optional<HostPort> address =
                 coordinator == services.broker().brokerId()
                         ? Optional.empty()

@@ -1,6 +1,7 @@
 package io.mlog.rpc;
 
 import io.mlog.model.HostPort;
+import io.mlog.services.AdvertisedAddresses;
 import io.mlog.services.Login;
 import io.mlog.services.Throttle;
 import java.io.OutputStream;
@@ -57,6 +58,9 @@ public interface JsonExchange {
 
     /** The address at which this client reached the broker. */
     HostPort localAddress();
+
+    /** The listener through which the client came; see {@link AdvertisedAddresses}. */
+    String listener();
 
     /** The client's address. */
     HostPort remoteAddress();

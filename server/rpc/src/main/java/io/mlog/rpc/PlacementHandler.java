@@ -242,6 +242,6 @@ final class PlacementHandler {
     }
 
     private AdvertisedNodes nodes(MetadataImage image, Call call) {
-        return new AdvertisedNodes(services.broker(), image, call.localAddress());
+        return new AdvertisedNodes(services.broker(), image, call);
     }
 }

@@ -138,10 +138,7 @@ final class ProduceHandler {
             call.answer(response.of(produced, stampMs));
         } else {
             call.answer(
-                    new AdvertisedNodes(
-                                    services.broker(),
-                                    services.topics().metadata(),
-                                    call.localAddress())
+                    new AdvertisedNodes(services.broker(), services.topics().metadata(), call)
                             .refusal(
                                     produced.error(),
                                     ErrorMessage.of(produced.error(), produced.message()),

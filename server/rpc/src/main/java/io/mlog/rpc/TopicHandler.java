@@ -297,6 +297,6 @@ final class TopicHandler {
 
     private AdvertisedNodes nodes(Call call) {
         MetadataImage image = services.topics().metadata();
-        return new AdvertisedNodes(services.broker(), image, call.localAddress());
+        return new AdvertisedNodes(services.broker(), image, call);
     }
 }

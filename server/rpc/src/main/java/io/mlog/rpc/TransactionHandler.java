@@ -231,7 +231,6 @@ final class TransactionHandler {
     }
 
     private AdvertisedNodes nodes(Call call) {
-        return new AdvertisedNodes(
-                services.broker(), services.topics().metadata(), call.localAddress());
+        return new AdvertisedNodes(services.broker(), services.topics().metadata(), call);
     }
 }

@@ -15,8 +15,13 @@ public interface BrokerService {
     /** This broker's number, as Kafka clients see it. */
     int brokerId();
 
-    /** The address that every client is to be told, if the operator set one. */
-    Optional<HostPort> advertisedClientAddress();
+    /**
+     * This broker's address for the clients of a listener; empty if each client is told the address
+     * that it connected to.
+     *
+     * @param listener see {@link AdvertisedAddresses}
+     */
+    Optional<HostPort> advertisedAddress(String listener);
 
     /** Node id of the present Raft leader. */
     Optional<String> raftLeaderNodeId();

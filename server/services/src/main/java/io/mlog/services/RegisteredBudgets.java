@@ -25,7 +25,7 @@ public final class RegisteredBudgets {
 
     /** The broker's version as operators see it. */
     public static String versionOf(BrokerImage broker) {
-        return BUDGET.matcher(broker.version()).replaceFirst("");
+        return AdvertisedAddresses.withoutPort(BUDGET.matcher(broker.version()).replaceFirst(""));
     }
 
     /** The size of the broker's memory budget. */

@@ -4,6 +4,7 @@ import io.mlog.core.transaction.TransactionLimits;
 import io.mlog.model.HostPort;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -29,6 +30,7 @@ public record BrokerConfig(
     public BrokerConfig {
         requireRoomForBatch(network.maxFrameBytes(), topics.maxMessageBytes());
         requireOwnPort(network.clientAddress(), node.raftAddress());
+        requireOwnPorts(network, node);
     }
 
     /** Room in the frame of a produce request besides the batch: for names, keys and lengths. */
@@ -71,9 +73,10 @@ public record BrokerConfig(
         NodeConfig node = NodeConfig.from(values);
         requireAddressForOthers(node);
         requireNoQuotedDirectory(values);
+        NetworkConfig network = NetworkConfig.from(values);
         return new BrokerConfig(
                 node,
-                NetworkConfig.from(values),
+                network,
                 StorageConfig.from(values),
                 ReplicationConfig.from(values),
                 TopicDefaults.from(values),
@@ -81,7 +84,7 @@ public record BrokerConfig(
                 new TransactionLimits(
                         values.intOf(Settings.TRANSACTION_MAX_TIMEOUT_MS),
                         values.of(Settings.TRANSACTIONAL_ID_EXPIRATION_MS)),
-                SecurityConfig.from(values),
+                SecurityConfig.from(values, network.listeners()),
                 values.of(Settings.LOG_LEVEL),
                 values.of(Settings.LOG_FORMAT),
                 values);
@@ -119,6 +122,31 @@ public record BrokerConfig(
                     "max-message-bytes %d does not fit into a request of max-frame-bytes %d: it must be at most %d"
                             .formatted(
                                     batchBytes, frameBytes, frameBytes - REQUEST_OVERHEAD_BYTES));
+        }
+    }
+
+    /** A listener may share the gossip port if its socket receives all gossip connections. */
+    private static void requireOwnPorts(NetworkConfig network, NodeConfig node) {
+        Map<String, HostPort> taken = new LinkedHashMap<>();
+        taken.put(Settings.RPC_PORT.name(), network.clientAddress());
+        taken.put(Settings.RAFT_ADDR.name(), node.raftAddress());
+        for (NamedListener listener : network.listeners()) {
+            HostPort address = listener.address();
+            taken.forEach((owner, other) -> {
+                if (NamedListener.overlap(address, other)) {
+                    throw new ConfigRefusedException(
+                            "the listener %s and %s use the same port: choose another port for one of them"
+                                    .formatted(listener, owner));
+                }
+            });
+            if (NamedListener.overlap(address, node.gossipAddress())
+                    && HostPort.isEveryAddress(node.gossipAddress().host())
+                    && !HostPort.isEveryAddress(address.host())) {
+                throw new ConfigRefusedException(
+                        "the listener %s uses the port of bind-addr %s on fewer interfaces: use the same host in both, or different ports"
+                                .formatted(listener, node.gossipAddress()));
+            }
+            taken.put("the listener " + listener, address);
         }
     }
 

@@ -12,6 +12,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.function.UnaryOperator;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -21,8 +22,10 @@ import org.jspecify.annotations.Nullable;
 public final class BrokerConfigs {
     private final int brokerId;
     private final LiveConfig live;
+    private final List<BoundListener> listeners;
 
-    public BrokerConfigs(int brokerId, LiveConfig live) {
+    public BrokerConfigs(int brokerId, LiveConfig live, List<BoundListener> listeners) {
+        this.listeners = listeners;
         this.brokerId = brokerId;
         this.live = live;
     }
@@ -38,6 +41,9 @@ public final class BrokerConfigs {
             Map<String, String> stored, Map<String, String> storedForAll, int replicas) {
         List<ConfigEntry> entries = new ArrayList<>();
         for (Setting<?> setting : Settings.all()) {
+            if (setting.equals(Settings.LISTENERS)) {
+                continue; // Kafka has the same name, and its value includes the client port.
+            }
             entries.add(
                     entry(
                             setting.name(),
@@ -72,6 +78,7 @@ public final class BrokerConfigs {
                             each.meaning()));
         }
         entries.addAll(fixed(replicas));
+        entries.addAll(DerivedConfigs.of(brokerId, live.now(), listeners));
         return entries;
     }
 
@@ -210,7 +217,10 @@ public final class BrokerConfigs {
     private MlogException refusal(String name) {
         boolean known =
                 Settings.named(storedName(name)).isPresent()
-                        || fixed(1).stream().anyMatch(each -> each.name().equals(name));
+                        || Stream.concat(
+                                        fixed(1).stream(),
+                                        DerivedConfigs.of(brokerId, live.now(), listeners).stream())
+                                .anyMatch(each -> each.name().equals(name));
         return new MlogException(
                 ErrorCode.INVALID_REQUEST,
                 "%s; these settings can be changed while a broker runs: %s"

@@ -18,10 +18,10 @@ import java.util.Optional;
  */
 public record Exposure(
         String address, List<String> missing, List<String> optional, boolean insecure) {
-    /** May ask the system's resolver. */
+
+    /** The exposure of the ports of bind-addr and raft-addr. May ask the system's resolver. */
     public static Exposure of(BrokerConfig config) {
         NodeConfig node = config.node();
-        SecurityConfig security = config.security();
         boolean clients = !isLoopback(node.gossipAddress());
         List<String> missing = new ArrayList<>();
         List<String> optional = new ArrayList<>();
@@ -33,23 +33,53 @@ public record Exposure(
             }
         }
         if (clients) {
-            if (security.tls().isEmpty()) {
-                missing.add("TLS");
-            } else if (!security.requiresTls()) {
-                optional.add("tls=optional");
-            }
-        }
-        if (clients && !allShowCertificates(security)) {
-            if (security.login() == Demand.OFF) {
-                missing.add("authentication");
-            } else if (security.login() == Demand.OPTIONAL) {
-                optional.add("login=optional");
-            }
+            addGaps(config, config.security().clientPort(), missing, optional);
         }
         String address =
                 clients ? "bind-addr " + node.gossipAddress() : "raft-addr " + node.raftAddress();
         return new Exposure(
-                address, List.copyOf(missing), List.copyOf(optional), security.insecure());
+                address, List.copyOf(missing), List.copyOf(optional), config.security().insecure());
+    }
+
+    /** The exposure of each named listener beyond loopback. May ask the system's resolver. */
+    public static List<Exposure> ofListeners(BrokerConfig config) {
+        List<Exposure> all = new ArrayList<>();
+        for (NamedListener listener : config.network().listeners()) {
+            if (!isLoopback(listener.address())) {
+                List<String> missing = new ArrayList<>();
+                List<String> optional = new ArrayList<>();
+                addGaps(config, config.security().rulesOf(listener.name()), missing, optional);
+                all.add(
+                        new Exposure(
+                                "the listener " + listener,
+                                List.copyOf(missing),
+                                List.copyOf(optional),
+                                config.security().insecure()));
+            }
+        }
+        return all;
+    }
+
+    private static void addGaps(
+            BrokerConfig config,
+            ConnectionRules rules,
+            List<String> missing,
+            List<String> optional) {
+        if (rules.tls() == Demand.OFF) {
+            missing.add("TLS");
+        } else if (rules.tls() == Demand.OPTIONAL) {
+            optional.add("tls=optional");
+        }
+        if (rules.requiresAuthentication()) {
+            return;
+        }
+        // The rules can also have an optional login that only a named listener implies.
+        if (rules.login() == Demand.OPTIONAL
+                && config.settings().of(SecuritySettings.LOGIN) == Demand.OPTIONAL) {
+            optional.add("login=optional");
+        } else {
+            missing.add("authentication");
+        }
     }
 
     /**
@@ -95,13 +125,8 @@ To allow unrestricted access to anyone who can reach this machine, use --insecur
         return String.join(", ", things).replaceFirst(", ([^,]*)$", " and $1");
     }
 
-    private static boolean allShowCertificates(SecurityConfig security) {
-        return security.tls()
-                .filter(tls -> tls.required() && tls.clientCertificates() == Demand.REQUIRED)
-                .isPresent();
-    }
-
-    private static boolean isLoopback(HostPort address) {
+    /** Whether only this machine reaches the address. May ask the system's resolver. */
+    public static boolean isLoopback(HostPort address) {
         InetAddress bound = new InetSocketAddress(address.host(), 0).getAddress();
         return bound != null && bound.isLoopbackAddress();
     }

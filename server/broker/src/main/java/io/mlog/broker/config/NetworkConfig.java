@@ -1,6 +1,7 @@
 package io.mlog.broker.config;
 
 import io.mlog.model.HostPort;
+import java.util.List;
 import java.util.Optional;
 
 /**
@@ -9,6 +10,7 @@ import java.util.Optional;
  * @param clientAddress address on which the broker listens for clients; port 0 takes a free one
  * @param advertisedClientAddress address told to clients, when the operator set it or the
  *     advertised host; port 0 stands for the port that was bound
+ * @param gossipPortMode whether the gossip port serves clients
  * @param eventLoops threads that serve connections; 0 takes one for each processor
  * @param maxFrameBytes largest request
  * @param maxConnections connections at the same time
@@ -23,6 +25,8 @@ import java.util.Optional;
 public record NetworkConfig(
         HostPort clientAddress,
         Optional<HostPort> advertisedClientAddress,
+        GossipPortMode gossipPortMode,
+        List<NamedListener> listeners,
         int eventLoops,
         int maxFrameBytes,
         int maxConnections,
@@ -53,6 +57,8 @@ public record NetworkConfig(
                         .or(() ->
                                 values.find(Settings.ADVERTISE_ADDR)
                                         .map(host -> HostPort.parse(host + ":" + port))),
+                values.of(Settings.CLIENTS_ON_GOSSIP_PORT),
+                NamedListener.from(values),
                 values.intOf(Settings.EVENT_LOOPS),
                 values.intOf(Settings.MAX_FRAME_BYTES),
                 values.intOf(Settings.MAX_CONNECTIONS),

@@ -6,7 +6,6 @@ import static io.mlog.broker.config.SettingForms.number;
 
 import io.mlog.broker.config.SecurityConfig.Acls;
 import io.mlog.broker.config.SecurityConfig.Demand;
-import io.mlog.broker.config.SecurityConfig.Tls;
 import java.util.List;
 import java.util.Optional;
 import java.util.regex.Pattern;
@@ -16,27 +15,52 @@ public final class SecuritySettings {
     public static final Setting<String> TLS_CERTIFICATE =
             file(
                     "tls-certificate",
-                    "The broker's certificate, followed by any intermediate certificates. Enables TLS. The file is reloaded when it changes.");
+                    "The broker's certificate and any intermediate certificates, in any order. Enables TLS. The file is reloaded when it changes.");
     public static final Setting<String> TLS_KEY =
             file(
                     "tls-key",
-                    "The private key of tls-certificate, in unencrypted PKCS#8 format. The file is reloaded when it changes.");
+                    "The private key of tls-certificate, if it is in a separate file. The file is reloaded when it changes.");
+    public static final Setting<Secret> TLS_KEY_PASSWORD =
+            password("tls-key-password", "Password of an encrypted private key or of a keystore.");
+    public static final Setting<Secret> TLS_CA_PASSWORD =
+            password(
+                    "tls-ca-password",
+                    "Password of tls-ca, if that is a PKCS#12 truststore. Defaults to tls-key-password.");
     public static final Setting<String> TLS_CA =
             file(
                     "tls-ca",
-                    "CA certificates used to verify other brokers and clients. If unset, brokers use Java's default trust store and do not request client certificates. The file is reloaded when it changes.");
-    public static final Setting<Tls> TLS =
+                    "CA certificates used to verify other brokers and clients. If unset, brokers use the system's trust store and do not request client certificates. The file is reloaded when it changes.");
+    public static final Setting<Demand> TLS =
             choice(
                     "tls",
-                    Tls.REQUIRED,
-                    Tls.class,
-                    "Applies when tls-certificate is set. required: reject plaintext connections; optional: accept both TLS and plaintext.");
+                    Demand.REQUIRED,
+                    Demand.class,
+                    "Applies when tls-certificate is set. required: reject plaintext connections; optional: accept both TLS and plaintext; off: use the certificate only for named listeners.");
     public static final Setting<Demand> TLS_CLIENT_CERTIFICATES =
             choice(
                     "tls-client-certificates",
                     Demand.OPTIONAL,
                     Demand.class,
                     "Whether clients may (optional) or must (required) present a certificate signed by tls-ca. The certificate's subject becomes the client's principal.");
+    public static final Setting<String> PRINCIPAL_MAPPING_RULES =
+            text(
+                    "principal-mapping-rules",
+                    "[\\P{Cc}\\r\\n]+",
+                    "rules in the syntax of Kafka's ssl.principal.mapping.rules",
+                    "RULES",
+                    "Rules that turn the subject of a client certificate into a user name, such as RULE:^CN=([^,]*).*$/$1/,DEFAULT.");
+    public static final Setting<List<String>> LISTENER_PROTOCOLS =
+            new Setting<>(
+                    "listener-security-protocol-map",
+                    new ValueKind.Repeated<>(
+                            new ValueKind.Name(
+                                    Pattern.compile(
+                                            ListenerEntry.NAME
+                                                    + "\\s*:\\s*(?i:(SASL_)?(PLAINTEXT|SSL))"),
+                                    "NAME:PLAINTEXT, NAME:SSL, NAME:SASL_PLAINTEXT or NAME:SASL_SSL",
+                                    "NAME:PROTOCOL")),
+                    Optional.empty(),
+                    "Security protocol of each named listener. A listener without an entry has the protocol that it is named after, or else the security of the client port.");
     public static final Setting<Demand> LOGIN =
             choice(
                     "login",
@@ -63,6 +87,15 @@ public final class SecuritySettings {
                     "a user name, a colon and the path of a password file",
                     "NAME:FILE",
                     "The first user, created at startup if the cluster has no users. This user is a super user.");
+    public static final Setting<Secret> JAAS_USERS =
+            new Setting<>(
+                    "jaas-users",
+                    new ValueKind.Hidden(
+                            Pattern.compile("(?s).*user_.+=.+"),
+                            "JAAS options such as user_alice=\"secret\" user_bob=\"other\"",
+                            "OPTIONS"),
+                    Optional.empty(),
+                    "Users whose passwords are set at every start. Removing a user from this setting does not delete the user.");
     public static final Setting<String> OAUTH_KEYS =
             text(
                     "oauth-keys",
@@ -70,6 +103,16 @@ public final class SecuritySettings {
                     "the path of a file or an https URL",
                     "FILE|URL",
                     "The JSON Web Key Set (JWKS) used to verify tokens. Enables OAUTHBEARER.");
+    public static final Setting<String> OAUTH_CA =
+            file(
+                    "oauth-ca",
+                    "CA certificates used to verify the server at the URL of oauth-keys. Defaults to the system's trust store.");
+    public static final Setting<String> OAUTH_PRINCIPAL_CLAIM =
+            new Setting<>(
+                    "oauth-principal-claim",
+                    new ValueKind.Name(Pattern.compile("\\P{Cc}+"), "any text", "CLAIM"),
+                    Optional.of("sub"),
+                    "The claim of a token that contains the user name.");
     public static final Setting<String> OAUTH_ISSUER =
             text(
                     "oauth-issuer",
@@ -112,6 +155,16 @@ public final class SecuritySettings {
                     new ValueKind.Repeated<>(new ValueKind.Host()),
                     Optional.empty(),
                     "Host names accepted in HTTP requests, in addition to IP addresses, localhost and the advertised names.");
+    public static final Setting<List<String>> HTTP_URLS =
+            new Setting<>(
+                    "http-urls",
+                    new ValueKind.Repeated<>(
+                            new ValueKind.Name(
+                                    PublicUrl.FORM,
+                                    "a URL such as https://ops.example.com/mlog",
+                                    "URL")),
+                    Optional.empty(),
+                    "URLs at which browsers reach this broker through a reverse proxy. Their hosts and origins are accepted, and their paths are removed from requests.");
     public static final Setting<NodeConfig.Sealing> SEALING =
             choice(
                     "sealing",
@@ -128,27 +181,48 @@ public final class SecuritySettings {
             List.of(
                     TLS_CERTIFICATE,
                     TLS_KEY,
+                    TLS_KEY_PASSWORD,
                     TLS_CA,
+                    TLS_CA_PASSWORD,
                     TLS,
                     TLS_CLIENT_CERTIFICATES,
+                    PRINCIPAL_MAPPING_RULES,
+                    LISTENER_PROTOCOLS,
                     LOGIN,
                     LOGIN_LIFETIME_MS,
                     PLAIN_WITHOUT_TLS,
                     BOOTSTRAP_USER,
+                    JAAS_USERS,
                     OAUTH_KEYS,
+                    OAUTH_CA,
+                    OAUTH_PRINCIPAL_CLAIM,
                     OAUTH_ISSUER,
                     OAUTH_AUDIENCE,
                     ACLS,
                     SUPER_USERS,
                     METRICS_TOKEN,
                     HTTP_HOSTS,
+                    HTTP_URLS,
                     SEALING,
                     INSECURE);
 
     private SecuritySettings() {}
 
     private static Setting<String> file(String name, String meaning) {
-        return text(name, "[\\P{Cc}\\r\\n]+", "the path of a PEM file", "FILE", meaning);
+        return text(
+                name,
+                "[\\P{Cc}\\r\\n]+",
+                "the path of a PEM, PKCS#12 or JKS file",
+                "FILE",
+                meaning);
+    }
+
+    private static Setting<Secret> password(String name, String meaning) {
+        return new Setting<>(
+                name,
+                new ValueKind.Hidden(Pattern.compile(".*"), "any text on one line", "PASSWORD"),
+                Optional.empty(),
+                meaning);
     }
 
     private static Setting<String> text(

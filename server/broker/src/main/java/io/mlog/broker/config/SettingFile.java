@@ -21,18 +21,28 @@ public record SettingFile(String setting, Path path) {
      * @throws ConfigRefusedException when it cannot be read or is not UTF-8
      */
     public String read() {
+        try {
+            return UTF_8.newDecoder()
+                    .decode(ByteBuffer.wrap(bytes()))
+                    .toString()
+                    .replaceAll("\\A\\x{FEFF}|[\\r\\n]+\\z", "");
+        } catch (CharacterCodingException e) {
+            throw refused("is not UTF-8 text: save it as UTF-8");
+        }
+    }
+
+    /**
+     * Its present content. Blocks.
+     *
+     * @throws ConfigRefusedException when it cannot be read
+     */
+    public byte[] bytes() {
         try (InputStream in = Files.newInputStream(path)) {
             byte[] bytes = in.readNBytes(MAX_BYTES + 1);
             if (bytes.length > MAX_BYTES) {
                 throw refused("has more than " + MAX_BYTES + " bytes");
             }
-            return UTF_8.newDecoder()
-                    .decode(ByteBuffer.wrap(bytes))
-                    .toString()
-                    .replaceAll("\\A\\x{FEFF}|[\\r\\n]+\\z", "");
-        } catch (CharacterCodingException e) {
-            throw refused(
-                    "is not UTF-8 text: save it as UTF-8, and use PEM format for certificates and keys");
+            return bytes;
         } catch (NoSuchFileException e) {
             throw refused("does not exist");
         } catch (AccessDeniedException e) {

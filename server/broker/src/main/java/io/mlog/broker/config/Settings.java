@@ -33,7 +33,7 @@ public final class Settings {
             address(
                     "bind-addr",
                     "127.0.0.1:9092",
-                    "Address to listen on for gossip. The client port listens on the same host.");
+                    "Address to listen on for gossip and, with clients-on-gossip-port, for clients. The client port listens on the same host.");
     public static final Setting<String> ADVERTISE_ADDR =
             new Setting<>(
                     "advertise-addr",
@@ -53,7 +53,25 @@ public final class Settings {
                     0,
                     65535,
                     "",
-                    "Client port, for the Kafka protocol, JSON RPC and HTTP. 0 picks a free port.");
+                    "Client port, for the Kafka protocol, JSON RPC, HTTP and replication. It may equal the port of bind-addr. 0 picks a free port.");
+    public static final Setting<GossipPortMode> CLIENTS_ON_GOSSIP_PORT =
+            choice(
+                    "clients-on-gossip-port",
+                    GossipPortMode.AUTO,
+                    GossipPortMode.class,
+                    "Whether the port of bind-addr also serves clients, with the security of the client port. auto: on, except beyond loopback in a cluster that an earlier version bootstrapped.");
+    public static final Setting<List<ListenerEntry>> LISTENERS =
+            new Setting<>(
+                    "listeners",
+                    new ValueKind.Repeated<>(new ValueKind.Listener(false)),
+                    Optional.empty(),
+                    "Additional named ports for clients, such as OUTSIDE://0.0.0.0:29092. An empty host stands for all interfaces.");
+    public static final Setting<List<ListenerEntry>> ADVERTISED_LISTENERS =
+            new Setting<>(
+                    "advertised-listeners",
+                    new ValueKind.Repeated<>(new ValueKind.Listener(true)),
+                    Optional.empty(),
+                    "Address advertised to the clients of each named listener. Defaults to this broker's host with the listener's port.");
     public static final Setting<HostPort> RAFT_ADDR =
             address(
                     "raft-addr",
@@ -243,6 +261,17 @@ public final class Settings {
                     "auto-create-topics",
                     true,
                     "Create a topic when a client first produces to it or requests its metadata.");
+    public static final Setting<List<String>> CREATE_TOPICS =
+            new Setting<>(
+                    "create-topics",
+                    new ValueKind.Repeated<>(
+                            new ValueKind.Name(
+                                    Pattern.compile(
+                                            "[\\w.-]{1,249}(:[1-9]\\d{0,3}(:[1-9]\\d?(:(compact|delete))?)?)?"),
+                                    "NAME[:PARTITIONS[:REPLICAS[:compact|delete]]]",
+                                    "TOPIC")),
+                    Optional.empty(),
+                    "Topics to create at startup if they do not exist, such as orders:6,prices:1:3:compact. Existing topics are not changed.");
     public static final Setting<Boolean> KEEP_UNKNOWN_CONFIGS =
             flag(
                     "keep-unknown-configs",
@@ -466,6 +495,9 @@ public final class Settings {
                     ADVERTISE_ADDR,
                     ADVERTISE_CLIENT_ADDR,
                     RPC_PORT,
+                    CLIENTS_ON_GOSSIP_PORT,
+                    LISTENERS,
+                    ADVERTISED_LISTENERS,
                     RAFT_ADDR,
                     DATA_DIR,
                     NODE_ID,
@@ -491,6 +523,7 @@ public final class Settings {
                     DISK_RESERVE_BYTES,
                     RECOVERY_THREADS,
                     AUTO_CREATE_TOPICS,
+                    CREATE_TOPICS,
                     KEEP_UNKNOWN_CONFIGS,
                     DEFAULT_PARTITIONS,
                     PRODUCER_ID_EXPIRATION_MS,

@@ -175,6 +175,34 @@ public sealed interface ValueKind<T> {
         }
     }
 
+    /**
+     * {@code NAME://HOST:PORT}, as in Kafka's {@code listeners}.
+     *
+     * @param reached whether clients connect to the address
+     */
+    record Listener(boolean reached) implements ValueKind<ListenerEntry> {
+        @Override
+        public ListenerEntry parse(String text) {
+            ListenerEntry entry = ListenerEntry.parse(text);
+            if (reached && HostPort.isEveryAddress(entry.host())) {
+                throw new WrongValueException(
+                        "%s is a wildcard address, which clients cannot connect to: use this broker's host name or IP address"
+                                .formatted(entry.host()));
+            }
+            return entry;
+        }
+
+        @Override
+        public String allowed() {
+            return "NAME://HOST:PORT";
+        }
+
+        @Override
+        public String placeholder() {
+            return allowed();
+        }
+    }
+
     /** A host that others connect to. An IPv6 address may have brackets. */
     record Host() implements ValueKind<String> {
         @Override

@@ -25,6 +25,8 @@ final class Variables {
                     "MLOG_AOT",
                     "MLOG_ADDRS",
                     "MLOG_TIMEOUT",
+                    "MLOG_HOME",
+                    "MLOG_KAFKA_VARIABLES",
                     "MLOG_REQUIRE_TOOLS");
 
     private static final Pattern SERVICE_NAME =

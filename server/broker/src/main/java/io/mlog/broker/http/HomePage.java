@@ -31,7 +31,7 @@ final class HomePage {
             mlog consume greetings -b %s --from-beginning
             kcat -b %s -t greetings -C -e
             </pre>
-            <p><a href="/health">health</a> · <a href="/ready">ready</a> · <a href="/metrics">metrics</a></p>
+            <p><a href="health">health</a> · <a href="ready">ready</a> · <a href="metrics">metrics</a></p>
             <h2>Topics</h2>
             %s
             """;

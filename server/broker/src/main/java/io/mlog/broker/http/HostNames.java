@@ -1,34 +1,49 @@
 package io.mlog.broker.http;
 
 import io.mlog.broker.config.BrokerConfig;
+import io.mlog.broker.config.Exposure;
+import io.mlog.broker.config.NamedListener;
+import io.mlog.broker.config.PublicUrl;
+import io.mlog.model.HostPort;
 import io.netty.util.NetUtil;
-import java.net.InetAddress;
-import java.net.InetSocketAddress;
+import java.util.ArrayList;
+import java.util.Comparator;
 import java.util.HashSet;
+import java.util.List;
 import java.util.Locale;
+import java.util.Optional;
 import java.util.Set;
+import java.util.stream.Stream;
 
 /**
- * The names by which browsers may reach this broker. A foreign page can make its own name lead here
- * (DNS rebinding), and is then told by that name. Immutable.
+ * The names and origins by which browsers may reach this broker. A foreign page can make its own
+ * name lead here (DNS rebinding), and is then told by that name. Immutable.
  */
 final class HostNames {
     private final Set<String> names = new HashSet<>(Set.of("localhost"));
+    private final List<PublicUrl> urls;
     private final boolean loopback;
 
     HostNames(BrokerConfig config) {
-        String bound = config.network().clientAddress().host();
-        names.add(normal(bound));
+        List<HostPort> bound = new ArrayList<>(List.of(config.network().clientAddress()));
+        for (NamedListener listener : config.network().listeners()) {
+            bound.add(listener.address());
+            if (!listener.advertised().host().isEmpty()) {
+                names.add(normal(listener.advertised().host()));
+            }
+        }
+        bound.forEach(address -> names.add(normal(address.host())));
         config.node().advertisedHost().ifPresent(host -> names.add(normal(host)));
         config.network()
                 .advertisedClientAddress()
                 .ifPresent(address -> names.add(normal(address.host())));
         config.security().httpHosts().forEach(host -> names.add(normal(host)));
-        InetAddress address = new InetSocketAddress(bound, 0).getAddress();
-        loopback = address != null && address.isLoopbackAddress();
+        urls = config.security().httpUrls();
+        urls.forEach(url -> names.add(normal(url.host())));
+        loopback = bound.stream().allMatch(Exposure::isLoopback);
     }
 
-    /** Whether only this machine reaches the port. */
+    /** Whether only this machine reaches the ports. */
     boolean listensOnLoopback() {
         return loopback;
     }
@@ -39,6 +54,38 @@ final class HostNames {
         return names.contains(name)
                 || NetUtil.isValidIpV4Address(name)
                 || NetUtil.isValidIpV6Address(name);
+    }
+
+    /**
+     * Decides by headers that no page can forge. Browsers omit Sec-Fetch-Site over plain HTTP
+     * beyond loopback, so the Origin header decides there.
+     */
+    boolean isFromOwnPage(HttpQuestion question) {
+        String site = question.headers().get("sec-fetch-site");
+        if (site != null) {
+            return site.equals("same-origin");
+        }
+        String origin = PublicUrl.normalizedOrigin(question.headers().get("origin", ""));
+        String scheme = question.usedHttps() ? "https://" : "http://";
+        return Stream.concat(
+                                Stream.of(question.host()),
+                                question.forwarded("host").filter(this::isOwn).stream())
+                        .anyMatch(host -> origin.equals(PublicUrl.normalizedOrigin(scheme + host)))
+                || urls.stream().anyMatch(url -> url.origin().equals(origin));
+    }
+
+    boolean isFromForeignPage(HttpQuestion question) {
+        return !isFromOwnPage(question)
+                && (question.headers().contains("origin")
+                        || !question.headers().get("sec-fetch-site", "none").equals("none"));
+    }
+
+    /** The path prefix of {@code http-urls} that a proxy has left in the path, if any. */
+    Optional<String> prefixOf(String path) {
+        return urls.stream()
+                .map(PublicUrl::pathPrefix)
+                .filter(prefix -> !prefix.isEmpty() && (path + "/").startsWith(prefix + "/"))
+                .max(Comparator.comparingInt(String::length));
     }
 
     private static String normal(String name) {

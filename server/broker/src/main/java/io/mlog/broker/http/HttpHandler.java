@@ -12,6 +12,7 @@ import io.netty.channel.SimpleChannelInboundHandler;
 import io.netty.handler.codec.http.DefaultFullHttpResponse;
 import io.netty.handler.codec.http.FullHttpRequest;
 import io.netty.handler.codec.http.FullHttpResponse;
+import io.netty.handler.codec.http.HttpDecoderConfig;
 import io.netty.handler.codec.http.HttpHeaderNames;
 import io.netty.handler.codec.http.HttpMethod;
 import io.netty.handler.codec.http.HttpObjectAggregator;
@@ -20,6 +21,7 @@ import io.netty.handler.codec.http.HttpServerCodec;
 import io.netty.handler.codec.http.HttpUtil;
 import io.netty.handler.codec.http.HttpVersion;
 import io.netty.handler.codec.http.TooLongHttpContentException;
+import io.netty.handler.codec.http.TooLongHttpHeaderException;
 import java.util.ArrayDeque;
 import java.util.Deque;
 import java.util.concurrent.CompletableFuture;
@@ -52,7 +54,12 @@ public final class HttpHandler extends SimpleChannelInboundHandler<FullHttpReque
 
     /** Makes {@code pipeline} speak HTTP from the next byte on. */
     public static void install(ChannelPipeline pipeline, HttpSite site, RequestMetrics metrics) {
-        pipeline.addLast(new HttpServerCodec());
+        HeaderBudget headers = new HeaderBudget(site.largeHeaders());
+        pipeline.addLast(headers);
+        pipeline.addLast(
+                new HttpServerCodec(
+                        new HttpDecoderConfig().setMaxHeaderSize(HeaderBudget.MAX_BYTES)));
+        pipeline.addLast(headers.afterDecoder());
         pipeline.addLast(new BodyBudget(site.largeBodies()));
         pipeline.addLast(new HttpObjectAggregator(BodyBudget.MAX_BYTES));
         pipeline.addLast(new HttpHandler(site, metrics.of("http", "page")));
@@ -61,7 +68,9 @@ public final class HttpHandler extends SimpleChannelInboundHandler<FullHttpReque
     @Override
     protected void channelRead0(ChannelHandlerContext context, FullHttpRequest request) {
         if (waiting.size() == MAX_WAITING
-                || (!waiting.isEmpty() && request.content().readableBytes() > MAX_WAITING_BYTES)) {
+                || (!waiting.isEmpty()
+                        && (request.content().readableBytes() > MAX_WAITING_BYTES
+                                || HeaderBudget.isLarge(request)))) {
             context.close();
             return;
         }
@@ -96,6 +105,13 @@ public final class HttpHandler extends SimpleChannelInboundHandler<FullHttpReque
             ChannelHandlerContext context, FullHttpRequest request) {
         if (request.decoderResult().cause() instanceof TooLongHttpContentException) {
             return HttpAnswer.text(503, "too many large requests are in progress; try again").now();
+        }
+        if (request.decoderResult().cause() instanceof TooLongHttpHeaderException) {
+            return HttpAnswer.text(
+                            431,
+                            "the request headers exceed %d bytes: shorten the Cookie and Authorization headers, or let the reverse proxy remove them"
+                                    .formatted(HeaderBudget.MAX_BYTES))
+                    .now();
         }
         if (!request.decoderResult().isSuccess()) {
             return HttpAnswer.text(400, "malformed HTTP request").now();

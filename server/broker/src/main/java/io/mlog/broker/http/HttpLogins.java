@@ -3,6 +3,8 @@ package io.mlog.broker.http;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
 import io.mlog.broker.config.SecurityConfig;
+import io.mlog.broker.config.SecurityConfig.Demand;
+import io.mlog.broker.security.Admission;
 import io.mlog.broker.security.Security;
 import io.mlog.model.Principals;
 import io.mlog.services.Caller;
@@ -11,12 +13,14 @@ import io.netty.handler.codec.http.cookie.ServerCookieDecoder;
 import java.net.URLEncoder;
 import java.security.MessageDigest;
 import java.util.Base64;
+import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import java.util.function.BooleanSupplier;
 import java.util.regex.Pattern;
+import java.util.stream.Stream;
 
 /**
  * Tells who a request is from: by Basic authentication, a session or a certificate, in this order.
@@ -27,12 +31,13 @@ final class HttpLogins {
     private static final String NEEDS_TLS =
             "Passwords are accepted only over HTTPS, unless plain-without-tls is set on the broker.";
 
-    /** A path of this site; {@code //host} and {@code /\host} lead elsewhere. */
-    private static final Pattern OWN_PATH = Pattern.compile("/(?![/\\\\])[!-~]*");
+    /** A path of this site; {@code //host}, {@code /\host} and {@code /../} lead elsewhere. */
+    private static final Pattern OWN_PATH =
+            Pattern.compile("(?!.*/(?:\\.|%2[eE]){2})/(?![/\\\\])[!-~]*");
 
     private static final String FORM =
             """
-            <form method="post" action="/login">
+            <form method="post" action="login">
             <h1>Log in to mlog</h1>
             <label>User <input name="user" autocomplete="username" autocapitalize="off" required autofocus></label>
             <label>Password <input name="password" type="password" autocomplete="current-password" required></label>
@@ -45,6 +50,7 @@ final class HttpLogins {
     private final Security security;
     private final SecurityConfig config;
     private final Sessions sessions;
+    private final String nodeId;
 
     /** Who asks, and whether by a session. */
     record Identity(Caller caller, boolean session) {
@@ -53,7 +59,8 @@ final class HttpLogins {
         }
     }
 
-    HttpLogins(Security security) {
+    HttpLogins(Security security, String nodeId) {
+        this.nodeId = nodeId;
         this.security = security;
         this.config = security.config();
         this.sessions =
@@ -66,25 +73,26 @@ final class HttpLogins {
 
     /** Empty for a wrong password, and for nobody where a login is required. */
     CompletableFuture<Optional<Identity>> identify(HttpQuestion question) {
-        Optional<String> basic = question.credentials("Basic").filter(_ -> hasLogins());
+        Admission admission = security.admission(question.peer());
+        Optional<String> basic = question.credentials("Basic").filter(_ -> hasLogins(question));
         if (basic.isPresent()) {
             return byPassword(question, basic.get());
         }
         return CompletableFuture.completedFuture(
                 token(question)
-                        .filter(_ -> takesSecrets(question))
+                        .filter(_ -> hasLogins(question) && takesSecrets(question))
                         .flatMap(sessions::user)
                         .map(user -> identity(question, Principals.ofUser(user), true))
                         .or(() ->
-                                question.peer()
-                                        .subject()
+                                admission
+                                        .user()
                                         .map(subject ->
                                                 identity(
                                                         question,
                                                         Principals.ofUser(subject),
                                                         false)))
                         .or(() ->
-                                config.login() == SecurityConfig.Demand.REQUIRED
+                                admission.login() == Demand.REQUIRED
                                         ? Optional.empty()
                                         : Optional.of(
                                                 identity(question, Principals.ANONYMOUS, false))));
@@ -120,12 +128,17 @@ final class HttpLogins {
 
     /** Sends a browser to the form, and tells a script what it lacks. */
     HttpAnswer demand(HttpQuestion question) {
-        if (!hasLogins()) {
+        Admission admission = security.admission(question.peer());
+        if (admission.onlyBrokers()) {
+            return HttpAnswer.text(403, admission.certificateProblem().orElseThrow());
+        }
+        if (!hasLogins(question)) {
             return HttpAnswer.text(401, "send the metrics-token: Authorization: Bearer TOKEN")
                     .with("www-authenticate", "Bearer");
         }
         if (question.wantsHtml() && !question.isPost()) {
-            return HttpAnswer.redirect("/login?next=" + URLEncoder.encode(question.uri(), UTF_8));
+            return HttpAnswer.redirect(
+                    question.relative("/login?next=" + URLEncoder.encode(question.uri(), UTF_8)));
         }
         if (!takesSecrets(question)) {
             return HttpAnswer.text(401, "authentication required. " + NEEDS_TLS);
@@ -142,8 +155,8 @@ final class HttpLogins {
     }
 
     CompletableFuture<HttpAnswer> logIn(HttpQuestion question) {
-        if (!hasLogins()) {
-            return HttpAnswer.redirect("/").now();
+        if (!hasLogins(question)) {
+            return HttpAnswer.redirect(question.relative("/")).now();
         }
         if (!takesSecrets(question)) {
             return HttpAnswer.text(403, NEEDS_TLS).now();
@@ -165,39 +178,47 @@ final class HttpLogins {
                         right && !credentials.isEmpty()
                                 ? withSession(
                                         question,
-                                        HttpAnswer.redirect(next),
+                                        HttpAnswer.redirect(question.relative(next)),
                                         sessions.begin(user, holds))
                                 : form(403, next, "Incorrect user name or password."));
     }
 
     HttpAnswer logOut(HttpQuestion question) {
-        return withSession(question, HttpAnswer.redirect("/"), "");
+        return withSession(question, HttpAnswer.redirect(question.relative("/")), "");
     }
 
     /** Ends the browser's session and gives it this one; none for the empty token. */
     private HttpAnswer withSession(HttpQuestion question, HttpAnswer answer, String token) {
         token(question).ifPresent(sessions::end);
+        // The Origin header tells of a proxy that terminates TLS and adds no header of its own.
+        boolean secure =
+                question.usedHttps() || question.headers().get("origin", "").startsWith("https://");
         return answer.with(
                 "set-cookie",
                 "%s=%s; Path=/; HttpOnly; SameSite=Lax%s%s"
                         .formatted(
-                                cookieName(question),
+                                cookieName(question, secure),
                                 token,
-                                question.peer().tls() ? "; Secure" : "",
+                                secure ? "; Secure" : "",
                                 token.isEmpty() ? "; Max-Age=0" : ""));
     }
 
-    private static Optional<String> token(HttpQuestion question) {
-        return ServerCookieDecoder.LAX.decode(question.headers().get("cookie", "")).stream()
-                .filter(cookie -> cookie.name().equals(cookieName(question)))
+    /** A cookie that a page over plain HTTP could have set counts only without a secure one. */
+    private Optional<String> token(HttpQuestion question) {
+        List<Cookie> cookies =
+                ServerCookieDecoder.LAX.decodeAll(
+                        String.join("; ", question.headers().getAll("cookie")));
+        return (question.usedHttps() ? Stream.of(true) : Stream.of(true, false))
+                .map(secure -> cookieName(question, secure))
+                .flatMap(name -> cookies.stream().filter(cookie -> cookie.name().equals(name)))
                 .map(Cookie::value)
                 .findFirst();
     }
 
-    /** Cookies know no ports, and one machine may have several brokers. */
-    private static String cookieName(HttpQuestion question) {
-        return (question.peer().tls() ? "__Host-mlog-" : "mlog-")
-                + Integer.toHexString(question.host().hashCode());
+    /** Cookies know no ports, and one machine or proxy may have several brokers. */
+    private String cookieName(HttpQuestion question, boolean secure) {
+        return (secure ? "__Host-mlog-" : "mlog-")
+                + Integer.toHexString((question.host() + " " + nodeId).hashCode());
     }
 
     private static HttpAnswer form(int status, String next, String complaint) {
@@ -208,8 +229,9 @@ final class HttpLogins {
         return new Identity(security.caller(principal, question.peer().host()), session);
     }
 
-    private boolean hasLogins() {
-        return config.login() != SecurityConfig.Demand.OFF;
+    private boolean hasLogins(HttpQuestion question) {
+        Admission admission = security.admission(question.peer());
+        return admission.login() != Demand.OFF && !admission.onlyBrokers();
     }
 
     private boolean takesSecrets(HttpQuestion question) {

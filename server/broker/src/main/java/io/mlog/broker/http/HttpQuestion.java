@@ -8,6 +8,8 @@ import io.netty.handler.codec.http.HttpHeaders;
 import io.netty.handler.codec.http.QueryStringDecoder;
 import java.util.Map;
 import java.util.Optional;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 
 /** A whole request, and who has sent it. */
@@ -67,19 +69,43 @@ record HttpQuestion(
                 : Optional.empty();
     }
 
-    /** By headers that no page can forge. The first is missing over plain HTTP beyond loopback. */
-    boolean isFromOwnPage() {
-        String site = headers.get("sec-fetch-site");
-        String origin = headers.get("origin", "");
-        return site != null
-                ? site.equals("same-origin")
-                : origin.equalsIgnoreCase((peer.tls() ? "https://" : "http://") + host());
+    /** What the first proxy reports about the browser's request: {@code host} or {@code proto}. */
+    Optional<String> forwarded(String what) {
+        Matcher standard =
+                Pattern.compile("(?i)(?:^|;)\\s*" + what + "=\"?([^\";]+)")
+                        .matcher(firstOf("forwarded"));
+        return Optional.of(standard.find() ? standard.group(1) : firstOf("x-forwarded-" + what))
+                .filter(value -> !value.isEmpty());
     }
 
-    boolean isFromForeignPage() {
-        return !isFromOwnPage()
-                && (headers.contains("origin")
-                        || !headers.get("sec-fetch-site", "none").equals("none"));
+    private String firstOf(String header) {
+        return headers.get(header, "").split(",", 2)[0].strip();
+    }
+
+    /** Whether the browser has used HTTPS, to this broker or to a proxy that says so. */
+    boolean usedHttps() {
+        return peer.tls() || forwarded("proto").filter("https"::equalsIgnoreCase).isPresent();
+    }
+
+    /**
+     * A path of this broker, relative to the request. Links and redirects are relative, because a
+     * proxy may have removed a prefix.
+     */
+    String relative(String ownPath) {
+        long depth = uri.split("\\?", 2)[0].chars().filter(c -> c == '/').count() - 1;
+        return (depth <= 0 ? "./" : "../".repeat((int) depth)) + ownPath.substring(1);
+    }
+
+    /** The same request without a prefix of its path. */
+    HttpQuestion without(String prefix) {
+        return new HttpQuestion(
+                method,
+                uri.startsWith(prefix) ? uri.substring(prefix.length()) : uri,
+                path.substring(prefix.length()),
+                query,
+                headers,
+                body,
+                peer);
     }
 
     /** Without headers and body, where passwords are. */

@@ -9,6 +9,7 @@ import java.util.stream.Stream;
 enum HttpRoute {
     HEALTH("/health", "GET", "HEAD"),
     READY("/ready", "GET", "HEAD"),
+    CAUGHT_UP("/caught-up", "GET", "HEAD"),
     SAFE_TO_STOP("/safe-to-stop", "GET", "HEAD"),
     METRICS("/metrics", "GET", "HEAD"),
     STATUS("/status", "GET", "HEAD"),
@@ -38,6 +39,11 @@ enum HttpRoute {
         return PAGES.matcher(path).matches()
                 ? Optional.of(PAGE)
                 : Stream.of(values()).filter(route -> route.path.equals(path)).findFirst();
+    }
+
+    /** Whether anybody may ask, also without TLS: the response names nothing. */
+    boolean isProbe() {
+        return this == HEALTH || this == READY || this == CAUGHT_UP;
     }
 
     boolean takes(String method) {

@@ -30,7 +30,8 @@ public final class HttpSite {
     /** The services behind the pages about topics, available once the broker is ready. */
     public record Services(TopicService topics, RecordService records, BrokerService broker) {}
 
-    private static final String PAGES = "/, /status, /health, /ready, /safe-to-stop and /metrics";
+    private static final String PAGES =
+            "/, /status, /health, /ready, /caught-up, /safe-to-stop and /metrics";
 
     private final Readiness readiness;
     private final Metrics metrics;
@@ -40,7 +41,9 @@ public final class HttpSite {
     private final HttpLogins logins;
     private final ConsoleMode mode;
     private final Optional<Pages> console;
+    private final CaughtUp caughtUp = new CaughtUp();
     private final Semaphore largeBodies = new Semaphore(BodyBudget.MAX_LARGE);
+    private final Semaphore largeHeaders = new Semaphore(HeaderBudget.MAX_LARGE);
 
     /**
      * A site about this broker.
@@ -59,7 +62,7 @@ public final class HttpSite {
         this.services = services;
         this.security = security;
         this.hosts = new HostNames(config);
-        this.logins = new HttpLogins(security);
+        this.logins = new HttpLogins(security, config.node().nodeId());
         this.mode = config.network().console();
         this.console = mode == ConsoleMode.OFF ? Optional.empty() : console;
     }
@@ -68,7 +71,22 @@ public final class HttpSite {
         return largeBodies;
     }
 
+    Semaphore largeHeaders() {
+        return largeHeaders;
+    }
+
     CompletableFuture<HttpAnswer> answer(HttpQuestion question) {
+        // A proxy that has removed the prefix can leave a path that begins with the same word.
+        Optional<String> prefix =
+                hosts.prefixOf(question.path())
+                        .filter(_ -> HttpRoute.of(question.path()).isEmpty());
+        if (prefix.filter(question.path()::equals).isPresent()) {
+            return HttpAnswer.redirect(prefix.get() + "/").now();
+        }
+        return route(prefix.map(question::without).orElse(question));
+    }
+
+    private CompletableFuture<HttpAnswer> route(HttpQuestion question) {
         HttpRoute route = HttpRoute.of(question.path()).orElse(null);
         if (route == null) {
             return noPage(question).now();
@@ -82,15 +100,14 @@ public final class HttpSite {
                     .now();
         }
         Optional<HttpAnswer> refusal =
-                route == HttpRoute.HEALTH || route == HttpRoute.READY
-                        ? Optional.empty()
-                        : refusal(route, question);
+                route.isProbe() ? Optional.empty() : refusal(route, question);
         if (refusal.isPresent()) {
             return refusal.get().now();
         }
         return switch (route) {
             case HEALTH -> HttpAnswer.text(200, "up").now();
             case READY -> whenReady(() -> ready(question));
+            case CAUGHT_UP -> whenReady(() -> caughtUp.page(services.get()).now());
             case METRICS ->
                     forWatcher(
                             question,
@@ -116,28 +133,41 @@ public final class HttpSite {
             return refuse(
                     question,
                     403,
-                    "this broker requires HTTPS (tls=required), except for /health and /ready");
+                    "this broker requires HTTPS (tls=required), except for /health, /ready and /caught-up");
         }
         if (hasForeignHost(question, route.isWatched())) {
             return refuse(
                     question,
                     421,
-                    "'%s' is not a known name of this broker: use its IP address, or add the name to the setting http-hosts"
+                    "the Host header '%s' is not a known name of this broker: use its IP address, or add the name to the setting http-hosts"
                             .formatted(question.host()));
         }
         if (question.isPost()
-                ? !question.isFromOwnPage()
-                : route == HttpRoute.API && question.isFromForeignPage()) {
+                ? !hosts.isFromOwnPage(question)
+                : route == HttpRoute.API && hosts.isFromForeignPage(question)) {
             return refuse(
                     question,
                     403,
-                    "this request is accepted only from the console's own pages; in scripts, use the mlog commands or the JSON RPC");
+                    "this request is accepted only from the console's own pages, but "
+                            + foreignHeader(question));
         }
         return Optional.empty();
     }
 
+    private static String foreignHeader(HttpQuestion question) {
+        String site = question.headers().get("sec-fetch-site");
+        String origin = question.headers().get("origin");
+        if (site != null) {
+            return "its Sec-Fetch-Site header is '" + site + "'";
+        }
+        return origin == null
+                ? "it has no Origin header; in scripts, use the mlog commands or the JSON RPC"
+                : "its Origin header '%s' does not match its Host header '%s'; behind a reverse proxy, add the console's URL to the setting http-urls"
+                        .formatted(origin, question.host());
+    }
+
     private boolean lacksTls(HttpQuestion question) {
-        return security.config().requiresTls() && !question.peer().tls();
+        return security.admission(question.peer()).lacksTls();
     }
 
     private boolean hasForeignHost(HttpQuestion question, boolean watched) {
@@ -250,6 +280,11 @@ public final class HttpSite {
 
     private static HttpAnswer noPage(HttpQuestion question) {
         return HttpAnswer.text(
-                404, "there is no page " + question.path() + "; available pages: " + PAGES);
+                404,
+                "there is no page "
+                        + question.path()
+                        + "; available pages: "
+                        + PAGES
+                        + ". If a reverse proxy passes a path prefix on, add the console's URL to the setting http-urls");
     }
 }

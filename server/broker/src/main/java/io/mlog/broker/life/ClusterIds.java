@@ -11,13 +11,21 @@ import java.util.random.RandomGenerator;
 public final class ClusterIds {
     private static final String MARK = "mlog-";
 
+    /** The beginning of clusters that were bootstrapped with clients on the gossip port. */
+    private static final String SHARED_PORT_MARK = MARK + "9092";
+
     private ClusterIds() {}
 
     static String next(RandomGenerator random) {
-        return MARK
+        return SHARED_PORT_MARK
                 + new TopicId(random.nextLong(), random.nextLong())
                         .toString()
-                        .substring(MARK.length());
+                        .substring(SHARED_PORT_MARK.length());
+    }
+
+    /** False for an upgraded cluster, whose firewall may treat the gossip port differently. */
+    public static boolean servesClientsOnGossipPort(String clusterId) {
+        return clusterId.startsWith(SHARED_PORT_MARK);
     }
 
     /**

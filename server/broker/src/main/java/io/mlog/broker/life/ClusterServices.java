@@ -1,5 +1,6 @@
 package io.mlog.broker.life;
 
+import io.mlog.broker.net.GossipPort;
 import io.mlog.cluster.raft.files.BootstrapMark;
 import io.mlog.core.membership.Member;
 import io.mlog.core.membership.Membership;
@@ -20,11 +21,16 @@ import java.util.function.Supplier;
 
 /**
  * The services that connect the nodes of a cluster: gossip and Raft libraries in production,
- * substitutes in tests. The ports are bound at creation; each service is opened once.
+ * substitutes in tests. Each service is opened once.
  */
 public interface ClusterServices extends AutoCloseable {
     /** Address on which gossip listens, with the port that was bound. */
     HostPort gossipAddress();
+
+    /** What the broker's listener passes gossip connections to; empty without a network. */
+    default Optional<GossipPort> gossipPort() {
+        return Optional.empty();
+    }
 
     /** Address on which Raft listens, with the port that was bound. */
     HostPort raftAddress();

@@ -4,10 +4,10 @@ import io.mlog.broker.config.NodeConfig;
 import io.mlog.broker.config.Secret;
 import io.mlog.broker.life.ClusterServices.OpenMetadata;
 import io.mlog.broker.life.ClusterServices.QuorumNode;
+import io.mlog.broker.net.GossipPort;
 import io.mlog.cluster.gossip.GossipMembership;
 import io.mlog.cluster.gossip.GossipSettings;
 import io.mlog.cluster.gossip.GossipTiming;
-import io.mlog.cluster.net.BoundPort;
 import io.mlog.cluster.net.ClusterKey;
 import io.mlog.cluster.net.Sealing;
 import io.mlog.cluster.raft.RaftSettings;
@@ -28,15 +28,18 @@ import java.util.List;
 import java.util.Optional;
 import java.util.function.Consumer;
 
-/** Raft and gossip on this machine; their ports are bound before anything else starts. */
+/**
+ * Raft and gossip on this machine; the Raft port is bound before anything else starts, and the
+ * broker's listener binds the gossip port.
+ */
 public final class NetworkClusterServices implements ClusterServices {
-    private final BoundPort gossip;
+    private final GossipPort gossip;
     private final RaftPort raft;
     private final EarlierBuilds earlierBuilds = new EarlierBuilds();
     private final Sealing ofGossip;
     private final Sealing ofRaft;
 
-    private NetworkClusterServices(BoundPort gossip, RaftPort raft, NodeConfig config) {
+    private NetworkClusterServices(GossipPort gossip, RaftPort raft, NodeConfig config) {
         this.gossip = gossip;
         this.raft = raft;
         List<ClusterKey> keys =
@@ -46,23 +49,25 @@ public final class NetworkClusterServices implements ClusterServices {
     }
 
     /**
-     * Binds the ports.
+     * Binds the Raft port.
      *
-     * @throws IOException when a port is not available; the message names the flag
+     * @throws IOException when the port is not available; the message names the flag
      */
     public static NetworkClusterServices bind(NodeConfig config) throws IOException {
-        BoundPort gossip = BoundPort.bind(config.gossipAddress(), "--bind-addr");
-        try {
-            return new NetworkClusterServices(gossip, RaftPort.bind(config.raftAddress()), config);
-        } catch (IOException | RuntimeException e) {
-            gossip.close();
-            throw e;
-        }
+        return new NetworkClusterServices(
+                new GossipPort(config.gossipAddress()),
+                RaftPort.bind(config.raftAddress()),
+                config);
     }
 
     @Override
     public HostPort gossipAddress() {
         return gossip.address();
+    }
+
+    @Override
+    public Optional<GossipPort> gossipPort() {
+        return Optional.of(gossip);
     }
 
     @Override

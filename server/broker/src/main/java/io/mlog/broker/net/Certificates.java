@@ -2,16 +2,16 @@ package io.mlog.broker.net;
 
 import io.mlog.broker.config.ConfigRefusedException;
 import io.mlog.broker.config.SecurityConfig;
+import io.mlog.broker.config.SecurityConfig.Demand;
 import io.mlog.broker.config.SecuritySettings;
-import io.mlog.broker.config.SettingFile;
 import io.mlog.metrics.MetricSource;
 import io.mlog.metrics.Samples;
-import io.netty.handler.ssl.ClientAuth;
 import io.netty.handler.ssl.JdkSslContext;
 import io.netty.handler.ssl.SslContext;
 import io.netty.handler.ssl.SslContextBuilder;
 import io.netty.handler.ssl.SslProvider;
 import java.io.IOException;
+import java.nio.ByteBuffer;
 import java.security.GeneralSecurityException;
 import java.time.Duration;
 import java.time.Instant;
@@ -22,7 +22,6 @@ import java.util.Objects;
 import java.util.TreeMap;
 import java.util.stream.Stream;
 import javax.net.ssl.SSLContext;
-import javax.net.ssl.SSLException;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -40,25 +39,29 @@ public final class Certificates implements MetricSource {
     private static final Duration WARN_AGAIN = Duration.ofDays(1);
 
     private final SecurityConfig.TlsConfig config;
+    private final boolean hasClusterKey;
     private final InstantSource clock;
-    private volatile Contexts contexts;
-    private List<String> texts;
+    private volatile TlsContexts contexts;
+    private List<ByteBuffer> contents;
+
+    /** The last contents that could not be used; they are not tested again. */
+    private List<ByteBuffer> rejected = List.of();
+
     private String problem = "";
     private Instant nextWarning = Instant.MIN;
-
-    private record Contexts(
-            TlsFiles files, SslContext server, SslContext client, SSLContext jdkClient) {}
 
     /**
      * Reads the files.
      *
      * @throws ConfigRefusedException naming the file that cannot be used, and what to do
      */
-    public Certificates(SecurityConfig.TlsConfig config, InstantSource clock) {
+    public Certificates(
+            SecurityConfig.TlsConfig config, boolean hasClusterKey, InstantSource clock) {
+        this.hasClusterKey = hasClusterKey;
         this.config = config;
         this.clock = clock;
-        texts = texts(config);
-        contexts = load(config);
+        contents = contents();
+        contexts = load(true);
         warnOfExpiry();
     }
 
@@ -101,10 +104,12 @@ public final class Certificates implements MetricSource {
      */
     public void refresh() {
         try {
-            List<String> now = texts(config);
-            if (!now.equals(texts)) {
-                contexts = load(config);
-                texts = now;
+            List<ByteBuffer> now = contents();
+            if (!now.equals(contents) && !now.equals(rejected)) {
+                rejected = now;
+                contexts = load(false);
+                contents = now;
+                rejected = List.of();
                 nextWarning = Instant.MIN;
                 LOG.info("new connections use the certificate of {}", contexts.files());
             }
@@ -118,43 +123,49 @@ public final class Certificates implements MetricSource {
         warnOfExpiry();
     }
 
-    private static List<String> texts(SecurityConfig.TlsConfig config) {
+    private List<ByteBuffer> contents() {
         return Stream.concat(Stream.of(config.certificate(), config.key()), config.ca().stream())
-                .map(SettingFile::read)
+                .map(file -> ByteBuffer.wrap(file.bytes()))
                 .toList();
     }
 
-    private static Contexts load(SecurityConfig.TlsConfig config) {
+    private TlsContexts load(boolean atStart) {
         TlsFiles files = TlsFiles.read(config);
-        SslContextBuilder server =
-                SslContextBuilder.forServer(files.key(), files.chain())
-                        .clientAuth(
-                                switch (config.clientCertificates()) {
-                                    case OFF -> ClientAuth.NONE;
-                                    case OPTIONAL -> ClientAuth.OPTIONAL;
-                                    case REQUIRED -> ClientAuth.REQUIRE;
-                                });
-        SslContextBuilder client =
-                SslContextBuilder.forClient()
-                        .keyManager(files.key(), files.chain())
-                        .endpointIdentificationAlgorithm("HTTPS");
-        if (!files.authorities().isEmpty()) {
-            server.trustManager(files.authorities());
-            client.trustManager(files.authorities());
+        Instant now = clock.instant();
+        if (!atStart && files.expires().isBefore(now) && contexts.files().expires().isAfter(now)) {
+            throw config.certificate()
+                    .refused("has a certificate that expired at " + files.expires());
+        }
+        if (files.isServerOnly()
+                && !hasClusterKey
+                && config.clientCertificates() == Demand.REQUIRED) {
+            LOG.warn(
+                    "tls-certificate is not valid for client authentication, so other brokers and the console cannot connect with it: set cluster-key");
         }
         try {
-            SslContext fastest = client.build();
-            SslContext ofJdk =
-                    fastest instanceof JdkSslContext
-                            ? fastest
-                            : client.sslProvider(SslProvider.JDK).build();
-            return new Contexts(files, server.build(), fastest, ((JdkSslContext) ofJdk).context());
-        } catch (SSLException e) {
+            return TlsContexts.of(
+                    files,
+                    config.clientCertificates(),
+                    hasClusterKey || !files.isServerOnly(),
+                    atStart);
+        } catch (IOException | GeneralSecurityException e) {
             throw config.certificate()
                     .refused(
-                            "cannot be used for TLS: "
-                                    + Objects.requireNonNullElse(e.getCause(), e).getMessage());
+                            "cannot be used for TLS (%s): use an RSA key of at least 2048 bits or an EC key on the curve P-256"
+                                    .formatted(
+                                            Objects.requireNonNullElse(e.getCause(), e)
+                                                    .getMessage()));
         }
+    }
+
+    /**
+     * Whether this broker's certificate may not identify it to other brokers, so that it must also
+     * authenticate with the cluster key.
+     */
+    public boolean needsClusterKey() {
+        return hasClusterKey
+                && config.clientCertificates() != Demand.OFF
+                && (contexts.files().isServerOnly() || config.principalMappingRules().isPresent());
     }
 
     /** The end of what each setting's file holds. */
@@ -162,7 +173,9 @@ public final class Certificates implements MetricSource {
         TlsFiles files = contexts.files();
         Map<String, Instant> ends = new TreeMap<>();
         ends.put(SecuritySettings.TLS_CERTIFICATE.name(), files.expires());
-        files.authoritiesExpire().ifPresent(end -> ends.put(SecuritySettings.TLS_CA.name(), end));
+        files.authoritiesExpire()
+                .filter(_ -> config.ca().isPresent())
+                .ifPresent(end -> ends.put(SecuritySettings.TLS_CA.name(), end));
         return ends;
     }
 

@@ -32,6 +32,11 @@ final class ConnectedKafkaClient implements KafkaConnection {
     }
 
     @Override
+    public String listener() {
+        return connection.listener();
+    }
+
+    @Override
     public HostPort remoteAddress() {
         return remoteAddress;
     }

@@ -1,5 +1,6 @@
 package io.mlog.broker.net;
 
+import io.mlog.broker.config.ConnectionRules;
 import io.netty.channel.Channel;
 import io.netty.channel.ChannelHandlerContext;
 import io.netty.channel.ChannelInboundHandlerAdapter;
@@ -95,6 +96,11 @@ final class Connection extends ChannelInboundHandlerAdapter {
 
     Channel channel() {
         return channel;
+    }
+
+    /** What the listener of this connection requires. */
+    ConnectionRules rules() {
+        return context.security().config().rulesOf(Peers.listener(channel));
     }
 
     /** The protocol is known now, and does not change. */

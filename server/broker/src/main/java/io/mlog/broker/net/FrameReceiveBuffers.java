@@ -19,12 +19,17 @@ final class FrameReceiveBuffers implements RecvByteBufAllocator {
     private static final RecvByteBufAllocator ADAPTIVE =
             new AdaptiveRecvByteBufAllocator(512, 2048, 64 * 1024);
 
-    private final LongAdder bytesIn;
+    private LongAdder bytesIn;
     private @Nullable FrameAssembler frames;
 
     /** Adds the number of received bytes to {@code bytesIn}. */
     FrameReceiveBuffers(LongAdder bytesIn) {
         this.bytesIn = bytesIn;
+    }
+
+    /** The connection has turned out not to be a client's. */
+    void stopCounting() {
+        bytesIn = new LongAdder();
     }
 
     /** From now on reads prefer the unfinished frame of {@code frames}. */

@@ -77,6 +77,10 @@ final class FramedConnection extends ChannelInboundHandlerAdapter implements Con
         return channel;
     }
 
+    String listener() {
+        return Peers.listener(channel);
+    }
+
     Login login() {
         return login;
     }
@@ -338,7 +342,7 @@ final class FramedConnection extends ChannelInboundHandlerAdapter implements Con
 
     private int maxFrameBytes() {
         int most = connection.context().limits().maxFrameBytes();
-        return login.isStranger() ? Math.min(most, ConnectionLogin.MAX_BYTES) : most;
+        return login.isStranger() ? Math.min(most, login.maxRequestBytes()) : most;
     }
 
     private String tooLong(int bytes) {

@@ -259,6 +259,11 @@ final class JsonSession implements ProtocolSession {
         }
 
         @Override
+        public String listener() {
+            return connection.listener();
+        }
+
+        @Override
         public HostPort remoteAddress() {
             return remoteAddress;
         }

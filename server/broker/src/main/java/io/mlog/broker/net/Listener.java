@@ -1,17 +1,24 @@
 package io.mlog.broker.net;
 
+import io.mlog.services.AdvertisedAddresses;
 import io.netty.bootstrap.ServerBootstrap;
 import io.netty.channel.Channel;
 import io.netty.channel.ChannelFuture;
 import io.netty.channel.ChannelOption;
+import io.netty.channel.EventLoopGroup;
 import java.io.IOException;
 import java.net.InetSocketAddress;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Optional;
 import java.util.concurrent.TimeUnit;
 
 /**
- * The one port of a broker: accepts connections from {@link #bind} on, serves requests from {@link
- * #serve} on, and answers pending requests before {@link #close} ends the connections. Only the
- * thread that starts and stops the broker calls its methods.
+ * The ports of a broker for clients and gossip: accepts connections from {@link #bind} on, serves
+ * requests from {@link #serve} on, and answers pending requests before {@link #close} ends the
+ * connections. Only the thread that starts and stops the broker calls its methods.
  */
 public final class Listener implements AutoCloseable {
     /** Connections that the kernel keeps until they are accepted. */
@@ -30,54 +37,65 @@ public final class Listener implements AutoCloseable {
 
     private final Transport transport;
     private final ListenerContext context;
-    private final Channel channel;
     private final long answerMs;
+    private final AcceptLimit acceptLimit;
 
-    private Listener(Transport transport, ListenerContext context, Channel channel, long answerMs) {
+    /** The listening sockets by listener name. Filled before {@link #bind} returns. */
+    private final Map<String, Channel> ports = new HashMap<>();
+
+    private Optional<EventLoopGroup> gossipLoop = Optional.empty();
+
+    private Listener(Transport transport, ListenerContext context, long answerMs) {
         this.transport = transport;
         this.context = context;
-        this.channel = channel;
         this.answerMs = answerMs;
+        this.acceptLimit = new AcceptLimit(context.limits().maxConnections());
     }
 
     /**
-     * Binds the port. HTTP is answered at once, JSON by the service for the time before {@link
-     * #serve}, Kafka only after {@link #serve}.
+     * Binds the ports. HTTP is answered at once, JSON by the service for the time before {@link
+     * #serve}, Kafka only after {@link #serve}. The limits apply to all ports together.
      *
      * @param eventLoops threads; 0 takes one for each processor, {@value #MOST_LOOPS} at most
-     * @throws IOException when the port is not available; the message names flag, address and a
+     * @throws IOException when a port is not available; the message names flag, address and a
      *     remedy
      */
     public static Listener bind(
-            ListenAddress address,
+            List<ListenAddress> addresses,
             Sockets sockets,
             int eventLoops,
             ConnectionLimits limits,
             ListenerServices services)
             throws IOException {
         int loops = eventLoops == 0 ? defaultLoops() : eventLoops;
-        return bind(address, Transport.of(sockets, loops, THREADS), limits, services, ANSWER_MS);
+        return bind(addresses, Transport.of(sockets, loops, THREADS), limits, services, ANSWER_MS);
     }
 
     /** The same over any transport, with {@code answerMs} as the time for pending answers. */
     static Listener bind(
-            ListenAddress address,
+            List<ListenAddress> addresses,
             Transport transport,
             ConnectionLimits limits,
             ListenerServices services,
             long answerMs)
             throws IOException {
-        ListenerContext context = ListenerContext.of(limits, services, System::nanoTime);
+        Listener listener =
+                new Listener(
+                        transport,
+                        ListenerContext.of(limits, services, System::nanoTime),
+                        answerMs);
         try {
-            return new Listener(transport, context, bind(address, transport, context), answerMs);
+            for (ListenAddress address : addresses) {
+                listener.open(address);
+            }
+            return listener;
         } catch (IOException e) {
-            transport.loops().shutdownGracefully(0, 0, TimeUnit.MILLISECONDS);
+            listener.close();
             throw e;
         }
     }
 
-    private static Channel bind(ListenAddress address, Transport transport, ListenerContext context)
-            throws IOException {
+    private void open(ListenAddress address) throws IOException {
         ChannelFuture bound =
                 new ServerBootstrap()
                         .group(transport.loops())
@@ -86,20 +104,36 @@ public final class Listener implements AutoCloseable {
                         .option(ChannelOption.SO_REUSEADDR, true)
                         .childOption(ChannelOption.TCP_NODELAY, true)
                         .childOption(ChannelOption.SO_KEEPALIVE, true)
-                        .handler(new AcceptLimit(context.limits().maxConnections()))
-                        .childHandler(new ConnectionInitializer(context))
+                        .childAttr(Peers.LISTENER, address.listener())
+                        .handler(acceptLimit)
+                        .childHandler(
+                                new ConnectionInitializer(
+                                        context, address.gossip().map(this::gossipTarget)))
                         .bind(address.toSocketAddress())
                         .awaitUninterruptibly();
-        if (bound.isSuccess()) {
-            bound.channel().pipeline().addLast(new AcceptFailures(System::nanoTime));
-            return bound.channel();
+        if (!bound.isSuccess()) {
+            throw address.refused(bound.cause());
         }
-        throw address.refused(bound.cause());
+        bound.channel().pipeline().addLast(new AcceptFailures(System::nanoTime));
+        ports.put(address.listener(), bound.channel());
+        address.gossip().ifPresent(gossip -> gossip.bound(port(address.listener())));
     }
 
-    /** The port that was bound. */
+    private GossipDetector.Target gossipTarget(GossipPort port) {
+        EventLoopGroup loop = transport.withOwnLoop("mlog-gossip-net").loops();
+        gossipLoop = Optional.of(loop);
+        return new GossipDetector.Target(port, loop, acceptLimit);
+    }
+
+    /** The client port that was bound. */
     public int port() {
-        return ((InetSocketAddress) channel.localAddress()).getPort();
+        return port(AdvertisedAddresses.CLIENT_PORT);
+    }
+
+    /** The port that was bound for a {@link ListenAddress#listener}. */
+    public int port(String listener) {
+        return ((InetSocketAddress) Objects.requireNonNull(ports.get(listener)).localAddress())
+                .getPort();
     }
 
     /** Name of the kind of sockets, {@code epoll} or {@code nio}. */
@@ -119,11 +153,11 @@ public final class Listener implements AutoCloseable {
     }
 
     /**
-     * Frees the port and takes no more requests; connections end when their requests are answered,
+     * Frees the ports and takes no more requests; connections end when their requests are answered,
      * at the latest with {@link #close}. Idempotent; not on an event loop.
      */
     public void retire() {
-        channel.close().awaitUninterruptibly();
+        ports.values().forEach(port -> port.close().awaitUninterruptibly());
         context.connections().end();
     }
 
@@ -134,13 +168,15 @@ public final class Listener implements AutoCloseable {
     }
 
     /**
-     * Frees the port, waits for the answers to accepted requests, {@value #ANSWER_MS} ms at most in
-     * a broker, and closes every connection. Idempotent; not on an event loop.
+     * Frees the ports, waits for the answers to accepted requests, {@value #ANSWER_MS} ms at most
+     * in a broker, and closes every connection. Idempotent; not on an event loop.
      */
     @Override
     public void close() {
         retire();
         awaitAnswers();
+        gossipLoop.ifPresent(loop ->
+                loop.shutdownGracefully(0, 0, TimeUnit.MILLISECONDS).awaitUninterruptibly());
         transport.loops().shutdownGracefully(0, 0, TimeUnit.MILLISECONDS).awaitUninterruptibly();
     }
 

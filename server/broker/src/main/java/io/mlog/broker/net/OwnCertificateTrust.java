@@ -3,11 +3,9 @@ package io.mlog.broker.net;
 import java.io.IOException;
 import java.net.Socket;
 import java.security.GeneralSecurityException;
-import java.security.KeyStore;
 import java.security.cert.CertificateException;
 import java.security.cert.X509Certificate;
 import javax.net.ssl.SSLEngine;
-import javax.net.ssl.TrustManagerFactory;
 import javax.net.ssl.X509ExtendedTrustManager;
 
 /**
@@ -19,16 +17,8 @@ final class OwnCertificateTrust extends X509ExtendedTrustManager {
     private final X509ExtendedTrustManager others;
 
     OwnCertificateTrust(TlsFiles files) throws GeneralSecurityException, IOException {
-        KeyStore store = KeyStore.getInstance(KeyStore.getDefaultType());
-        store.load(null, null);
-        for (X509Certificate authority : files.authorities()) {
-            store.setCertificateEntry("authority-" + store.size(), authority);
-        }
-        TrustManagerFactory factory =
-                TrustManagerFactory.getInstance(TrustManagerFactory.getDefaultAlgorithm());
-        factory.init(files.authorities().isEmpty() ? null : store);
         own = files.chain().getFirst();
-        others = (X509ExtendedTrustManager) factory.getTrustManagers()[0];
+        others = files.trustManager();
     }
 
     @Override

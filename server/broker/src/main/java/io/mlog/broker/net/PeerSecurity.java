@@ -1,8 +1,8 @@
 package io.mlog.broker.net;
 
 import io.mlog.broker.config.BrokerConfig;
+import io.mlog.broker.config.ConnectionRules;
 import io.mlog.broker.config.Secret;
-import io.mlog.broker.config.SecurityConfig;
 import io.mlog.broker.config.SecurityConfig.Demand;
 import io.mlog.cluster.net.RateLimitedLog;
 import io.mlog.model.ErrorCode;
@@ -26,15 +26,15 @@ import org.slf4j.LoggerFactory;
 public final class PeerSecurity {
     private static final Logger LOG = LoggerFactory.getLogger(PeerSecurity.class);
 
-    private final SecurityConfig config;
+    private final ConnectionRules rules;
     private final Optional<Certificates> certificates;
     private final List<String> keys;
     private final RateLimitedLog complaints = new RateLimitedLog(LOG, System::nanoTime);
 
     /** For a broker of that configuration, with the certificates that it names. */
     public PeerSecurity(BrokerConfig config, Optional<Certificates> certificates) {
-        this.config = config.security();
-        this.certificates = certificates;
+        this.rules = config.security().clientPort();
+        this.certificates = certificates.filter(_ -> rules.tls() != Demand.OFF);
         this.keys = config.node().clusterKeys().stream().map(Secret::text).toList();
     }
 
@@ -53,7 +53,7 @@ public final class PeerSecurity {
         }
         // The alert of TlsRefusal, which the JDK and BoringSSL give by its name only.
         boolean hasNone = failure.toString().toLowerCase(Locale.ROOT).contains("handshake_failure");
-        if (hasNone && !config.requiresTls()) {
+        if (hasNone && !rules.requiresTls()) {
             return true;
         }
 
@@ -74,9 +74,17 @@ public final class PeerSecurity {
         return Objects.requireNonNullElse(failure.getCause(), failure).toString();
     }
 
+    /** The keys with which this broker authenticates; empty if it does not authenticate. */
+    public List<String> clusterKeys() {
+        return rules.login() != Demand.OFF
+                        || certificates.filter(Certificates::needsClusterKey).isPresent()
+                ? keys
+                : List.of();
+    }
+
     /** A new login as mlog-node; empty when logins are off. */
     public Optional<ScramClient> login() {
-        return config.login() == Demand.OFF
+        return clusterKeys().isEmpty()
                 ? Optional.empty()
                 : Optional.of(
                         new ScramClient(
@@ -91,7 +99,7 @@ public final class PeerSecurity {
      * @throws MlogException when ours are required: only the login proves that the peer has the key
      */
     public void doWithoutLogin() {
-        if (config.login() == Demand.REQUIRED) {
+        if (rules.login() == Demand.REQUIRED) {
             throw new MlogException(
                     ErrorCode.SASL_AUTHENTICATION_FAILED, "that broker has login=off");
         }

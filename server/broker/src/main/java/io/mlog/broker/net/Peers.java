@@ -1,8 +1,12 @@
 package io.mlog.broker.net;
 
 import io.mlog.broker.security.Peer;
+import io.mlog.services.AdvertisedAddresses;
 import io.netty.channel.Channel;
 import io.netty.handler.ssl.SslHandler;
+import io.netty.util.AttributeKey;
+import java.security.cert.X509Certificate;
+import java.util.Objects;
 import java.util.Optional;
 import javax.net.ssl.SSLPeerUnverifiedException;
 
@@ -10,20 +14,33 @@ import javax.net.ssl.SSLPeerUnverifiedException;
  * Reads from a connection who is at its other end. On its event loop, once it has sent a request.
  */
 public final class Peers {
+    static final AttributeKey<String> LISTENER = AttributeKey.valueOf("mlog-listener");
+
     private Peers() {}
 
     /** The other end of the channel. */
     public static Peer of(Channel channel) {
         String host = Addresses.of(channel.remoteAddress()).host();
         return channel.pipeline().get(TlsStream.ENGINE) instanceof SslHandler tls
-                ? new Peer(host, true, subject(tls))
-                : new Peer(host, false, Optional.empty());
+                ? new Peer(host, listener(channel), true, certificate(tls))
+                : new Peer(host, listener(channel), false, Optional.empty());
     }
 
-    private static Optional<String> subject(SslHandler tls) {
+    /** The listener that has accepted the channel. */
+    static String listener(Channel channel) {
+        return Objects.requireNonNullElse(
+                channel.attr(LISTENER).get(), AdvertisedAddresses.CLIENT_PORT);
+    }
+
+    private static Optional<Peer.Certificate> certificate(SslHandler tls) {
         try {
-            return Optional.of(tls.engine().getSession().getPeerPrincipal().getName())
-                    .filter(name -> !name.isEmpty());
+            X509Certificate leaf =
+                    (X509Certificate) tls.engine().getSession().getPeerCertificates()[0];
+            return Optional.of(
+                            new Peer.Certificate(
+                                    leaf.getSubjectX500Principal().getName(),
+                                    ClientCertificateTrust.isForClients(leaf)))
+                    .filter(shown -> !shown.subject().isEmpty() || !shown.forClients());
         } catch (SSLPeerUnverifiedException none) {
             return Optional.empty();
         }

@@ -1,5 +1,6 @@
 package io.mlog.broker.net;
 
+import io.mlog.broker.config.SecurityConfig.Demand;
 import io.netty.buffer.ByteBuf;
 import io.netty.buffer.ByteBufUtil;
 import io.netty.channel.ChannelHandlerContext;
@@ -114,7 +115,7 @@ final class ProtocolDetector extends ChannelInboundHandlerAdapter {
     }
 
     private boolean offersTls(ChannelHandlerContext ctx) {
-        return connection.context().certificates().isPresent()
+        return connection.rules().tls() != Demand.OFF
                 && ctx.pipeline().get(TlsStream.ENGINE) == null;
     }
 

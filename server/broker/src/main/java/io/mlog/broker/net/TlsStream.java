@@ -1,5 +1,6 @@
 package io.mlog.broker.net;
 
+import io.mlog.broker.config.SecurityConfig.Demand;
 import io.mlog.model.Principals;
 import io.netty.buffer.ByteBuf;
 import io.netty.channel.Channel;
@@ -42,6 +43,9 @@ final class TlsStream extends ChannelDuplexHandler {
     static void install(Connection connection, Certificates certificates) {
         Channel channel = connection.channel();
         SslHandler engine = certificates.server().newHandler(channel.alloc());
+        if (connection.rules().clientCertificates() == Demand.OFF) {
+            engine.engine().setWantClientAuth(false);
+        }
         engine.setHandshakeTimeoutMillis(HANDSHAKE_MS);
         channel.pipeline().addLast(ENGINE, engine).addLast(new TlsStream(connection));
     }
@@ -105,9 +109,7 @@ final class TlsStream extends ChannelDuplexHandler {
     public void userEventTriggered(ChannelHandlerContext ctx, Object event) {
         if (event instanceof SslHandshakeCompletionEvent done
                 && done.cause() instanceof SSLException failure) {
-            String why =
-                    String.valueOf(failure.getMessage())
-                            .replaceFirst("(?s)(record): \\p{XDigit}+.*", "$1");
+            String why = reason(failure);
             connection.report(CloseReason.TLS_FAILED, "TLS handshake failed: " + why);
             connection
                     .context()
@@ -120,6 +122,16 @@ final class TlsStream extends ChannelDuplexHandler {
                             why);
         }
         ctx.fireUserEventTriggered(event);
+    }
+
+    private static String reason(SSLException failure) {
+        String message = String.valueOf(failure.getMessage());
+        if (message.matches(
+                "(?s).*(PEER_DID_NOT_RETURN_A_CERTIFICATE|Empty client certificate).*")) {
+            return "the client presented no certificate, but tls-client-certificates=required; a Java client also presents none if its chain does not lead to a CA in tls-ca";
+        }
+        return ClientCertificateTrust.reasonIn(failure)
+                .orElseGet(() -> message.replaceFirst("(?s)(record): \\p{XDigit}+.*", "$1"));
     }
 
     /** Bytes that cannot be decrypted are the peer's fault. */

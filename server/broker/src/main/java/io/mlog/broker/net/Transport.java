@@ -30,6 +30,11 @@ record Transport(
                 : nio(eventLoops, threadName);
     }
 
+    /** The same kind of sockets on one other event loop. */
+    Transport withOwnLoop(String threadName) {
+        return name.equals("epoll") ? epoll(1, threadName) : nio(1, threadName);
+    }
+
     private static Transport epoll(int eventLoops, String threadName) {
         return new Transport(
                 "epoll",

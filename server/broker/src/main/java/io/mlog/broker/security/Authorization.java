@@ -1,19 +1,24 @@
 package io.mlog.broker.security;
 
 import io.mlog.broker.config.SecurityConfig;
+import io.mlog.broker.config.SecurityConfig.Demand;
 import io.mlog.core.access.AccessImage;
 import io.mlog.core.access.AclRules;
+import io.mlog.model.Acl;
 import io.mlog.model.AddressRange;
 import io.mlog.model.Operation;
 import io.mlog.model.Principals;
 import io.mlog.model.ResourceType;
 import io.mlog.services.Caller;
+import java.util.ArrayList;
+import java.util.Collection;
 import java.util.List;
 import java.util.function.Supplier;
 
 /** Answers what callers may do, by the settings and the ACLs of the moment. Any thread. */
 final class Authorization {
     private final SecurityConfig config;
+    private final boolean brokersNeedClusterKey;
     private final Supplier<AccessImage> access;
     private final AuditLog audit;
     private volatile Indexed indexed = new Indexed(AccessImage.EMPTY, new AclRules(List.of()));
@@ -23,6 +28,7 @@ final class Authorization {
 
     Authorization(SecurityConfig config, Supplier<AccessImage> access, AuditLog audit) {
         this.config = config;
+        this.brokersNeedClusterKey = config.brokersNeedClusterKey();
         this.access = access;
         this.audit = audit;
     }
@@ -36,16 +42,31 @@ final class Authorization {
         AccessImage now = access.get();
         Indexed last = indexed;
         if (last.of() != now) {
-            last = new Indexed(now, new AclRules(now.acls()));
+            last = new Indexed(now, new AclRules(withCertificateSpellings(now.acls())));
             indexed = last;
         }
         return last.rules();
     }
 
+    /**
+     * An ACL for {@code CN=billing, O=shop} also applies to the principal of that certificate. The
+     * stored ACL keeps its spelling, by which tools find and delete it.
+     */
+    private static List<Acl> withCertificateSpellings(Collection<Acl> acls) {
+        List<Acl> all = new ArrayList<>(acls);
+        for (Acl acl : acls) {
+            Acl normalized = acl.normalized();
+            if (!normalized.equals(acl)) {
+                all.add(normalized);
+            }
+        }
+        return all;
+    }
+
     /** Where all must log in, nobody passes for a broker. */
     private boolean isOpenWithoutAcls(Operation operation) {
         return operation != Operation.CLUSTER_ACTION
-                || config.login() != SecurityConfig.Demand.REQUIRED;
+                || (config.clientPort().login() != Demand.REQUIRED && !brokersNeedClusterKey);
     }
 
     private final class Known implements Caller {
@@ -67,6 +88,9 @@ final class Authorization {
 
         @Override
         public boolean isGranted(Operation operation, ResourceType type, String name) {
+            if (operation == Operation.CLUSTER_ACTION && brokersNeedClusterKey) {
+                return principal().equals(Principals.NODE);
+            }
             if (superUser) {
                 return true;
             }

@@ -5,14 +5,17 @@ import io.mlog.broker.config.SecurityConfig;
 import io.mlog.broker.config.SecuritySettings;
 import io.mlog.broker.config.SettingFile;
 import io.mlog.model.Principals;
-import java.io.IOException;
 import java.nio.file.Path;
-import java.time.Duration;
+import java.util.List;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.Executor;
+import java.util.concurrent.TimeUnit;
+import java.util.function.Supplier;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
-import org.jose4j.http.Get;
 import org.jose4j.jwa.AlgorithmConstraints.ConstraintType;
-import org.jose4j.jwk.HttpsJwks;
+import org.jose4j.jwk.JsonWebKey;
 import org.jose4j.jwk.JsonWebKeySet;
 import org.jose4j.jwt.JwtClaims;
 import org.jose4j.jwt.MalformedClaimException;
@@ -20,15 +23,14 @@ import org.jose4j.jwt.consumer.ErrorCodes;
 import org.jose4j.jwt.consumer.InvalidJwtException;
 import org.jose4j.jwt.consumer.JwtConsumer;
 import org.jose4j.jwt.consumer.JwtConsumerBuilder;
-import org.jose4j.keys.resolvers.HttpsJwksVerificationKeyResolver;
 import org.jose4j.keys.resolvers.JwksVerificationKeyResolver;
 import org.jose4j.keys.resolvers.VerificationKeyResolver;
 import org.jose4j.lang.JoseException;
 import org.jose4j.lang.UnresolvableKeyException;
 
 /**
- * OAUTHBEARER by RFC 7628, with a signed JSON Web Token whose subject is the user. Has one step and
- * no state of a login, so all share it. A step may block while it gets the issuer's keys.
+ * OAUTHBEARER by RFC 7628, with a signed JSON Web Token that names the user. Has one step and no
+ * state of a login, so all share it. A step may read a file.
  */
 final class BearerExchange implements Exchange {
     static final String NAME = "OAUTHBEARER";
@@ -37,43 +39,57 @@ final class BearerExchange implements Exchange {
             Pattern.compile(
                     "[ny],(?:a=(?<as>[^,]*))?,\\x01(?:.*\\x01)?auth=(?i:bearer) +(?<token>[\\w.-]++)\\x01");
     private static final int CLOCK_SKEW_SECONDS = 30;
-    private static final int FETCH_MS = 3000;
+    private static final Undecided NO_KEYS = new Undecided("the broker cannot load oauth-keys");
 
-    /** Tokens with unknown keys make the broker ask the issuer no more often. */
-    private static final long ASK_AGAIN_MS = 10_000;
-
+    private final Optional<IssuerKeys> issuer;
+    private final String principalClaim;
     private final JwtConsumer tokens;
 
     BearerExchange(SecurityConfig.OAuth oauth) {
+        principalClaim = oauth.principalClaim();
+        issuer =
+                Optional.of(oauth.keys())
+                        .filter(keys -> keys.matches("(?i)https?://.*"))
+                        .map(url -> new IssuerKeys(url, oauth.ca(), System::nanoTime));
         tokens =
                 new JwtConsumerBuilder()
                         .setVerificationKeyResolver(
-                                oauth.keys().matches("(?i)https?://.*")
-                                        ? keysAt(oauth.keys())
-                                        : keysIn(
-                                                new SettingFile(
-                                                        SecuritySettings.OAUTH_KEYS.name(),
-                                                        Path.of(oauth.keys()))))
+                                issuer.map(BearerExchange::keysAt)
+                                        .orElseGet(() ->
+                                                keysIn(
+                                                        new SettingFile(
+                                                                SecuritySettings.OAUTH_KEYS.name(),
+                                                                Path.of(oauth.keys())))))
                         .setJwsAlgorithmConstraints(
                                 ConstraintType.BLOCK, "none", "HS256", "HS384", "HS512")
                         .setExpectedIssuer(oauth.issuer())
                         .setExpectedAudience(oauth.audience())
-                        .setRequireSubject()
                         .setRequireExpirationTime()
                         .setAllowedClockSkewInSeconds(CLOCK_SKEW_SECONDS)
                         .build();
     }
 
-    private static VerificationKeyResolver keysAt(String url) {
-        Get get = new Get();
-        get.setConnectTimeout(FETCH_MS);
-        get.setReadTimeout(FETCH_MS);
-        get.setRetries(0);
-        HttpsJwks keys = new HttpsJwks(url);
-        keys.setSimpleHttpGet(get);
-        keys.setRefreshReprieveThreshold(ASK_AGAIN_MS);
-        keys.setRetainCacheOnErrorDuration(Duration.ofMillis(ASK_AGAIN_MS).toSeconds());
-        return new HttpsJwksVerificationKeyResolver(keys);
+    private static VerificationKeyResolver keysAt(IssuerKeys issuer) {
+        return (token, nesting) -> resolver(issuer.keys()).resolveKey(token, nesting);
+    }
+
+    private static VerificationKeyResolver resolver(List<JsonWebKey> keys) {
+        JwksVerificationKeyResolver resolver = new JwksVerificationKeyResolver(keys);
+        resolver.setDisambiguateWithVerifySignature(true);
+        return resolver;
+    }
+
+    /** Runs a step, and repeats it if its token has to wait for the issuer's keys. */
+    CompletableFuture<Outcome> stepWithKeys(Supplier<Outcome> step, Executor thread) {
+        return CompletableFuture.supplyAsync(step, thread)
+                .thenCompose(outcome ->
+                        outcome instanceof Undecided && issuer.isPresent()
+                                ? issuer.get().loaded().thenApplyAsync(_ -> step.get(), thread)
+                                : CompletableFuture.completedFuture(outcome));
+    }
+
+    void close() {
+        issuer.ifPresent(IssuerKeys::close);
     }
 
     /** Read at the start, to refuse a wrong file, and for each login. */
@@ -84,7 +100,7 @@ final class BearerExchange implements Exchange {
 
     private static VerificationKeyResolver read(SettingFile file) {
         try {
-            return new JwksVerificationKeyResolver(new JsonWebKeySet(file.read()).getJsonWebKeys());
+            return resolver(new JsonWebKeySet(file.read()).getJsonWebKeys());
         } catch (JoseException | ClassCastException e) {
             throw file.refused(
                     "is not a JSON Web Key Set: expected an object with the list \"keys\"");
@@ -99,7 +115,10 @@ final class BearerExchange implements Exchange {
         }
         try {
             JwtClaims claims = tokens.processToClaims(parts.group("token"));
-            String user = claims.getSubject();
+            String user = claims.getStringClaimValue(principalClaim);
+            if (user == null) {
+                return new Failed("", "the token lacks the claim " + principalClaim);
+            }
             String as = parts.group("as");
             if (user.isEmpty()
                     || Principals.isReserved(user)
@@ -109,29 +128,29 @@ final class BearerExchange implements Exchange {
             }
             long leftMs =
                     claims.getExpirationTime().getValueInMillis() - System.currentTimeMillis();
+            if (leftMs <= 0) {
+                leftMs += TimeUnit.SECONDS.toMillis(CLOCK_SKEW_SECONDS);
+            }
             return leftMs > 0
                     ? new Vouched(user, leftMs)
                     : new Failed(user, "the token has expired");
         } catch (InvalidJwtException e) {
-            return lacksKeys(e)
-                    ? new Undecided("the broker cannot load oauth-keys")
-                    : new Failed("", why(e));
+            return lacksKeys(e) ? NO_KEYS : new Failed("", why(e));
         } catch (MalformedClaimException e) {
-            return new Failed("", "the token's sub or exp is malformed");
+            return new Failed("", "the token's " + principalClaim + " or exp is malformed");
         }
     }
 
-    /** A token that cannot be parsed may also have an IOException as its cause. */
-    private static boolean lacksKeys(InvalidJwtException refusal) {
-        boolean resolving = false;
+    /** An issuer may have changed its keys since they were loaded. */
+    private boolean lacksKeys(InvalidJwtException refusal) {
+        boolean unverified = refusal.hasErrorCode(ErrorCodes.SIGNATURE_INVALID);
         for (Throwable cause = refusal; cause != null; cause = cause.getCause()) {
-            resolving |= cause instanceof UnresolvableKeyException;
-            if ((resolving && cause instanceof IOException)
-                    || cause instanceof ConfigRefusedException) {
+            if (cause instanceof ConfigRefusedException) {
                 return true;
             }
+            unverified |= cause instanceof UnresolvableKeyException;
         }
-        return false;
+        return unverified && issuer.filter(keys -> !keys.areCurrent()).isPresent();
     }
 
     /** The library's own messages have the token in them. */
@@ -145,6 +164,6 @@ final class BearerExchange implements Exchange {
         if (refusal.hasErrorCode(ErrorCodes.AUDIENCE_INVALID)) {
             return "the token's audience does not match oauth-audience";
         }
-        return "the token is not signed by one of oauth-keys, is not valid yet, or lacks one of iss, aud, sub and exp";
+        return "the token is not signed by one of oauth-keys, is not valid yet, or lacks one of iss, aud and exp";
     }
 }

@@ -2,7 +2,7 @@ package io.mlog.broker.security;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
-import io.mlog.broker.config.SecurityConfig;
+import io.mlog.broker.config.SecurityConfig.Demand;
 import io.mlog.model.ErrorCode;
 import io.mlog.model.MlogException;
 import io.mlog.model.Principals;
@@ -30,6 +30,9 @@ public final class ConnectionLogin implements Login {
     /** Longest request before a login, and longest token. */
     public static final int MAX_BYTES = 16 << 10;
 
+    /** The same where OAUTHBEARER is offered: a token with many groups is large. */
+    static final int MAX_BYTES_WITH_TOKENS = 128 << 10;
+
     private static final long FOREVER = Long.MAX_VALUE;
     private static final String ONLY_TLS =
             "this broker accepts only TLS connections (tls=required)";
@@ -37,6 +40,8 @@ public final class ConnectionLogin implements Login {
     private final Security security;
     private final Logins logins;
     private final Peer peer;
+    private final Admission admission;
+    private final int maxRequestBytes;
     private final LongSupplier nowMs;
     private volatile Identity identity;
     private volatile State state = Without.RESTING;
@@ -68,11 +73,16 @@ public final class ConnectionLogin implements Login {
         this.logins = logins;
         this.peer = peer;
         this.nowMs = nowMs;
-        String principal = peer.subject().map(Principals::ofUser).orElse(Principals.ANONYMOUS);
+        this.admission = security.admission(peer);
+        this.maxRequestBytes =
+                security.config().oauth().isPresent() && mechanisms().contains(BearerExchange.NAME)
+                        ? MAX_BYTES_WITH_TOKENS
+                        : MAX_BYTES;
+        String principal = admission.user().map(Principals::ofUser).orElse(Principals.ANONYMOUS);
         this.identity =
                 new Identity(
                         security.caller(principal, peer.host()),
-                        peer.subject().isPresent() ? Proof.CERTIFICATE : Proof.NONE,
+                        admission.user().isPresent() ? Proof.CERTIFICATE : Proof.NONE,
                         Principals.userOf(principal),
                         () -> true,
                         FOREVER);
@@ -81,7 +91,12 @@ public final class ConnectionLogin implements Login {
     /** Whether the connection has never been let in: it gets little memory and time. */
     public boolean isStranger() {
         return identity.proof() == Proof.NONE
-                && (security.config().login() == SecurityConfig.Demand.REQUIRED || lacksTls());
+                && (admission.login() == Demand.REQUIRED || admission.lacksTls());
+    }
+
+    /** The size limit for the requests of a stranger. */
+    public int maxRequestBytes() {
+        return maxRequestBytes;
     }
 
     /** Whether the next request may be read. */
@@ -110,8 +125,11 @@ public final class ConnectionLogin implements Login {
     }
 
     private @Nullable String whyNot(Identity now) {
+        if (isStranger() && admission.certificateProblem().isPresent()) {
+            return admission.certificateProblem().get();
+        }
         if (isStranger()) {
-            return lacksTls()
+            return admission.lacksTls()
                     ? ONLY_TLS
                     : "authentication is required (login=required); the supported mechanisms are "
                             + mechanisms();
@@ -122,13 +140,9 @@ public final class ConnectionLogin implements Login {
         return now.userExists().getAsBoolean() ? null : "the user has been deleted";
     }
 
-    private boolean lacksTls() {
-        return !peer.tls() && security.config().requiresTls();
-    }
-
     @Override
     public List<String> mechanisms() {
-        return List.copyOf(logins.offeredTo(peer).keySet());
+        return List.copyOf(logins.offeredTo(peer, admission).keySet());
     }
 
     @Override
@@ -143,10 +157,10 @@ public final class ConnectionLogin implements Login {
             throw new MlogException(
                     ErrorCode.ILLEGAL_SASL_STATE, "authentication is already in progress");
         }
-        Exchange exchange = logins.offeredTo(peer).get(mechanism);
+        Exchange exchange = logins.offeredTo(peer, admission).get(mechanism);
         if (exchange == null) {
             String why =
-                    lacksTls()
+                    admission.lacksTls()
                             ? ONLY_TLS
                             : "the SASL mechanism is not one of "
                                     + mechanisms()
@@ -172,10 +186,10 @@ public final class ConnectionLogin implements Login {
     @Override
     public CompletableFuture<Step> step(byte[] token) {
         Chosen chosen = chosen();
-        if (token.length > MAX_BYTES) {
+        if (token.length > maxRequestBytes) {
             throw refused(
                     "the token has %d bytes, and the limit is %d"
-                            .formatted(token.length, MAX_BYTES));
+                            .formatted(token.length, maxRequestBytes));
         }
         state = Without.CHECKING;
         return logins.step(chosen.exchange(), token, peer.host())
@@ -197,7 +211,7 @@ public final class ConnectionLogin implements Login {
     }
 
     private void requireLogins() {
-        if (security.config().login() == SecurityConfig.Demand.OFF) {
+        if (admission.login() == Demand.OFF) {
             throw new MlogException(
                     ErrorCode.ILLEGAL_SASL_STATE,
                     "SASL is not enabled on this port: connect with security.protocol="
@@ -236,6 +250,9 @@ public final class ConnectionLogin implements Login {
     private Step enter(Chosen chosen, String user, Proof proof, String token, long lifetimeMs) {
         if (chosen.onBehalfOf().isPresent() && proof != Proof.CLUSTER_KEY) {
             throw refused("only a broker can act on behalf of other users, not " + user);
+        }
+        if (admission.onlyBrokers() && proof != Proof.CLUSTER_KEY) {
+            throw refused(admission.certificateProblem().orElseThrow());
         }
         Identity before = identity;
         if (before.proof() != Proof.NONE

@@ -3,6 +3,7 @@ package io.mlog.broker.security;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
 import io.mlog.broker.config.SecurityConfig;
+import io.mlog.broker.config.SecurityConfig.Demand;
 import io.mlog.core.access.AccessEdit;
 import io.mlog.core.access.GuessingPace;
 import io.mlog.model.Principals;
@@ -13,12 +14,12 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
-import java.util.concurrent.Executor;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.ThreadPoolExecutor;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.LongSupplier;
 import java.util.function.Supplier;
 
@@ -28,8 +29,8 @@ import java.util.function.Supplier;
  */
 final class Logins implements AutoCloseable {
     /**
-     * Each waits with up to {@link ConnectionLogin#MAX_BYTES}; one host may take a quarter of the
-     * places.
+     * A step takes one place for each {@link ConnectionLogin#MAX_BYTES} of its token. One host may
+     * take a quarter of the places.
      */
     private static final int MAX_WAITING = 1000;
 
@@ -42,14 +43,15 @@ final class Logins implements AutoCloseable {
 
     private final SecurityConfig config;
     private final Passwords passwords;
-    private final Optional<Exchange> bearer;
+    private final Optional<BearerExchange> bearer;
     private final AuditLog audit;
     private final LongSupplier nowMs;
     private final GuessingPace pace = new GuessingPace();
     private final Map<String, Integer> waitingByHost = new ConcurrentHashMap<>();
+    private final AtomicInteger waiting = new AtomicInteger();
     private final ExecutorService forPasswords = onDemand("mlog-passwords");
 
-    /** Its own, so that an issuer that does not answer holds up no password. */
+    /** Its own, so that guessed passwords hold up no token. */
     private final ExecutorService forTokens = onDemand("mlog-tokens");
 
     Logins(SecurityConfig config, Passwords passwords, AuditLog audit, LongSupplier nowMs) {
@@ -71,9 +73,9 @@ final class Logins implements AutoCloseable {
     }
 
     /** Fresh exchanges for the mechanisms that the peer may use, by their names. */
-    Map<String, Exchange> offeredTo(Peer peer) {
+    Map<String, Exchange> offeredTo(Peer peer, Admission admission) {
         Map<String, Exchange> offered = new LinkedHashMap<>();
-        if (config.login() == SecurityConfig.Demand.OFF || (config.requiresTls() && !peer.tls())) {
+        if (admission.login() == Demand.OFF || admission.lacksTls() || !passwords.hasClusterKey()) {
             return offered;
         }
         for (ScramMechanism each : ScramMechanism.values()) {
@@ -91,16 +93,27 @@ final class Logins implements AutoCloseable {
         if (exchange instanceof ScramExchange) {
             return paced(step.get(), host);
         }
-        return aside(exchange instanceof PlainExchange ? forPasswords : forTokens, step, host);
+        return aside(
+                () ->
+                        exchange instanceof BearerExchange tokens
+                                ? tokens.stepWithKeys(step, forTokens)
+                                : CompletableFuture.supplyAsync(step, forPasswords),
+                1 + token.length / ConnectionLogin.MAX_BYTES,
+                host);
     }
 
     CompletableFuture<Boolean> verifyPassword(String user, String password, String host) {
-        return config.login() == SecurityConfig.Demand.OFF
+        return config.clientPort().login() == Demand.OFF
                         || user.length() + password.length() > ConnectionLogin.MAX_BYTES / 2
                 ? CompletableFuture.completedFuture(false)
                 : aside(
-                                forPasswords,
-                                () -> new PlainExchange(passwords).check(user, password),
+                                () ->
+                                        CompletableFuture.supplyAsync(
+                                                () ->
+                                                        new PlainExchange(passwords)
+                                                                .check(user, password),
+                                                forPasswords),
+                                1,
                                 host)
                         .thenApply(Logins::isProven);
     }
@@ -113,22 +126,24 @@ final class Logins implements AutoCloseable {
     }
 
     private CompletableFuture<Exchange.Outcome> aside(
-            Executor thread, Supplier<Exchange.Outcome> step, String host) {
+            Supplier<CompletableFuture<Exchange.Outcome>> step, int places, String host) {
         CompletableFuture<Exchange.Outcome> busy =
                 CompletableFuture.completedFuture(
                         new Exchange.Undecided("too many authentication attempts are pending"));
+        int ofHost = waitingByHost.merge(host, places, Integer::sum);
+        int ofAll = waiting.addAndGet(places);
         CompletableFuture<Exchange.Outcome> checked;
         try {
-            checked =
-                    waitingByHost.merge(host, 1, Integer::sum) > MAX_WAITING_OF_HOST
-                            ? busy
-                            : CompletableFuture.supplyAsync(step, thread);
-        } catch (RejectedExecutionException full) {
+            checked = ofHost > MAX_WAITING_OF_HOST || ofAll > MAX_WAITING ? busy : step.get();
+        } catch (RejectedExecutionException closed) {
             checked = busy;
         }
-        return checked.whenComplete((_, _) ->
-                        waitingByHost.computeIfPresent(
-                                host, (_, count) -> count == 1 ? null : count - 1))
+        return checked.whenComplete(
+                        (_, _) -> {
+                            waiting.addAndGet(-places);
+                            waitingByHost.computeIfPresent(
+                                    host, (_, count) -> count == places ? null : count - places);
+                        })
                 .thenCompose(outcome -> paced(outcome, host));
     }
 
@@ -185,5 +200,6 @@ final class Logins implements AutoCloseable {
     public void close() {
         forPasswords.shutdownNow();
         forTokens.shutdownNow();
+        bearer.ifPresent(BearerExchange::close);
     }
 }

@@ -29,6 +29,10 @@ final class Passwords {
         this.access = access;
     }
 
+    boolean hasClusterKey() {
+        return !clusterKeys.isEmpty();
+    }
+
     Credential credential(String user, ScramMechanism mechanism) {
         String key = clusterKeys.getFirst().text();
         if (user.equals(NodeLogin.USER)) {

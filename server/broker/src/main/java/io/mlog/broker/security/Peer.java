@@ -6,6 +6,14 @@ import java.util.Optional;
  * What a connection tells of its other end before any request.
  *
  * @param host its IP address
- * @param subject of the certificate that it has shown, as in RFC 2253
+ * @param listener through which it came, see {@link io.mlog.services.AdvertisedAddresses}
  */
-public record Peer(String host, boolean tls, Optional<String> subject) {}
+public record Peer(String host, String listener, boolean tls, Optional<Certificate> certificate) {
+    /**
+     * A certificate that a trusted CA has signed.
+     *
+     * @param subject as in RFC 2253
+     * @param forClients false for a certificate that is valid only for servers
+     */
+    public record Certificate(String subject, boolean forClients) {}
+}

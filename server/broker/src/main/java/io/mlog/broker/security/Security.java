@@ -1,13 +1,16 @@
 package io.mlog.broker.security;
 
 import io.mlog.broker.config.BrokerConfig;
+import io.mlog.broker.config.ConfigRefusedException;
 import io.mlog.broker.config.SecurityConfig;
 import io.mlog.core.access.AccessImage;
+import io.mlog.kafka.security.PrincipalMapping;
 import io.mlog.metrics.MetricSource;
 import io.mlog.metrics.Samples;
 import io.mlog.model.Principals;
 import io.mlog.services.Caller;
 import java.util.Map;
+import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.TimeUnit;
@@ -26,6 +29,7 @@ public final class Security implements MetricSource, AutoCloseable {
     private final Authorization authorization;
     private final Logins logins;
     private final Quotas quotas;
+    private final Optional<PrincipalMapping> mapping;
     private final LongSupplier nowMs;
     private volatile Supplier<AccessImage> access = () -> AccessImage.EMPTY;
 
@@ -44,6 +48,10 @@ public final class Security implements MetricSource, AutoCloseable {
         this.config = broker.security();
         this.nowMs = () -> TimeUnit.NANOSECONDS.toMillis(System.nanoTime());
         this.audit = new AuditLog(LoggerFactory.getLogger(AuditLog.class)::info, nowMs);
+        this.mapping =
+                config.tls()
+                        .flatMap(SecurityConfig.TlsConfig::principalMappingRules)
+                        .map(Security::mapping);
         this.authorization = new Authorization(config, this::access, audit);
         this.logins =
                 new Logins(
@@ -52,6 +60,23 @@ public final class Security implements MetricSource, AutoCloseable {
                         audit,
                         nowMs);
         this.quotas = new Quotas(this::access, nowMs);
+    }
+
+    private static PrincipalMapping mapping(String rules) {
+        try {
+            return new PrincipalMapping(rules);
+        } catch (IllegalArgumentException e) {
+            throw new ConfigRefusedException(
+                    "principal-mapping-rules '%s' is invalid: %s"
+                            .formatted(
+                                    rules,
+                                    String.valueOf(e.getMessage()).lines().findFirst().orElse("")));
+        }
+    }
+
+    /** What the peer's listener and certificate mean for its connection. */
+    public Admission admission(Peer peer) {
+        return Admission.of(peer, config.rulesOf(peer.listener()), mapping);
     }
 
     /** From now on users, ACLs and quotas are those that {@code current} gives. */

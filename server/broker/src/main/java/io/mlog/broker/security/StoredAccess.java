@@ -91,14 +91,40 @@ public final class StoredAccess implements SecurityService {
         if (password.isEmpty() || password.lines().count() > 1) {
             throw first.password().refused("must contain only the password, on one line");
         }
+        return keepTrying(
+                self,
+                new MetadataCommand.ChangeAccess(credentials(first.name(), password), true),
+                later);
+    }
+
+    /**
+     * Sets the passwords of {@code jaas-users} that differ from the stored ones; otherwise as
+     * above.
+     */
+    public CompletableFuture<Void> setConfiguredUsers(Caller self, Executor later) {
+        AccessImage stored = log.image().access();
+        List<AccessEdit> edits = new ArrayList<>();
+        config.users()
+                .forEach((user, password) -> {
+                    if (stored.credentials(user).values().stream()
+                            .noneMatch(credential -> credential.accepts(password.text()))) {
+                        edits.addAll(credentials(user, password.text()));
+                    }
+                });
+        return edits.isEmpty()
+                ? CompletableFuture.completedFuture(null)
+                : keepTrying(self, new MetadataCommand.ChangeAccess(edits, false), later);
+    }
+
+    private static List<AccessEdit> credentials(String user, String password) {
         List<AccessEdit> edits = new ArrayList<>();
         for (ScramMechanism mechanism : ScramMechanism.values()) {
             byte[] salt = ScramMechanism.randomText().getBytes(UTF_8);
             edits.add(
                     new AccessEdit.SetCredential(
-                            first.name(), Credential.ofPassword(mechanism, salt, password)));
+                            user, Credential.ofPassword(mechanism, salt, password)));
         }
-        return keepTrying(self, new MetadataCommand.ChangeAccess(edits, true), later);
+        return edits;
     }
 
     private CompletableFuture<Void> keepTrying(

@@ -7,9 +7,12 @@ import io.mlog.core.access.AccessImage;
 import io.mlog.core.metadata.image.ConfigOwner;
 import io.mlog.core.metadata.image.MetadataImage;
 import io.mlog.model.ErrorCode;
+import io.mlog.model.HostPort;
 import io.mlog.model.MlogException;
+import io.mlog.services.AdvertisedAddresses;
 import io.mlog.services.ConfigEntry;
 import java.util.HashMap;
+import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.stream.Collectors;
@@ -43,7 +46,15 @@ class BrokerConfigsTest {
     }
 
     private Map<String, ConfigEntry> entries(LiveConfig live) {
-        return new BrokerConfigs(7, live)
+        return new BrokerConfigs(
+                        7,
+                        live,
+                        List.of(
+                                new BoundListener(
+                                        AdvertisedAddresses.CLIENT_PORT,
+                                        HostPort.parse("127.0.0.1:9094"),
+                                        HostPort.parse("127.0.0.1:9094"),
+                                        ListenerProtocol.PLAINTEXT)))
                         .inForce(
                                 stored.getOrDefault(ConfigOwner.broker(7), Map.of()),
                                 stored.getOrDefault(ConfigOwner.ALL_BROKERS, Map.of()),
@@ -132,7 +143,16 @@ class BrokerConfigsTest {
 
     @Test
     void aValueIsCheckedBeforeItIsStored() {
-        BrokerConfigs configs = new BrokerConfigs(7, live("--max-frame-bytes=2000000"));
+        BrokerConfigs configs =
+                new BrokerConfigs(
+                        7,
+                        live("--max-frame-bytes=2000000"),
+                        List.of(
+                                new BoundListener(
+                                        AdvertisedAddresses.CLIENT_PORT,
+                                        HostPort.parse("127.0.0.1:9094"),
+                                        HostPort.parse("127.0.0.1:9094"),
+                                        ListenerProtocol.PLAINTEXT)));
         assertThat(checked(configs, "log.retention.ms", "5")).isEqualTo("5");
         assertThat(checked(configs, "follower.replication.throttled.rate", "" + Long.MAX_VALUE))
                 .isEqualTo("0");
@@ -165,7 +185,16 @@ class BrokerConfigsTest {
     /** A rate of 0 stops copying in Kafka, and is the setting's word for no limit. */
     @Test
     void aRateIsCheckedAsKafkasBrokersDo() {
-        BrokerConfigs configs = new BrokerConfigs(7, live());
+        BrokerConfigs configs =
+                new BrokerConfigs(
+                        7,
+                        live(),
+                        List.of(
+                                new BoundListener(
+                                        AdvertisedAddresses.CLIENT_PORT,
+                                        HostPort.parse("127.0.0.1:9094"),
+                                        HostPort.parse("127.0.0.1:9094"),
+                                        ListenerProtocol.PLAINTEXT)));
         refused(
                 configs,
                 "follower.replication.throttled.rate",
@@ -186,7 +215,16 @@ class BrokerConfigsTest {
     /** Its frames may be larger than those of the broker that is asked. */
     @Test
     void aValueForAnotherBrokerNeedsNotFitThisOne() {
-        BrokerConfigs configs = new BrokerConfigs(7, live("--max-frame-bytes=2000000"));
+        BrokerConfigs configs =
+                new BrokerConfigs(
+                        7,
+                        live("--max-frame-bytes=2000000"),
+                        List.of(
+                                new BoundListener(
+                                        AdvertisedAddresses.CLIENT_PORT,
+                                        HostPort.parse("127.0.0.1:9094"),
+                                        HostPort.parse("127.0.0.1:9094"),
+                                        ListenerProtocol.PLAINTEXT)));
         ConfigOwner other = ConfigOwner.broker(8);
         assertThat(configs.checked(other, "max-message-bytes", "9000000")).isEqualTo("9000000");
         assertThatThrownBy(() -> configs.checked(other, "max-message-bytes", "much"))

@@ -183,7 +183,7 @@ final class SettingValuesTest {
 
     @Test
     void tableIsShortEnoughAndItsNamesAreUnique() {
-        assertThat(Settings.all()).hasSizeLessThanOrEqualTo(57 + SecuritySettings.ALL.size());
+        assertThat(Settings.all()).hasSizeLessThanOrEqualTo(61 + SecuritySettings.ALL.size());
         assertThat(Settings.all()).extracting(Setting::name).doesNotHaveDuplicates();
         for (Setting<?> setting : Settings.all()) {
             setting.defaultText().ifPresent(text -> setting.parse(text, "its default"));
@@ -196,8 +196,18 @@ final class SettingValuesTest {
                 FlagWords.parse(words), environment, ConfigFile.parse("mlog.conf", fileLines));
     }
 
+    private static final Map<Setting<?>, String> OF_OWN_FORM =
+            Map.of(
+                    Settings.CREATE_TOPICS, "orders:6,prices",
+                    SecuritySettings.LISTENER_PROTOCOLS, "A:SSL,B:PLAINTEXT",
+                    SecuritySettings.JAAS_USERS, "user_ann=secret",
+                    SecuritySettings.HTTP_URLS, "https://ops.test/mlog");
+
     /** A value that is allowed and not the default. */
     private static String anotherValue(Setting<?> setting) {
+        if (OF_OWN_FORM.containsKey(setting)) {
+            return OF_OWN_FORM.get(setting);
+        }
         return switch (setting.kind()) {
             case ValueKind.WholeNumber number ->
                     setting.defaultText().orElseThrow().equals(Long.toString(number.least()))
@@ -212,6 +222,9 @@ final class SettingValuesTest {
                     "User:another";
             case ValueKind.Repeated<?> many when many.one() instanceof ValueKind.Host ->
                     "one,another";
+            case ValueKind.Repeated<?> many when many.one() instanceof ValueKind.Listener ->
+                    "A://one:1,B://:2";
+            case ValueKind.Listener _ -> "A://one:1";
             case ValueKind.Host _, ValueKind.Name _ -> "another-1";
             case ValueKind.Directory _ -> "/var/lib/another";
             case ValueKind.Hidden _ -> "another-key-of-22-chars-and-more";
@@ -230,14 +243,16 @@ final class SettingValuesTest {
                             : Long.toString(number.most() + 1);
             case ValueKind.Switch _ -> "yes";
             case ValueKind.Choice<?> _ -> "sometimes";
-            case ValueKind.Address _ -> "10.1.2.3:99999";
+            case ValueKind.Address _, ValueKind.Listener _ -> "10.1.2.3:99999";
             case ValueKind.Name name when name.form().matcher("not allowed").matches() ->
                     "not\tallowed";
             case ValueKind.Host _, ValueKind.Name _ -> "not allowed";
             case ValueKind.Directory _ -> "";
+            case ValueKind.Hidden hidden when hidden.form().matcher("too short").matches() ->
+                    "two\u2028lines";
             case ValueKind.Hidden _ -> "too short";
             case ValueKind.Repeated<?> many ->
-                    many.isSecret() ? "first-key-of-22-characters,short" : "10.1.2.3:1,nonsense";
+                    many.isSecret() ? "first-key-of-22-characters,short" : "10.1.2.3:1,non sense";
         };
     }
 

@@ -13,6 +13,8 @@ import io.mlog.core.metadata.image.MetadataImage;
 import io.mlog.core.metadata.image.MetadataLevel;
 import io.mlog.groups.GroupsConfig;
 import io.mlog.groups.embed.GroupConfigTable;
+import io.mlog.model.HostPort;
+import io.mlog.services.AdvertisedAddresses;
 import io.mlog.services.ConfigChange;
 import io.mlog.services.ConfigChange.Operation;
 import java.util.ArrayList;
@@ -81,7 +83,15 @@ class StoredConfigsTest {
                 1,
                 new Submitted(image),
                 index -> CompletableFuture.completedFuture(image),
-                new BrokerConfigs(1, new LiveConfig(BrokerConfig.ofFlags())),
+                new BrokerConfigs(
+                        1,
+                        new LiveConfig(BrokerConfig.ofFlags()),
+                        List.of(
+                                new BoundListener(
+                                        AdvertisedAddresses.CLIENT_PORT,
+                                        HostPort.parse("127.0.0.1:9094"),
+                                        HostPort.parse("127.0.0.1:9094"),
+                                        ListenerProtocol.PLAINTEXT))),
                 () -> new GroupConfigTable(GroupsConfig.DEFAULTS));
     }
 

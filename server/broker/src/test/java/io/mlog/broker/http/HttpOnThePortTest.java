@@ -20,6 +20,7 @@ import java.net.URI;
 import java.net.http.HttpClient;
 import java.net.http.HttpRequest;
 import java.net.http.HttpResponse;
+import java.util.List;
 import java.util.Optional;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
@@ -45,7 +46,7 @@ class HttpOnThePortTest {
                         Optional.empty());
         listener =
                 Listener.bind(
-                        new ListenAddress(new HostPort("127.0.0.1", 0), "--rpc-port"),
+                        List.of(new ListenAddress(new HostPort("127.0.0.1", 0))),
                         Sockets.FASTEST,
                         1,
                         ConnectionLimits.DEFAULT,

@@ -15,6 +15,7 @@ import io.mlog.fixtures.FakeTopics;
 import io.mlog.metrics.Metrics;
 import io.mlog.metrics.RequestMetrics;
 import io.mlog.model.ScramMechanism;
+import io.mlog.services.AdvertisedAddresses;
 import io.mlog.services.Health;
 import io.mlog.services.Pages;
 import io.netty.buffer.ByteBuf;
@@ -47,7 +48,8 @@ class HttpSiteTest implements Pages {
     private final CompletableFuture<Pages.Answer> slowAnswer = new CompletableFuture<>();
     private volatile AccessImage access =
             AccessImage.EMPTY.with(List.of(user("admin", "secret"), user("alice", "secret")));
-    private Peer peer = new Peer("127.0.0.1", true, Optional.empty());
+    private Peer peer =
+            new Peer("127.0.0.1", AdvertisedAddresses.CLIENT_PORT, true, Optional.empty());
     private Security security;
     private HttpSite site;
 
@@ -68,7 +70,7 @@ class HttpSiteTest implements Pages {
     void everyRouteChecksWhoAsks(HttpRoute route) {
         List<Integer> expected =
                 switch (route) {
-                    case HEALTH, READY, LOGIN -> List.of(200, 200, 200, 200);
+                    case HEALTH, READY, CAUGHT_UP, LOGIN -> List.of(200, 200, 200, 200);
                     case LOGOUT -> List.of(303, 303, 303, 303);
                     case METRICS -> List.of(401, 200, 403, 200);
                     case SAFE_TO_STOP -> List.of(401, 503, 403, 503);
@@ -87,7 +89,8 @@ class HttpSiteTest implements Pages {
     @ParameterizedTest
     @EnumSource
     void onlyHealthAndReadinessTakeAForeignNameOrLackTls(HttpRoute route) {
-        boolean open = route == HttpRoute.HEALTH || route == HttpRoute.READY;
+        boolean open =
+                List.of(HttpRoute.HEALTH, HttpRoute.READY, HttpRoute.CAUGHT_UP).contains(route);
         start("--tls-certificate=unread.pem --tls-key=unread.pem");
         assertThat(status(route, "host: foreign.test:9094")).isEqualTo(open ? 200 : 421);
         withoutTls();
@@ -175,7 +178,12 @@ class HttpSiteTest implements Pages {
 
     @Test
     void aCertificateLogsIn() {
-        peer = new Peer("127.0.0.1", true, Optional.of("CN=bob"));
+        peer =
+                new Peer(
+                        "127.0.0.1",
+                        AdvertisedAddresses.CLIENT_PORT,
+                        true,
+                        Optional.of(new Peer.Certificate("CN=bob", true)));
         assertThat(text(get("/api/x"))).startsWith("User:CN=bob");
     }
 
@@ -201,14 +209,101 @@ class HttpSiteTest implements Pages {
 
     @ParameterizedTest
     @CsvSource({
-        "/topics, /topics",
-        "//foreign.test, /",
-        "/%5Cforeign.test, /",
-        "/%09/foreign.test, /",
-        "https://foreign.test, /"
+        "/topics, ./topics",
+        "//foreign.test, ./",
+        "/%5Cforeign.test, ./",
+        "/%09/foreign.test, ./",
+        "/topics/../../other, ./",
+        "https://foreign.test, ./"
     })
     void aLoginLeadsOnlyToOwnPages(String next, String location) {
         assertThat(logIn(next).headers()).containsEntry("location", location);
+    }
+
+    /** The proxy has rewritten Host, and the browser sends no Sec-Fetch-Site over plain HTTP. */
+    @ParameterizedTest
+    @CsvSource(
+            delimiter = '|',
+            textBlock =
+                    """
+                    --http-urls=http://Ops.test:80/mlog | http://ops.test      | accept: */*                                | 200
+                    --http-urls=http://ops.test/mlog    | http://ops.test:8080 | accept: */*                                | 403
+                    --http-urls=https://ops.test/mlog   | http://ops.test      | accept: */*                                | 403
+                    --http-urls=http://ops.test/mlog    | http://ops.test      | sec-fetch-site: same-site                  | 403
+                    --http-hosts=ops.test               | http://ops.test      | accept: */*                                | 403
+                    --http-hosts=ops.test               | http://ops.test:81   | x-forwarded-host: ops.test:81, inner.test  | 200
+                    --http-hosts=ops.test               | https://ops.test     | forwarded: for=x;host="ops.test";proto=https | 200
+                    --http-hosts=ops.test               | http://foreign.test  | x-forwarded-host: ops.test                 | 403
+                    --http-hosts=ops.test               | http://foreign.test  | x-forwarded-host: foreign.test             | 403
+                    """)
+    void behindAProxyOnlyItsOwnOriginMayPost(
+            String flag, String origin, String header, int status) {
+        start(flag);
+        withoutTls();
+
+        assertThat(ask("POST", "/api/x", "", "origin: " + origin, header).status())
+                .isEqualTo(status);
+    }
+
+    @Test
+    void aRejectionNamesTheHeaderAndTheSetting() {
+        assertThat(text(ask("POST", "/api/x", "", "origin: http://ops.test")))
+                .contains("Origin header 'http://ops.test'", "http-urls");
+        assertThat(text(get("/", "host: broker:9094")))
+                .contains("Host header 'broker:9094'", "http-hosts");
+    }
+
+    @ParameterizedTest
+    @CsvSource({
+        "origin: https://ops.test, true",
+        "x-forwarded-proto: https, true",
+        "origin: http://ops.test, false"
+    })
+    void behindTlsTerminationTheCookieIsSecure(String header, boolean secure) {
+        start(LOGINS + " --plain-without-tls=true");
+        withoutTls();
+
+        String cookie =
+                ask("POST", "/login", "user=alice&password=secret", OWN_PAGE, header)
+                        .headers()
+                        .getOrDefault("set-cookie", "");
+
+        assertThat(cookie.contains("; Secure")).isEqualTo(secure);
+        assertThat(
+                        text(
+                                get(
+                                        "/api/x",
+                                        "cookie: other=1; "
+                                                + cookie.substring(0, cookie.indexOf(';')))))
+                .startsWith("User:alice");
+    }
+
+    @Test
+    void aPrefixThatTheProxyPassesOnIsRemoved() {
+        start(LOGINS + " --http-urls=https://ops.test/tools/mlog/");
+
+        assertThat(get("/tools/mlog").headers()).containsEntry("location", "/tools/mlog/");
+        assertThat(get("/tools/mlog/topics/orders", "accept: text/html").headers())
+                .containsEntry("location", "../login?next=%2Ftopics%2Forders");
+        assertThat(get("/tools/mlogs/topics").status()).isEqualTo(404);
+    }
+
+    @Test
+    void largeCookiesAreTakenFromABoundedNumberOfConnections() {
+        String head = "GET /health HTTP/1.1\r\nCookie: a=";
+        String request = head + "x".repeat(16 << 10) + "\r\n\r\n";
+        assertThat(end(send(head + "x".repeat(HeaderBudget.MAX_BYTES) + "\r\n\r\n")))
+                .startsWith("HTTP/1.1 431")
+                .contains("Cookie");
+        List<EmbeddedChannel> taken =
+                Stream.generate(() -> send(request)).limit(HeaderBudget.MAX_LARGE).toList();
+
+        assertThat(end(send(request))).startsWith("HTTP/1.1 503");
+        assertThat(send(request.strip()).isOpen()).isFalse();
+        assertThat(end(send(head + "x\r\n\r\n"))).startsWith("HTTP/1.1 200");
+        assertThat(taken.stream().map(HttpSiteTest::end))
+                .allMatch(sent -> sent.startsWith("HTTP/1.1 200"));
+        assertThat(end(send(request))).startsWith("HTTP/1.1 200");
     }
 
     @Test
@@ -271,7 +366,7 @@ class HttpSiteTest implements Pages {
     }
 
     private void withoutTls() {
-        peer = new Peer("127.0.0.1", false, Optional.empty());
+        peer = new Peer("127.0.0.1", AdvertisedAddresses.CLIENT_PORT, false, Optional.empty());
     }
 
     private HttpAnswer logIn(String next) {

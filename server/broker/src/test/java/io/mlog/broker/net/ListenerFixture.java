@@ -16,12 +16,12 @@ import io.netty.channel.ChannelInboundHandlerAdapter;
 import io.netty.channel.ChannelPipeline;
 import java.io.IOException;
 import java.nio.ByteBuffer;
+import java.util.List;
 import java.util.Optional;
 
 /** A listener on a free port, with fakes behind it. */
 final class ListenerFixture implements AutoCloseable {
-    static final ListenAddress FREE_PORT =
-            new ListenAddress(new HostPort("127.0.0.1", 0), "--rpc-port");
+    static final ListenAddress FREE_PORT = new ListenAddress(new HostPort("127.0.0.1", 0));
 
     final FakeServices services = new FakeServices();
     final Metrics metrics = new Metrics();
@@ -31,7 +31,7 @@ final class ListenerFixture implements AutoCloseable {
     private ListenerFixture(ConnectionLimits limits, Transport transport, long answerMs)
             throws IOException {
         ListenerServices beforeReady = beforeReady(metrics, requests);
-        listener = Listener.bind(FREE_PORT, transport, limits, beforeReady, answerMs);
+        listener = Listener.bind(List.of(FREE_PORT), transport, limits, beforeReady, answerMs);
     }
 
     static ListenerServices beforeReady(Metrics metrics, RequestMetrics requests) {

@@ -10,6 +10,7 @@ import io.mlog.model.HostPort;
 import io.mlog.services.MemoryBudget;
 import java.net.BindException;
 import java.net.ConnectException;
+import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import org.junit.jupiter.api.Test;
@@ -18,8 +19,7 @@ class ListenerLifecycleTest {
     @Test
     void aBusyPortIsRefusedWithFlagAddressAndAWayOut() throws Exception {
         try (ListenerFixture first = ListenerFixture.serving()) {
-            ListenAddress busy =
-                    new ListenAddress(new HostPort("127.0.0.1", first.port()), "--rpc-port");
+            ListenAddress busy = new ListenAddress(new HostPort("127.0.0.1", first.port()));
             ListenerServices beforeReady =
                     new ListenerServices(
                             (_, exchange) -> exchange.replyNothing(),
@@ -32,7 +32,7 @@ class ListenerLifecycleTest {
 
             assertThatThrownBy(() ->
                             Listener.bind(
-                                    busy,
+                                    List.of(busy),
                                     Sockets.FASTEST,
                                     1,
                                     ConnectionLimits.DEFAULT,

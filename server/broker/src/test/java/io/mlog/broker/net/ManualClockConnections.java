@@ -11,6 +11,7 @@ import io.netty.util.concurrent.MockTicker;
 import io.netty.util.concurrent.Ticker;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Optional;
 
 /**
  * Connections as a listener has them, but without sockets and threads: time passes when the test
@@ -68,7 +69,7 @@ final class ManualClockConnections implements AutoCloseable {
     Line connect() {
         EmbeddedChannel channel =
                 EmbeddedChannel.builder()
-                        .handlers(new ConnectionInitializer(context))
+                        .handlers(new ConnectionInitializer(context, Optional.empty()))
                         .ticker(clock)
                         .build();
         Line line = new Line(channel);

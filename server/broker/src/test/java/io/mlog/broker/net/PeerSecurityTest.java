@@ -121,7 +121,9 @@ class PeerSecurityTest {
         BrokerConfig config = config(flags);
         return new PeerSecurity(
                 config,
-                config.security().tls().map(tls -> new Certificates(tls, InstantSource.system())));
+                config.security()
+                        .tls()
+                        .map(tls -> new Certificates(tls, true, InstantSource.system())));
     }
 
     private void assertServed(BrokerServer peer, String flags) throws Exception {

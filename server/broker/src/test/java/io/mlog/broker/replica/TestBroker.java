@@ -193,7 +193,7 @@ final class TestBroker implements AutoCloseable {
         RequestMetrics requests = new RequestMetrics();
         Listener bound =
                 Listener.bind(
-                        new ListenAddress(new HostPort("127.0.0.1", 0), "--rpc-port"),
+                        List.of(new ListenAddress(new HostPort("127.0.0.1", 0))),
                         Sockets.FASTEST,
                         1,
                         ConnectionLimits.DEFAULT,

@@ -29,6 +29,7 @@ import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.time.Instant;
 import java.time.InstantSource;
+import java.util.List;
 import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.concurrent.Executor;
@@ -51,7 +52,7 @@ final class RpcFixture implements AutoCloseable {
     private RpcFixture() throws IOException {
         listener =
                 Listener.bind(
-                        new ListenAddress(new HostPort("127.0.0.1", 0), "--rpc-port"),
+                        List.of(new ListenAddress(new HostPort("127.0.0.1", 0))),
                         Sockets.FASTEST,
                         1,
                         ConnectionLimits.DEFAULT,

@@ -3,21 +3,38 @@ package io.mlog.broker.security;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import com.sun.net.httpserver.HttpExchange;
 import com.sun.net.httpserver.HttpServer;
+import com.sun.net.httpserver.HttpsConfigurator;
+import com.sun.net.httpserver.HttpsServer;
 import io.mlog.broker.config.SecurityConfig;
+import io.mlog.broker.config.SettingFile;
+import io.mlog.fixtures.Await;
+import io.mlog.fixtures.LogLines;
+import io.mlog.protocol.Authenticate;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.net.ServerSocket;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.time.Instant;
 import java.util.Base64;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CountDownLatch;
+import java.util.concurrent.Semaphore;
+import java.util.concurrent.atomic.AtomicInteger;
+import java.util.concurrent.atomic.AtomicLong;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.apache.kafka.clients.producer.ProducerRecord;
+import org.apache.kafka.common.message.SaslAuthenticateRequestData;
+import org.apache.kafka.common.message.SaslHandshakeRequestData;
+import org.apache.kafka.common.protocol.Errors;
 import org.apache.kafka.common.security.oauthbearer.OAuthBearerLoginModule;
 import org.jose4j.jwk.EcJwkGenerator;
 import org.jose4j.jwk.JsonWebKeySet;
@@ -29,6 +46,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** OAUTHBEARER with the tokens of an issuer that the test plays. */
 final class BearerTest {
@@ -136,20 +154,156 @@ final class BearerTest {
         try (ServerSocket issuer = new ServerSocket(0, 1, InetAddress.getLoopbackAddress())) {
             String keys = "http://127.0.0.1:" + issuer.getLocalPort() + "/keys";
 
-            assertThat(
-                            new BearerExchange(new SecurityConfig.OAuth(keys, "issuer", "mlog"))
-                                    .step("n,,\1auth=Bearer " + signed(claims, key) + "\1\1"))
+            BearerExchange exchange = new BearerExchange(oauth(keys, "sub"));
+
+            assertThat(exchange.step(message(signed(claims, key))))
                     .isInstanceOf(Exchange.Undecided.class);
+            exchange.close();
         }
     }
 
+    @ParameterizedTest
+    @CsvSource({"10, true", "40, false"})
+    void aTokenIsValidForTheClockSkewAfterItsExpiry(int secondsAgo, boolean accepted)
+            throws Exception {
+        String expired =
+                claims.replaceFirst("\\d+", "" + (Instant.now().getEpochSecond() - secondsAgo));
+
+        assertThat(step(signed(expired, key)) instanceof Exchange.Vouched).isEqualTo(accepted);
+    }
+
+    @Test
+    void theUserNameCanComeFromAnotherClaim() throws Exception {
+        BearerExchange exchange = new BearerExchange(oauth(keyFile(), "client_id"));
+
+        assertThat(exchange.step(message(signed(claims.replace("sub", "client_id"), key))))
+                .isInstanceOfSatisfying(
+                        Exchange.Vouched.class, done -> assertThat(done.user()).isEqualTo("ann"));
+        assertThat(exchange.step(message(signed(claims, key))))
+                .asString()
+                .contains("lacks the claim client_id");
+    }
+
+    @ParameterizedTest
+    @ValueSource(ints = {20_000, 60_000})
+    void aLargeTokenIsAcceptedInBothProtocols(int groupBytes) throws Exception {
+        String token =
+                signed(claims.replace("{", "{\"groups\":\"" + "g".repeat(groupBytes) + "\","), key);
+        try (var broker =
+                        new SecuredBroker(
+                                folder,
+                                "login=required",
+                                "oauth-issuer=issuer",
+                                "oauth-audience=mlog",
+                                "oauth-keys=" + keyFile());
+                Wire json = broker.tls();
+                Wire kafka = broker.tls()) {
+            kafka.ask(new SaslHandshakeRequestData().setMechanism("OAUTHBEARER"), 1);
+
+            assertThat(json.authenticate("OAUTHBEARER", message(token)))
+                    .isInstanceOf(Authenticate.Response.class);
+            assertThat(
+                            kafka.ask(
+                                            new SaslAuthenticateRequestData()
+                                                    .setAuthBytes(message(token).getBytes(UTF_8)),
+                                            1)
+                                    .errorCounts())
+                    .containsOnlyKeys(Errors.NONE);
+        }
+    }
+
+    @Test
+    void aValidTokenDoesNotWaitForAnIssuerThatHangs() throws Exception {
+        Semaphore requests = new Semaphore(0);
+        CountDownLatch resume = new CountDownLatch(1);
+        PublicJsonWebKey next = EcJwkGenerator.generateJwk(EllipticCurves.P384);
+        AtomicInteger count = new AtomicInteger();
+        HttpServer issuer =
+                HttpServer.create(new InetSocketAddress(InetAddress.getLoopbackAddress(), 0), 0);
+        issuer.createContext(
+                "/keys",
+                exchange -> {
+                    boolean first = count.getAndIncrement() == 0;
+                    requests.release();
+                    if (!first) {
+                        Await.eventually(() -> resume.getCount() == 0);
+                    }
+                    respond(exchange, first ? keySet : new JsonWebKeySet(key, next).toJson());
+                });
+        issuer.start();
+        AtomicLong nanos = new AtomicLong();
+        try (var keys =
+                new IssuerKeys(
+                        "http://127.0.0.1:" + issuer.getAddress().getPort() + "/keys",
+                        Optional.empty(),
+                        nanos::get)) {
+            keys.loaded().get();
+            assertThat(keys.areCurrent()).as("no second request at once").isTrue();
+
+            nanos.set(Duration.ofMinutes(1).toNanos());
+            assertThat(keys.areCurrent()).isFalse();
+            requests.acquire(2);
+            assertThat(keys.keys()).hasSize(1);
+            assertThat(keys.loaded()).isNotDone();
+
+            resume.countDown();
+            keys.loaded().get();
+            assertThat(keys.keys()).hasSize(2);
+        } finally {
+            resume.countDown();
+            issuer.stop(0);
+        }
+    }
+
+    @Test
+    void anIssuerUnderAPrivateCaNeedsOauthCaAndTheLogSaysSo() throws Exception {
+        SelfSigned own = SelfSigned.named("broker");
+        HttpsServer issuer =
+                HttpsServer.create(new InetSocketAddress(InetAddress.getLoopbackAddress(), 0), 0);
+        issuer.setHttpsConfigurator(new HttpsConfigurator(own.trustedBy(own)));
+        issuer.createContext("/keys", exchange -> respond(exchange, keySet));
+        issuer.start();
+        String url = "https://127.0.0.1:" + issuer.getAddress().getPort() + "/keys";
+        SettingFile ca =
+                new SettingFile(
+                        "oauth-ca",
+                        Files.writeString(folder.resolve("issuer.pem"), own.certificatePem()));
+        try (var log = LogLines.of(IssuerKeys.class);
+                var without = new IssuerKeys(url, Optional.empty(), System::nanoTime);
+                var with = new IssuerKeys(url, Optional.of(ca), System::nanoTime)) {
+            CompletableFuture.allOf(without.loaded(), with.loaded()).get();
+
+            assertThat(with.keys()).hasSize(1);
+            assertThat(without.keys()).isEmpty();
+            assertThat(log.lines())
+                    .singleElement()
+                    .asString()
+                    .contains(url, "PKIX", "set oauth-ca");
+        } finally {
+            issuer.stop(0);
+        }
+    }
+
+    private static void respond(HttpExchange exchange, String body) throws IOException {
+        exchange.sendResponseHeaders(200, 0);
+        exchange.getResponseBody().write(body.getBytes(UTF_8));
+        exchange.close();
+    }
+
     private Exchange.Outcome step(String token) throws IOException {
-        return new BearerExchange(
-                        new SecurityConfig.OAuth(
-                                Files.writeString(folder.resolve("keys.json"), keySet).toString(),
-                                "issuer",
-                                "mlog"))
-                .step("n,,\1auth=Bearer " + token + "\1\1");
+        return new BearerExchange(oauth(keyFile(), "sub")).step(message(token));
+    }
+
+    private String keyFile() throws IOException {
+        return Files.writeString(folder.resolve("keys.json"), keySet).toString();
+    }
+
+    private static String message(String token) {
+        return "n,,\1auth=Bearer " + token + "\1\1";
+    }
+
+    private static SecurityConfig.OAuth oauth(String keys, String claim) {
+        return new SecurityConfig.OAuth(keys, Optional.empty(), "issuer", "mlog", claim);
     }
 
     private static String signed(String claims, PublicJsonWebKey key) throws JoseException {

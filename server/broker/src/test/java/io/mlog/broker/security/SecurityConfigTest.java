@@ -36,12 +36,16 @@ final class SecurityConfigTest {
                     --acls=on                              | while login is off
                     KEY --login=required --acls=on         | bootstrap-user or super-users
                     --tls=required                         | both tls-certificate and tls-key
-                    --tls-certificate=a.pem                | both tls-certificate and tls-key
+                    --tls-key=a.pem                        | both tls-certificate and tls-key
                     --tls-key=-----BEGIN                   | not its content
                     --tls-client-certificates=required     | needs tls-ca
                     --super-users=admin                    | such as User:admin
                     --super-users=User:a,User:b            | semicolons
                     --bootstrap-user=mlog-node:file        | reserved
+                    --listeners=SASL_PLAINTEXT://:1        | a listener with authentication requires cluster-key
+                    --listeners=SSL://:1                   | the listener SSL uses TLS
+                    --jaas-users=user_a=b                  | while login is off
+                    --jaas-users=user_mlog-node=b          | reserved
                     --oauth-keys=keys.json                 | must be set together
                     --oauth-keys=http://issuer.invalid/k --oauth-issuer=i --oauth-audience=a | use https
                     """)
@@ -78,7 +82,8 @@ final class SecurityConfigTest {
                 .hasMessageContainingAll(
                         "tls-certificate", "cert.pem", "contains no PEM certificate");
         assertThatThrownBy(() ->
-                        certificates(certificate, own.keyPem().replace("PRIVATE", "EC PRIVATE")))
+                        certificates(
+                                certificate, own.keyPem().replace("PRIVATE", "OPENSSH PRIVATE")))
                 .hasMessageContaining("openssl pkcs8");
         assertThatThrownBy(() -> certificates(certificate, SelfSigned.named("client").keyPem()))
                 .hasMessageContaining("is not the key");
@@ -132,6 +137,7 @@ final class SecurityConfigTest {
                         .security()
                         .tls()
                         .orElseThrow(),
+                true,
                 () -> now);
     }
 }

@@ -56,12 +56,12 @@ final class TlsStreamTest {
                         new Security(config),
                         config.security()
                                 .tls()
-                                .map(tls -> new Certificates(tls, InstantSource.system())),
+                                .map(tls -> new Certificates(tls, true, InstantSource.system())),
                         MemoryBudget.ofWholeHeap());
         Gigabyte slice = new Gigabyte();
         try (Listener listener =
                 Listener.bind(
-                        new ListenAddress(new HostPort("127.0.0.1", 0), "--rpc-port"),
+                        List.of(new ListenAddress(new HostPort("127.0.0.1", 0))),
                         Sockets.FASTEST,
                         1,
                         ConnectionLimits.DEFAULT,

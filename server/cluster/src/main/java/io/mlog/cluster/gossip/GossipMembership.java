@@ -6,7 +6,7 @@ import io.mlog.cluster.gossip.wire.Packet;
 import io.mlog.cluster.gossip.wire.Refusal;
 import io.mlog.cluster.gossip.wire.TransportListener;
 import io.mlog.cluster.gossip.wire.WireSettings;
-import io.mlog.cluster.net.BoundPort;
+import io.mlog.cluster.net.Acceptor;
 import io.mlog.core.membership.Member;
 import io.mlog.core.membership.Membership;
 import io.mlog.core.membership.MembershipEvent;
@@ -14,7 +14,6 @@ import io.mlog.core.membership.OtherCluster;
 import io.mlog.core.membership.PeerContact;
 import io.mlog.model.HostPort;
 import java.io.IOException;
-import java.net.UnknownHostException;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
@@ -47,7 +46,7 @@ public final class GossipMembership implements Membership {
     private record Heard(OtherCluster cluster, long atNanos) {}
 
     private GossipMembership(
-            BoundPort port, GossipSettings settings, Consumer<MembershipEvent> listener) {
+            Acceptor port, GossipSettings settings, Consumer<MembershipEvent> listener) {
         self = settings.self();
         JoinSchedule schedule = new JoinSchedule(settings.peers());
         schedule.isSelf(self.gossipAddress());
@@ -87,29 +86,17 @@ public final class GossipMembership implements Membership {
      * @throws IOException when the library cannot start
      */
     public static GossipMembership start(
-            BoundPort port, GossipSettings settings, Consumer<MembershipEvent> listener)
+            Acceptor port, GossipSettings settings, Consumer<MembershipEvent> listener)
             throws IOException {
         GossipMembership membership = new GossipMembership(port, settings, listener);
         try {
             membership.library.start();
         } catch (RuntimeException e) {
             membership.close();
-            throw new IOException(
-                    "gossip on %s did not start: %s".formatted(port.address(), reason(e)), e);
+            throw new IOException("gossip on %s did not start: %s".formatted(port.address(), e), e);
         }
         membership.joining.start();
         return membership;
-    }
-
-    /** The library looks up the machine's own name, though it has no use for the address. */
-    static String reason(Throwable failure) {
-        for (Throwable cause = failure; cause != null; cause = cause.getCause()) {
-            if (cause instanceof UnknownHostException) {
-                return "this machine cannot resolve its own host name (%s): add that name to /etc/hosts"
-                        .formatted(cause.getMessage());
-            }
-        }
-        return failure.toString();
     }
 
     @Override

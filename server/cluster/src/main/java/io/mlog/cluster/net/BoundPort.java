@@ -14,7 +14,7 @@ import java.util.concurrent.locks.ReentrantLock;
  * A listening port. Bound before anything else of a node starts, so that a busy port ends the start
  * before anything was written. Any thread; one thread at a time accepts.
  */
-public final class BoundPort implements AutoCloseable {
+public final class BoundPort implements Acceptor {
     private static final int BACKLOG = 64;
     private static final long LET_GO_MS = 5_000;
 
@@ -61,12 +61,12 @@ public final class BoundPort implements AutoCloseable {
         }
     }
 
-    /** The address as given, with the port that was bound. */
+    @Override
     public HostPort address() {
         return address;
     }
 
-    /** The next connection; blocks. Fails once closed. */
+    @Override
     public Socket accept() throws IOException {
         accepting.lock();
         try {

@@ -12,7 +12,6 @@ import io.mlog.core.membership.MembershipEvent.Joined;
 import io.mlog.core.membership.MembershipEvent.Left;
 import io.mlog.core.membership.MembershipEvent.Updated;
 import io.mlog.model.HostPort;
-import java.net.UnknownHostException;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
@@ -299,17 +298,5 @@ class GossipMembershipTest {
     private static boolean isOfGossip(String thread) {
         return Stream.of("mlog-gossip", "sc-cluster", "parallel", "boundedElastic", "single")
                 .anyMatch(thread::startsWith);
-    }
-
-    @Test
-    void aMachineThatDoesNotKnowItsOwnNameIsToldWhatToDo() {
-        RuntimeException failure =
-                new IllegalStateException(
-                        new RuntimeException(
-                                new UnknownHostException("log1: Name or service not known")));
-
-        assertThat(GossipMembership.reason(failure))
-                .contains("its own host name (log1: Name", "/etc/hosts");
-        assertThat(GossipMembership.reason(new IllegalStateException("else"))).contains("else");
     }
 }

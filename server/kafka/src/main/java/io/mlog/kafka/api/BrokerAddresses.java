@@ -3,6 +3,7 @@ package io.mlog.kafka.api;
 import io.mlog.core.metadata.image.BrokerImage;
 import io.mlog.core.metadata.image.MetadataImage;
 import io.mlog.model.HostPort;
+import io.mlog.services.AdvertisedAddresses;
 import io.mlog.services.BrokerService;
 import java.util.ArrayList;
 import java.util.List;
@@ -34,7 +35,7 @@ public final class BrokerAddresses {
         nodes.add(self(image, connection));
         for (BrokerImage other : image.brokers().values()) {
             if (other.id() != broker.brokerId()) {
-                nodes.add(other(other));
+                nodes.add(other(other, image, connection));
             }
         }
         nodes.sort((a, b) -> Integer.compare(a.id(), b.id()));
@@ -51,7 +52,8 @@ public final class BrokerAddresses {
         if (isSelf(id)) {
             return Optional.of(self(image, connection));
         }
-        return Optional.ofNullable(image.brokers().get(id)).map(BrokerAddresses::other);
+        return Optional.ofNullable(image.brokers().get(id))
+                .map(other -> other(other, image, connection));
     }
 
     /** Whether this broker has that id. */
@@ -63,17 +65,16 @@ public final class BrokerAddresses {
         BrokerImage registered = image.brokers().get(broker.brokerId());
         return new Node(
                 broker.brokerId(),
-                broker.advertisedClientAddress().orElseGet(connection::localAddress),
+                broker.advertisedAddress(connection.listener()).orElseGet(connection::localAddress),
                 registered == null ? null : registered.rack(),
                 false);
     }
 
-    private static Node other(BrokerImage image) {
-        HostPort address = image.clientAddress();
+    private static Node other(BrokerImage other, MetadataImage image, KafkaConnection connection) {
         return new Node(
-                image.id(),
-                address == null ? image.rpcAddress() : address,
-                image.rack(),
-                image.fenced());
+                other.id(),
+                AdvertisedAddresses.of(other, connection.listener(), image),
+                other.rack(),
+                other.fenced());
     }
 }

@@ -1,6 +1,7 @@
 package io.mlog.kafka.api;
 
 import io.mlog.model.HostPort;
+import io.mlog.services.AdvertisedAddresses;
 import io.mlog.services.Login;
 import io.mlog.services.Throttle;
 
@@ -8,6 +9,9 @@ import io.mlog.services.Throttle;
 public interface KafkaConnection {
     /** The address at which the client reached this broker: the local end of the socket. */
     HostPort localAddress();
+
+    /** The listener through which the client came; see {@link AdvertisedAddresses}. */
+    String listener();
 
     /** The client's address. */
     HostPort remoteAddress();

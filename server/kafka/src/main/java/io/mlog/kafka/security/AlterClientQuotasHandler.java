@@ -33,6 +33,9 @@ public final class AlterClientQuotasHandler implements ApiHandler<AlterClientQuo
     private static final List<String> TYPES =
             List.of(ClientQuotaEntity.USER, ClientQuotaEntity.CLIENT_ID);
 
+    /** mlog never has this quota, so removing it succeeds. Strimzi does that with each change. */
+    private static final String CONTROLLER_MUTATION_RATE = "controller_mutation_rate";
+
     private final SecurityService security;
 
     public AlterClientQuotasHandler(SecurityService security) {
@@ -82,6 +85,9 @@ public final class AlterClientQuotasHandler implements ApiHandler<AlterClientQuo
         QuotaEntity entity = entity(entry.entity());
         List<AccessEdit> edits = new ArrayList<>();
         for (OpData change : entry.ops()) {
+            if (change.remove() && change.key().equals(CONTROLLER_MUTATION_RATE)) {
+                continue;
+            }
             QuotaKey key = QuotaKey.ofKafkaName(change.key());
             edits.add(
                     change.remove()

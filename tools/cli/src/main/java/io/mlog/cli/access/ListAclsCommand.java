@@ -4,6 +4,7 @@ import io.mlog.cli.terminal.ConnectOptions;
 import io.mlog.cli.terminal.OutputOption;
 import io.mlog.client.AdminClient;
 import io.mlog.model.Acl;
+import io.mlog.model.Principals;
 import io.mlog.protocol.ListAcls;
 import java.util.List;
 import java.util.Optional;
@@ -50,7 +51,7 @@ final class ListAclsCommand implements Callable<Integer> {
 
     private boolean isForUser(Acl acl) {
         return user.isEmpty()
-                || List.of(Acl.ANY_USER, RuleOptions.principal(user.get()))
-                        .contains(acl.principal());
+                || List.of(Acl.ANY_USER, Principals.normalized(RuleOptions.principal(user.get())))
+                        .contains(Principals.normalized(acl.principal()));
     }
 }

@@ -33,7 +33,11 @@ final class RemoveAclCommand implements Callable<Integer> {
     public Integer call() {
         List<Acl> named = rules.acls(spec);
         try (AdminClient admin = AdminClient.connect(connect.connection())) {
-            List<Acl> present = admin.listAcls().acls().stream().filter(named::contains).toList();
+            List<Acl> wanted = named.stream().map(Acl::normalized).toList();
+            List<Acl> present =
+                    admin.listAcls().acls().stream()
+                            .filter(acl -> wanted.contains(acl.normalized()))
+                            .toList();
             if (present.isEmpty()) {
                 throw new MlogException(
                         ErrorCode.RESOURCE_NOT_FOUND,

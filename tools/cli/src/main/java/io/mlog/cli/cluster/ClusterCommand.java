@@ -36,7 +36,10 @@ public final class ClusterCommand implements Callable<Integer> {
 
     /** This command and those below it. */
     public static CommandTree tree() {
-        return CommandTree.of(ClusterCommand.class, CommandTree.of(LeaveCommand.class));
+        return CommandTree.of(
+                ClusterCommand.class,
+                CommandTree.of(LeaveCommand.class),
+                CommandTree.of(AwaitSafeToStopCommand.class));
     }
 
     @Override

@@ -4,12 +4,14 @@ import io.mlog.broker.BrokerServer;
 import io.mlog.broker.Version;
 import io.mlog.broker.config.BrokerConfig;
 import io.mlog.broker.config.ConfigRefusedException;
+import io.mlog.cli.image.KafkaTranslation;
 import io.mlog.cli.terminal.Failure;
 import io.mlog.cli.terminal.FileOwner;
 import io.mlog.cli.terminal.ProcessAge;
 import io.mlog.cli.terminal.ProcessEnd;
 import io.mlog.console.Console;
 import java.nio.file.Path;
+import java.security.Security;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -67,22 +69,45 @@ public final class ServerCommand implements Callable<Integer> {
         }
         List<String> flags = new ArrayList<>(words);
         boolean verbose = flags.remove("--verbose");
+        shortenDnsCaches();
+        KafkaTranslation translation;
         BrokerConfig config;
         try {
-            config = BrokerConfig.read(flags, System.getenv());
+            translation = KafkaTranslation.of(System.getenv());
+            config = read(flags, translation);
         } catch (ConfigRefusedException e) {
             System.err.println("mlog server: " + e.getMessage());
             return 2;
         }
-        return serve(config, verbose, life);
+        return serve(config, translation.warnings(), verbose, life);
     }
 
-    private static int serve(BrokerConfig config, boolean verbose, Life life) {
+    private static BrokerConfig read(List<String> flags, KafkaTranslation translation) {
+        try {
+            return BrokerConfig.read(flags, translation.environment());
+        } catch (ConfigRefusedException e) {
+            throw new ConfigRefusedException(
+                    translation.withSources(String.valueOf(e.getMessage())));
+        }
+    }
+
+    /**
+     * A restarted container or pod gets a new IP address. By default, Java would keep the old one
+     * for 30 s, and a failed lookup for 10 s. Must precede the first lookup.
+     */
+    private static void shortenDnsCaches() {
+        Security.setProperty("networkaddress.cache.ttl", "1");
+        Security.setProperty("networkaddress.cache.negative.ttl", "1");
+    }
+
+    private static int serve(
+            BrokerConfig config, List<String> warnings, boolean verbose, Life life) {
         LogSetup.apply(config.logLevel(), config.logFormat());
         if (!config.security().isOff()) {
             LogSetup.alwaysAudit();
         }
         Logger log = LoggerFactory.getLogger(ServerCommand.class);
+        warnings.forEach(log::warn);
         config.settings().warnings().forEach(log::warn);
         Path dataDir = config.storage().dataDir();
         StartScreen.temporaryDataDirectory(dataDir).ifPresent(log::warn);
@@ -102,6 +127,7 @@ public final class ServerCommand implements Callable<Integer> {
                             config,
                             broker.clusterId(),
                             broker.clientAddress(),
+                            broker.listeners(),
                             ProcessAge.now()));
             System.out.flush();
             life.live(broker);

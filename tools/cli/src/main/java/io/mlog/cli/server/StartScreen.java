@@ -1,6 +1,8 @@
 package io.mlog.cli.server;
 
+import io.mlog.broker.config.BoundListener;
 import io.mlog.broker.config.BrokerConfig;
+import io.mlog.broker.config.ConnectionRules;
 import io.mlog.broker.config.NodeConfig;
 import io.mlog.broker.config.SecurityConfig;
 import io.mlog.broker.config.SecurityConfig.Demand;
@@ -23,11 +25,12 @@ final class StartScreen {
             BrokerConfig config,
             String clusterId,
             HostPort clientAddress,
+            List<BoundListener> listeners,
             Duration timeToReady) {
 
         return """
         mlog %s   node %s   cluster %s
-          clients     %s   (JSON RPC, Kafka protocol, HTTP)%s
+          clients     %s   (JSON RPC, Kafka protocol, HTTP)%s%s
           raft        %s   (%s)
           security    %s
           data        %s
@@ -46,6 +49,7 @@ final class StartScreen {
                                 .advertisedClientAddress()
                                 .map(told -> ", advertised as " + told)
                                 .orElse(""),
+                        others(listeners),
                         config.node().raftAddress(),
                         sealing(config.node()),
                         security(config.security()),
@@ -55,8 +59,30 @@ final class StartScreen {
                         commands(config.security(), reachable(clientAddress)));
     }
 
+    /** One line for each further port, after a line break. */
+    private static String others(List<BoundListener> listeners) {
+        StringBuilder lines = new StringBuilder();
+        for (BoundListener listener : listeners) {
+            if (listener.isGossipPort()) {
+                lines.append(
+                        "\n              %s   (the same, and gossip)"
+                                .formatted(listener.address()));
+            } else if (!listener.isClientPort()) {
+                lines.append(
+                        "\n              %s   (listener %s, %s), advertised as %s"
+                                .formatted(
+                                        listener.address(),
+                                        listener.name(),
+                                        listener.protocol(),
+                                        listener.advertised()));
+            }
+        }
+        return lines.toString();
+    }
+
     private static String commands(SecurityConfig security, HostPort address) {
-        if (security.requiresTls() || security.login() == Demand.REQUIRED) {
+        ConnectionRules rules = security.clientPort();
+        if (rules.requiresTls() || rules.login() == Demand.REQUIRED) {
             return
 """
 Try it in another terminal. DIR is the directory created by 'mlog security init':
@@ -66,7 +92,7 @@ Try it in another terminal. DIR is the directory created by 'mlog security init'
   kcat -F DIR/clients/admin/librdkafka.conf -C -t hello -e
 Web console: %s://%s/
 """
-                    .formatted(security.tls().isPresent() ? "https" : "http", address);
+                    .formatted(rules.tls() != Demand.OFF ? "https" : "http", address);
         }
         String addrs = address.equals(DEFAULT_CLIENT_ADDRESS) ? "" : " -b " + address;
         return
@@ -93,15 +119,15 @@ Web console: http://%s/
         if (security.isOff()) {
             return "none: any client that can connect has full access";
         }
+        ConnectionRules rules = security.clientPort();
         String tls =
-                security.tls()
-                        .map(on ->
-                                (on.required() ? "required" : "optional")
-                                        + ", client certificates "
-                                        + word(on.clientCertificates()))
-                        .orElse("off");
+                rules.tls() == Demand.OFF
+                        ? "off"
+                        : word(rules.tls())
+                                + ", client certificates "
+                                + word(rules.clientCertificates());
         return "TLS %s, authentication %s, ACLs %s"
-                .formatted(tls, word(security.login()), word(security.acls()));
+                .formatted(tls, word(rules.login()), word(security.acls()));
     }
 
     private static String word(Enum<?> value) {

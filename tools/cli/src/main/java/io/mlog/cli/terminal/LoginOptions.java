@@ -28,19 +28,19 @@ final class LoginOptions {
 
     @Option(
             names = "--tls",
-            description = "Use TLS, and trust the CAs in Java's default trust store.")
+            description = "Use TLS, and trust the CAs in the system's trust store.")
     private boolean tls;
 
     @Option(
             names = "--tls-ca",
             paramLabel = "FILE",
-            description = "Use TLS, and trust the CAs in this PEM file.")
+            description = "Use TLS, and trust the CAs in this file.")
     private String ca = "";
 
     @Option(
             names = "--tls-certificate",
             paramLabel = "FILE",
-            description = "Authenticate with this client certificate (PEM).")
+            description = "Authenticate with this client certificate or keystore.")
     private String certificate = "";
 
     @Option(

@@ -4,6 +4,7 @@ import io.mlog.broker.config.BrokerConfig;
 import io.mlog.broker.config.ConfigRefusedException;
 import io.mlog.broker.config.Secret;
 import io.mlog.broker.config.SecurityConfig;
+import io.mlog.broker.config.SecurityConfig.Demand;
 import io.mlog.broker.config.Settings;
 import io.mlog.client.ClientSettings;
 import io.mlog.client.ConnectionConfig;
@@ -28,15 +29,18 @@ final class NodeConnection {
         Map<String, String> own = new HashMap<>(Map.of("addrs", address(node).toString()));
         node.security()
                 .tls()
+                .filter(_ -> node.security().clientPort().tls() != Demand.OFF)
                 .ifPresent(tls -> {
                     own.put("tls-ca", tls.ca().orElse(tls.certificate()).path().toString());
+                    own.put("tls-key-password", tls.keyPassword().text());
+                    own.put("tls-ca-password", tls.caPassword().text());
                     if (tls.clientCertificates() == SecurityConfig.Demand.REQUIRED) {
                         own.put("tls-certificate", tls.certificate().path().toString());
                         own.put("tls-key", tls.key().path().toString());
                     }
                 });
         ConnectionConfig.Builder builder = ClientSettings.none().with(own).with(flags).builder();
-        return node.security().login() == SecurityConfig.Demand.OFF
+        return node.security().clientPort().login() == SecurityConfig.Demand.OFF
                 ? builder
                 : builder.login(
                         Login.node(node.node().clusterKeys().stream().map(Secret::text).toList()));

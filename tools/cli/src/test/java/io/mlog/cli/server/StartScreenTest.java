@@ -6,6 +6,7 @@ import io.mlog.broker.config.BrokerConfig;
 import io.mlog.model.HostPort;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.List;
 import org.junit.jupiter.api.Test;
 
 final class StartScreenTest {
@@ -65,6 +66,11 @@ final class StartScreenTest {
 
     private static String screen(HostPort address, String... flags) {
         return StartScreen.text(
-                "0.1", BrokerConfig.ofFlags(flags), "cluster-a", address, Duration.ofMillis(321));
+                "0.1",
+                BrokerConfig.ofFlags(flags),
+                "cluster-a",
+                address,
+                List.of(),
+                Duration.ofMillis(321));
     }
 }

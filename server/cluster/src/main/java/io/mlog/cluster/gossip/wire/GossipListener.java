@@ -1,6 +1,6 @@
 package io.mlog.cluster.gossip.wire;
 
-import io.mlog.cluster.net.BoundPort;
+import io.mlog.cluster.net.Acceptor;
 import io.mlog.cluster.net.RateLimitedLog;
 import io.mlog.cluster.net.TimedInput;
 import java.io.BufferedInputStream;
@@ -44,7 +44,7 @@ final class GossipListener {
         void otherCluster(GossipMessage message, boolean authenticated);
     }
 
-    private final BoundPort port;
+    private final Acceptor port;
     private final Context context;
     private final RateLimitedLog complaints = new RateLimitedLog(LOG, System::nanoTime);
     private final Set<Socket> connections = ConcurrentHashMap.newKeySet();
@@ -53,7 +53,7 @@ final class GossipListener {
             Thread.ofPlatform().daemon().name("mlog-gossip-accept").unstarted(this::acceptAll);
     private volatile boolean closed;
 
-    GossipListener(BoundPort port, Context context) {
+    GossipListener(Acceptor port, Context context) {
         this.port = port;
         this.context = context;
     }

@@ -1,6 +1,6 @@
 package io.mlog.cluster.gossip.wire;
 
-import io.mlog.cluster.net.BoundPort;
+import io.mlog.cluster.net.Acceptor;
 import io.mlog.core.membership.OtherCluster;
 import io.mlog.model.HostPort;
 import io.scalecube.cluster.transport.api.Message;
@@ -32,7 +32,7 @@ public final class GossipTransport implements Transport, GossipListener.Context 
     private volatile boolean stopped;
 
     /** Uses a bound port, and closes it when stopped. */
-    public GossipTransport(BoundPort port, WireSettings settings, TransportListener events) {
+    public GossipTransport(Acceptor port, WireSettings settings, TransportListener events) {
         this.settings = settings;
         this.events = events;
         this.lines = new PeerLines(settings, events);

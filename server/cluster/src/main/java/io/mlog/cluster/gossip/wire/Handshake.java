@@ -10,7 +10,8 @@ import java.util.Arrays;
 import java.util.HexFormat;
 
 /**
- * The first bytes that both ends of a connection send; the server does not wait for the client's.
+ * The first bytes that both ends of a connection send; the client begins, because the port also
+ * serves Kafka clients. Earlier releases with optional encryption wait for the server instead.
  * Afterwards only the client sends, in {@link Frames}; the server sends nothing but the byte of a
  * {@link Refusal} before it closes.
  *
@@ -34,13 +35,29 @@ record Handshake(boolean sealed, byte[] random) {
     }
 
     void write(OutputStream out) throws IOException {
-        out.write(
-                ByteBuffer.allocate(MAGIC.length + 1 + RANDOM_BYTES)
-                        .put(MAGIC)
-                        .put((byte) (sealed ? 1 : 0))
-                        .put(random)
-                        .array());
+        out.write(bytes());
         out.flush();
+    }
+
+    /** Writes the part that every handshake begins with. */
+    static void writeBeginning(OutputStream out) throws IOException {
+        out.write(MAGIC);
+        out.flush();
+    }
+
+    /** Writes what follows {@link #writeBeginning}. */
+    void writeRest(OutputStream out) throws IOException {
+        byte[] all = bytes();
+        out.write(all, MAGIC.length, all.length - MAGIC.length);
+        out.flush();
+    }
+
+    private byte[] bytes() {
+        return ByteBuffer.allocate(MAGIC.length + 1 + RANDOM_BYTES)
+                .put(MAGIC)
+                .put((byte) (sealed ? 1 : 0))
+                .put(random)
+                .array();
     }
 
     /**

@@ -145,9 +145,10 @@ final class PeerLink {
         Handshake ours = greeting;
         Handshake theirs;
         if (wanted.hasKey() && wanted.allowsClear()) {
+            Handshake.writeBeginning(socket.getOutputStream());
             theirs = Handshake.read(in);
             ours = new Handshake(theirs.sealed(), greeting.random());
-            ours.write(socket.getOutputStream());
+            ours.writeRest(socket.getOutputStream());
         } else {
             ours.write(socket.getOutputStream());
             theirs = Handshake.read(in);

@@ -1,0 +1,125 @@
+package io.mlog.cli.image;
+
+import io.mlog.broker.config.ListenerEntry;
+import io.mlog.broker.config.ListenerProtocol;
+import io.mlog.broker.config.SecuritySettings;
+import io.mlog.broker.config.Settings;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Locale;
+import java.util.Map;
+import java.util.Optional;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+
+/** The listeners of a Kafka container: those for clients, and the controller's. */
+final class KafkaListeners {
+    private static final String BOUND = "LISTENERS";
+    private static final String ADVERTISED = "ADVERTISED_LISTENERS";
+    private static final String PROTOCOLS = "LISTENER_SECURITY_PROTOCOL_MAP";
+
+    private final List<ListenerEntry> advertised;
+    private final List<ListenerEntry> clients = new ArrayList<>();
+    private final Map<String, ListenerProtocol> protocols = new LinkedHashMap<>();
+    private final List<String> controllerNames;
+    private final String interBrokerName;
+
+    KafkaListeners(KafkaVariables kafka) {
+        controllerNames =
+                List.of(
+                        upper(kafka.find("CONTROLLER_LISTENER_NAMES").orElse("CONTROLLER"))
+                                .split("\\s*,\\s*"));
+        interBrokerName =
+                upper(
+                        kafka.find("INTER_BROKER_LISTENER_NAME", "SECURITY_INTER_BROKER_PROTOCOL")
+                                .orElse("PLAINTEXT"));
+        advertised = forClients(kafka, ADVERTISED);
+        clients.addAll(forClients(kafka, BOUND));
+        if (clients.isEmpty()) {
+            // cp-kafka listens on the advertised ports of all interfaces.
+            advertised.forEach(
+                    entry -> clients.add(new ListenerEntry(entry.name(), "", entry.port())));
+        }
+        Map<String, String> mapped = new HashMap<>();
+        for (String entry : kafka.list(PROTOCOLS)) {
+            String[] parts = upper(entry).split("\\s*:\\s*", 2);
+            mapped.put(parts[0], parts[parts.length - 1]);
+        }
+        controllerNames.forEach(name -> addProtocol(name, mapped.getOrDefault(name, "PLAINTEXT")));
+        clients.forEach(entry ->
+                addProtocol(entry.name(), mapped.getOrDefault(entry.name(), entry.name())));
+    }
+
+    private static String upper(String name) {
+        return name.toUpperCase(Locale.ROOT);
+    }
+
+    private List<ListenerEntry> forClients(KafkaVariables kafka, String variable) {
+        try {
+            return kafka.list(variable).stream()
+                    .map(ListenerEntry::parse)
+                    .filter(entry -> !controllerNames.contains(entry.name()))
+                    .toList();
+        } catch (IllegalArgumentException e) {
+            throw KafkaVariables.untranslatable(
+                    variable,
+                    "'%s' is not a list of NAME://HOST:PORT"
+                            .formatted(kafka.find(variable).orElse("")));
+        }
+    }
+
+    private void addProtocol(String listener, String protocol) {
+        protocols.put(
+                listener,
+                ListenerProtocol.named(protocol)
+                        .orElseThrow(() ->
+                                KafkaVariables.untranslatable(
+                                        PROTOCOLS,
+                                        "it must map the listener %s to PLAINTEXT, SSL, SASL_PLAINTEXT or SASL_SSL"
+                                                .formatted(listener))));
+    }
+
+    void translate(TranslatedSettings settings) {
+        settings.put(Settings.LISTENERS, joined(clients.stream()), BOUND);
+        settings.put(Settings.ADVERTISED_LISTENERS, joined(advertised.stream()), ADVERTISED);
+        settings.put(
+                SecuritySettings.LISTENER_PROTOCOLS,
+                joined(
+                        forClients().entrySet().stream()
+                                .map(each -> each.getKey() + ":" + each.getValue())),
+                PROTOCOLS);
+    }
+
+    private static String joined(Stream<?> elements) {
+        return elements.map(Object::toString).collect(Collectors.joining(","));
+    }
+
+    /** The protocol of each listener for clients. */
+    Map<String, ListenerProtocol> forClients() {
+        Map<String, ListenerProtocol> own = new LinkedHashMap<>(protocols);
+        controllerNames.forEach(own::remove);
+        return own;
+    }
+
+    /** Whether any listener, including the controller's, has TLS or SASL. */
+    boolean hasSecurity() {
+        return protocols.values().stream().anyMatch(each -> each != ListenerProtocol.PLAINTEXT);
+    }
+
+    boolean brokersUseTls() {
+        ListenerProtocol protocol = protocols.get(interBrokerName);
+        return protocol != null
+                ? protocol.usesTls()
+                : forClients().values().stream().anyMatch(ListenerProtocol::usesTls);
+    }
+
+    /** The host by which other brokers reach this one. */
+    Optional<String> interBrokerHost() {
+        return advertised.stream()
+                .filter(entry -> entry.name().equals(interBrokerName) && !entry.host().isEmpty())
+                .map(ListenerEntry::host)
+                .findAny();
+    }
+}

@@ -1,0 +1,262 @@
+package io.mlog.cli.image;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+
+import io.mlog.broker.config.ConfigRefusedException;
+import io.mlog.broker.config.JaasOptions;
+import io.mlog.broker.config.ListenerProtocol;
+import io.mlog.broker.config.Secret;
+import io.mlog.broker.config.SecuritySettings;
+import io.mlog.broker.config.Setting;
+import io.mlog.broker.config.SettingFile;
+import io.mlog.broker.config.Settings;
+import io.mlog.model.ScramMechanism;
+import java.nio.file.Path;
+import java.security.SecureRandom;
+import java.util.Collection;
+import java.util.HexFormat;
+import java.util.Locale;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.TreeMap;
+import java.util.TreeSet;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+
+/**
+ * Translates TLS, SASL and authorization. A security variable that is left over stops the start,
+ * because ignoring it could leave the broker less protected than its operator believes.
+ */
+final class KafkaSecurity {
+    private static final Pattern SECURITY =
+            Pattern.compile(
+                    "(.*_)?(SSL|TLS|SASL|JAAS|KERBEROS|ACL|AUTHORIZER|PRINCIPAL|SECURITY|DELEGATION|REAUTH|SUPER)(_.*)?");
+
+    /**
+     * They describe only how Kafka reads the same files, or how its brokers connect to each other.
+     */
+    private static final String WITHOUT_MEANING =
+            "SSL_(KEY|TRUST)STORE_TYPE|SSL_ENDPOINT_IDENTIFICATION_ALGORITHM|SASL_MECHANISM_(INTER_BROKER|CONTROLLER)_PROTOCOL";
+
+    private static final Pattern JAAS_FILE =
+            Pattern.compile("-Djava\\.security\\.auth\\.login\\.config=(\\S+)");
+
+    private static final Map<String, Setting<?>> SAME =
+            Map.of(
+                    "CONNECTIONS_MAX_REAUTH_MS", SecuritySettings.LOGIN_LIFETIME_MS,
+                    "SASL_OAUTHBEARER_EXPECTED_AUDIENCE", SecuritySettings.OAUTH_AUDIENCE,
+                    "SASL_OAUTHBEARER_EXPECTED_ISSUER", SecuritySettings.OAUTH_ISSUER,
+                    "SASL_OAUTHBEARER_JWKS_ENDPOINT_URL", SecuritySettings.OAUTH_KEYS,
+                    "SASL_OAUTHBEARER_SUB_CLAIM_NAME", SecuritySettings.OAUTH_PRINCIPAL_CLAIM,
+                    "SSL_PRINCIPAL_MAPPING_RULES", SecuritySettings.PRINCIPAL_MAPPING_RULES,
+                    "SUPER_USERS", SecuritySettings.SUPER_USERS);
+
+    private final KafkaVariables kafka;
+    private final TranslatedSettings settings;
+    private final Path secrets;
+
+    KafkaSecurity(KafkaVariables kafka, TranslatedSettings settings, Path root) {
+        this.kafka = kafka;
+        this.settings = settings;
+        this.secrets = root.resolve("etc/kafka/secrets");
+    }
+
+    /**
+     * Translates the security of these listeners.
+     *
+     * @param isolated whether no other broker can connect
+     */
+    void translate(KafkaListeners listeners, boolean isolated) {
+        SAME.forEach((name, setting) ->
+                kafka.find(name)
+                        .ifPresent(value ->
+                                settings.put(
+                                        setting, value.replaceFirst("^file:(//)?", ""), name)));
+        Collection<ListenerProtocol> protocols = listeners.forClients().values();
+        boolean mutual =
+                tls(!isolated && listeners.brokersUseTls())
+                        && protocols.contains(ListenerProtocol.SSL);
+        Optional<String> brokerPassword = sasl(protocols);
+        boolean acls = authorization();
+        boolean authenticates =
+                mutual || acls || protocols.stream().anyMatch(ListenerProtocol::usesSasl);
+        if (authenticates) {
+            settings.put(SecuritySettings.LOGIN, "required");
+        }
+        if (authenticates || (listeners.hasSecurity() && !isolated)) {
+            clusterKey(brokerPassword, isolated);
+        }
+        allowOpenListeners(listeners, mutual);
+        kafka.matching(WITHOUT_MEANING).keySet().forEach(kafka::find);
+        for (String name : kafka.unread()) {
+            if (SECURITY.matcher(name).matches()) {
+                throw KafkaVariables.untranslatable(
+                        name,
+                        "mlog has no such security setting. Remove the variable if you can do without it; docs/operations/compose.md lists the variables that are translated");
+            }
+        }
+    }
+
+    private void allowOpenListeners(KafkaListeners listeners, boolean mutual) {
+        Map<String, ListenerProtocol> open = listeners.forClients();
+        open.values().removeIf(each -> each.usesTls() && (each.usesSasl() || mutual));
+        if (!open.isEmpty() && !settings.has(SecuritySettings.INSECURE)) {
+            settings.put(SecuritySettings.INSECURE, true);
+            settings.warn(
+                    "running with insecure=true, because the Kafka variables ask for listeners without TLS or authentication: "
+                            + String.join(", ", open.keySet()));
+        }
+    }
+
+    /** Returns whether client certificates are required. */
+    private boolean tls(boolean betweenBrokers) {
+        Optional<String> keystore = location("SSL_KEYSTORE");
+        keystore.ifPresent(file -> {
+            settings.put(SecuritySettings.TLS_CERTIFICATE, file, "SSL_KEYSTORE_LOCATION");
+            settings.put(SecuritySettings.TLS, betweenBrokers ? "required" : "off");
+        });
+        Optional<String> storePassword = password("SSL_KEYSTORE");
+        password("SSL_KEY")
+                .or(() -> storePassword)
+                .ifPresent(text -> settings.put(SecuritySettings.TLS_KEY_PASSWORD, text));
+        password("SSL_TRUSTSTORE")
+                .ifPresent(text -> settings.put(SecuritySettings.TLS_CA_PASSWORD, text));
+        location("SSL_TRUSTSTORE")
+                .filter(_ -> keystore.isPresent())
+                .ifPresent(file ->
+                        settings.put(SecuritySettings.TLS_CA, file, "SSL_TRUSTSTORE_LOCATION"));
+        String wanted = kafka.find("SSL_CLIENT_AUTH").orElse("none").toLowerCase(Locale.ROOT);
+        settings.put(
+                SecuritySettings.TLS_CLIENT_CERTIFICATES,
+                Map.of("none", "off", "requested", "optional").getOrDefault(wanted, wanted),
+                "SSL_CLIENT_AUTH");
+        return wanted.equals("required");
+    }
+
+    private Optional<String> location(String store) {
+        Optional<String> inSecrets =
+                kafka.find(store + "_FILENAME").map(name -> secrets.resolve(name).toString());
+        return kafka.find(store + "_LOCATION").or(() -> inSecrets);
+    }
+
+    private Optional<String> password(String of) {
+        Optional<String> file = kafka.find(of + "_CREDENTIALS");
+        return kafka.find(of + "_PASSWORD")
+                .or(() ->
+                        file.map(name ->
+                                new SettingFile(
+                                                KafkaVariables.PREFIX + of + "_CREDENTIALS",
+                                                secrets.resolve(name))
+                                        .read()));
+    }
+
+    /** Returns the password with which Kafka's brokers authenticate to each other, if any. */
+    private Optional<String> sasl(Collection<ListenerProtocol> protocols) {
+        Set<String> mechanisms = new TreeSet<>();
+        for (String name : kafka.matching("(LISTENER_NAME_.+_)?SASL_ENABLED_MECHANISMS").keySet()) {
+            for (String mechanism : kafka.list(name)) {
+                mechanisms.add(checked(name, mechanism.toUpperCase(Locale.ROOT)));
+            }
+        }
+        if (protocols.contains(ListenerProtocol.SASL_PLAINTEXT)
+                && (mechanisms.contains("PLAIN") || mechanisms.contains("OAUTHBEARER"))) {
+            settings.put(SecuritySettings.PLAIN_WITHOUT_TLS, true);
+        }
+        Map<String, String> configurations = jaasConfigurations();
+        Map<String, Secret> users = new TreeMap<>();
+        configurations.forEach((name, text) ->
+                JaasOptions.users(text)
+                        .forEach((user, password) -> {
+                            if (!users.computeIfAbsent(user, _ -> password).equals(password)) {
+                                throw KafkaVariables.untranslatable(
+                                        name,
+                                        "the user "
+                                                + user
+                                                + " has two passwords, but mlog has one for all listeners");
+                            }
+                        }));
+        if (!users.isEmpty() && protocols.stream().anyMatch(ListenerProtocol::usesSasl)) {
+            settings.put(SecuritySettings.JAAS_USERS, JaasOptions.format(users));
+        }
+        return configurations.values().stream()
+                .flatMap(text -> Stream.ofNullable(JaasOptions.of(text).get("password")))
+                .findFirst();
+    }
+
+    private String checked(String variable, String mechanism) {
+        if (mechanism.equals("OAUTHBEARER") && !settings.has(SecuritySettings.OAUTH_KEYS)) {
+            throw KafkaVariables.untranslatable(
+                    variable, "OAUTHBEARER needs KAFKA_SASL_OAUTHBEARER_JWKS_ENDPOINT_URL");
+        }
+        if (!mechanism.matches("PLAIN|SCRAM-SHA-(256|512)|OAUTHBEARER")) {
+            throw KafkaVariables.untranslatable(variable, "mlog does not support " + mechanism);
+        }
+        return mechanism;
+    }
+
+    /** The JAAS configurations of the broker, by the variable that has or names each. */
+    private Map<String, String> jaasConfigurations() {
+        Map<String, String> found = kafka.matching("(LISTENER_NAME_.+_)?SASL_JAAS_CONFIG");
+        found.keySet().forEach(kafka::find);
+        Matcher file = JAAS_FILE.matcher(kafka.matching("OPTS").getOrDefault("OPTS", ""));
+        if (file.find()) {
+            kafka.find("OPTS");
+            // The file's other sections, such as Client, hold the credentials for other services.
+            String text = new SettingFile("KAFKA_OPTS", Path.of(file.group(1))).read();
+            found.put(
+                    "OPTS",
+                    Pattern.compile("KafkaServer\\s*\\{((?:\"(?:\\\\.|[^\"\\\\])*+\"|[^\"}])*+)}")
+                            .matcher(text)
+                            .results()
+                            .map(section -> section.group(1))
+                            .collect(Collectors.joining("\n")));
+        }
+        return found;
+    }
+
+    /** Returns whether ACLs are enforced. */
+    private boolean authorization() {
+        Optional<String> authorizer = kafka.find("AUTHORIZER_CLASS_NAME");
+        boolean allowsByDefault =
+                kafka.find("ALLOW_EVERYONE_IF_NO_ACL_FOUND")
+                        .map(Boolean::parseBoolean)
+                        .orElse(false);
+        if (authorizer.isEmpty()) {
+            return false;
+        }
+        if (!authorizer.get().matches("(org\\.apache\\.)?kafka\\..*\\.(Standard|Acl)Authorizer")) {
+            throw KafkaVariables.untranslatable(
+                    "AUTHORIZER_CLASS_NAME", "mlog has only Kafka's standard ACLs");
+        }
+        if (allowsByDefault) {
+            throw KafkaVariables.untranslatable(
+                    "ALLOW_EVERYONE_IF_NO_ACL_FOUND",
+                    "mlog denies what no ACL allows. Remove the variable, and add ACLs for User:* instead");
+        }
+        settings.put(SecuritySettings.ACLS, "on");
+        return true;
+    }
+
+    /** Kafka's brokers prove themselves with their password, so the key may be derived from it. */
+    private void clusterKey(Optional<String> brokerPassword, boolean isolated) {
+        if (settings.has(Settings.CLUSTER_KEY)) {
+            return;
+        }
+        if (!isolated && brokerPassword.isEmpty()) {
+            throw new ConfigRefusedException(
+                    "brokers with TLS or SASL need a shared secret: set MLOG_CLUSTER_KEY on every broker to the same output of 'openssl rand -base64 32'");
+        }
+        byte[] key = new byte[32];
+        if (isolated) {
+            new SecureRandom().nextBytes(key);
+        } else {
+            key =
+                    ScramMechanism.SHA_256.hash(
+                            ("mlog cluster key " + brokerPassword.get()).getBytes(UTF_8));
+        }
+        settings.put(Settings.CLUSTER_KEY, HexFormat.of().formatHex(key));
+    }
+}

@@ -1,0 +1,196 @@
+package io.mlog.cli.image;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import io.mlog.broker.config.BrokerConfig;
+import io.mlog.broker.config.ConfigRefusedException;
+import io.mlog.broker.config.Secret;
+import io.mlog.broker.config.Settings;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+
+/** The settings that result from the variables of Kafka's images. */
+final class KafkaTranslationTest {
+    private static final String PLAIN = "KAFKA_LISTENERS=PLAINTEXT://:9092";
+    private static final String SASL = "KAFKA_LISTENERS=SASL_PLAINTEXT://:9092";
+    private static final String THREE =
+            "KAFKA_NODE_ID=2 KAFKA_CONTROLLER_QUORUM_VOTERS=1@a:9093,2@b:9093,3@c:9093";
+
+    @TempDir Path root;
+
+    @Test
+    void outsideTheImageNothingIsTranslated() {
+        Map<String, String> environment = Map.of("KAFKA_NUM_PARTITIONS", "3");
+
+        assertThat(KafkaTranslation.of(environment, root).environment()).isEqualTo(environment);
+    }
+
+    @Test
+    void ignoredVariablesAreNamedInOneLineAndPlaintextCountsAsInsecure() {
+        KafkaTranslation translation =
+                translate(
+                        PLAIN
+                                + " KAFKA_NUM_IO_THREADS=8 KAFKA_JMX_PORT=9101 KAFKA_PORT=tcp://10.0.0.1:9092 KAFKA_SERVICE_HOST=10.0.0.1");
+
+        assertThat(translation.warnings())
+                .containsExactly(
+                        "running with insecure=true, because the Kafka variables ask for listeners without TLS or authentication: PLAINTEXT",
+                        "these Kafka variables are ignored: KAFKA_JMX_PORT, KAFKA_NUM_IO_THREADS");
+    }
+
+    @ParameterizedTest
+    @CsvSource(
+            delimiter = '|',
+            textBlock =
+                    """
+                    KAFKA_NODE_ID=1                                               | insecure           | false
+                    PLAIN MLOG_INSECURE=false                                     | insecure           | false
+                    PLAIN                                                         | bind-addr          | 127.0.0.1:9192
+                    PLAIN MLOG_RPC_PORT=7000                                      | rpc-port           | 7000
+                    KAFKA_NUM_PARTITIONS="3"                                      | default-partitions | 3
+                    KAFKA_NUM_PARTITIONS=3 MLOG_DEFAULT_PARTITIONS=5              | default-partitions | 5
+                    KAFKA_LOG_RETENTION_HOURS=2                                   | retention-ms       | 7200000
+                    KAFKA_LOG_RETENTION_HOURS=-1                                  | retention-ms       | -1
+                    KAFKA_LOG_RETENTION_HOURS=2 KAFKA_LOG_RETENTION_MINUTES=1     | retention-ms       | 60000
+                    KAFKA_LOG_RETENTION_HOURS=2 KAFKA_LOG_RETENTION_MS=5          | retention-ms       | 5
+                    KAFKA_LOG_DIRS=/none/a,/none/b                                | data-dir           | /none/a
+                    KAFKA_ADVERTISED_LISTENERS=PLAINTEXT://b:1                    | listeners          | PLAINTEXT://:1
+                    KAFKA_LISTENERS=PLAINTEXT://:1,CONTROLLER://:2                | listeners          | PLAINTEXT://:1
+                    PLAIN THREE                                                   | peer               | a:9093,b:9093,c:9093
+                    PLAIN THREE                                                   | bind-addr          | 0.0.0.0:9093
+                    PLAIN THREE                                                   | advertise-addr     | b
+                    PLAIN THREE                                                   | bootstrap-expect   | 3
+                    PLAIN THREE KAFKA_NODE_ID=4 KAFKA_ADVERTISED_LISTENERS=PLAINTEXT://d:1 | advertise-addr | d
+                    PLAIN KAFKA_ZOOKEEPER_CONNECT=zk:2181 KAFKA_BROKER_ID=1       | node-id            | node-1
+                    SASL THREE MLOG_CLUSTER_KEY=a-key-of-22-characters-or-more    | login              | required
+                    SASL KAFKA_SASL_ENABLED_MECHANISMS=SCRAM-SHA-512              | plain-without-tls  | false
+                    SASL KAFKA_AUTHORIZER_CLASS_NAME=org.apache.kafka.metadata.authorizer.StandardAuthorizer KAFKA_SUPER_USERS=User:a | acls | on
+                    KAFKA_LISTENERS=SSL://:1 KAFKA_SSL_KEYSTORE_LOCATION=/k.jks KAFKA_SSL_TRUSTSTORE_LOCATION=/t.jks KAFKA_SSL_CLIENT_AUTH=required | insecure | false
+                    KAFKA_SASL_PASSWORD=of-an-application                         | login              | off
+                    """)
+    void variablesBecomeSettings(String variables, String setting, String value) {
+        assertThat(config(variables).settings().textOf(Settings.named(setting).orElseThrow()))
+                .contains(value);
+    }
+
+    @ParameterizedTest
+    @CsvSource(
+            delimiter = '|',
+            textBlock =
+                    """
+                    SASL KAFKA_SASL_ENABLED_MECHANISMS=PLAIN,GSSAPI               | does not support GSSAPI
+                    SASL KAFKA_SASL_ENABLED_MECHANISMS=OAUTHBEARER                | JWKS_ENDPOINT_URL
+                    PLAIN KAFKA_SSL_CIPHER_SUITES=x                               | KAFKA_SSL_CIPHER_SUITES
+                    PLAIN KAFKA_PRINCIPAL_BUILDER_CLASS=x                         | KAFKA_PRINCIPAL_BUILDER_CLASS
+                    PLAIN KAFKA_LISTENER_NAME_A_SSL_CLIENT_AUTH=required          | KAFKA_LISTENER_NAME_A_SSL_CLIENT_AUTH
+                    PLAIN KAFKA_AUTHORIZER_CLASS_NAME=com.example.Own             | standard ACLs
+                    SASL KAFKA_AUTHORIZER_CLASS_NAME=kafka.security.authorizer.AclAuthorizer KAFKA_ALLOW_EVERYONE_IF_NO_ACL_FOUND=true | denies what no ACL allows
+                    SASL KAFKA_SASL_JAAS_CONFIG=user_a=one KAFKA_LISTENER_NAME_A_PLAIN_SASL_JAAS_CONFIG=user_a=two | two passwords
+                    KAFKA_LISTENERS=OUTSIDE://:1                                  | must map the listener OUTSIDE
+                    KAFKA_LISTENERS=localhost:1                                   | NAME://HOST:PORT
+                    SASL THREE                                                    | MLOG_CLUSTER_KEY
+                    KAFKA_PROCESS_ROLES=controller                                | no dedicated controllers
+                    PLAIN KAFKA_ZOOKEEPER_CONNECT=zk:2181 KAFKA_BROKER_ID=2       | cannot find the other brokers
+                    KAFKA_LOG_RETENTION_HOURS=1d                                  | is not a whole number
+                    """)
+    void whatCannotBeTranslatedStopsTheStart(String variables, String message) {
+        assertThatThrownBy(() -> translate(variables))
+                .isInstanceOf(ConfigRefusedException.class)
+                .hasMessageContaining(message);
+    }
+
+    @Test
+    void anInvalidValueIsReportedUnderKafkasName() {
+        KafkaTranslation translation = translate("KAFKA_NUM_PARTITIONS=many");
+
+        assertThatThrownBy(() -> BrokerConfig.read(List.of(), translation.environment()))
+                .satisfies(error ->
+                        assertThat(translation.withSources(String.valueOf(error.getMessage())))
+                                .contains("from the environment variable KAFKA_NUM_PARTITIONS"));
+    }
+
+    @Test
+    void aVolumeWithKafkasDataStopsTheStart() throws IOException {
+        Path volume = Files.createDirectories(root.resolve("var/lib/kafka/data"));
+        Files.writeString(volume.resolve("meta.properties"), "node.id=1");
+
+        assertThatThrownBy(() -> translate(PLAIN))
+                .hasMessageContainingAll(volume.toString(), "data of Apache Kafka");
+    }
+
+    @Test
+    void usersComeFromTheServerSectionOfAJaasFileAndBrokersShareAKey() throws IOException {
+        Path file =
+                Files.writeString(
+                        root.resolve("jaas.conf"),
+                        """
+                        Client { org.apache.zookeeper.server.auth.DigestLoginModule required password="zk" user_zk="zk"; };
+                        KafkaServer {
+                          org.apache.kafka.common.security.plain.PlainLoginModule required // user_old="gone"
+                          username="admin" password="admin-secret"
+                          user_admin="admin-secret" user_alice = "a};b";
+                        };
+                        """
+                                .replace("\n", "\r\n"));
+        String variables = "SASL THREE KAFKA_OPTS=-Djava.security.auth.login.config=" + file;
+
+        assertThat(config(variables).security().users())
+                .isEqualTo(
+                        Map.of("admin", new Secret("admin-secret"), "alice", new Secret("a};b")));
+        assertThat(config(variables).node().clusterKeys())
+                .hasSize(1)
+                .isEqualTo(config(variables + " KAFKA_NODE_ID=3").node().clusterKeys());
+    }
+
+    @Test
+    void confluentsSecretFilesNameTheKeystoreAndItsPassword() throws IOException {
+        Path secrets = Files.createDirectories(root.resolve("etc/kafka/secrets"));
+        Files.writeString(secrets.resolve("creds"), "changeit\n");
+
+        var tls =
+                config(
+                                "KAFKA_LISTENERS=SSL://:1 KAFKA_SSL_KEYSTORE_FILENAME=k.jks KAFKA_SSL_KEYSTORE_CREDENTIALS=creds")
+                        .security()
+                        .tls()
+                        .orElseThrow();
+
+        assertThat(tls.certificate().path()).isEqualTo(secrets.resolve("k.jks"));
+        assertThat(tls.keyPassword().text()).isEqualTo("changeit");
+    }
+
+    private BrokerConfig config(String variables) {
+        return BrokerConfig.read(List.of(), translate(variables).environment());
+    }
+
+    /** With the variables that the image has. */
+    private KafkaTranslation translate(String variables) {
+        Map<String, String> environment =
+                new HashMap<>(
+                        Map.of(
+                                "MLOG_KAFKA_VARIABLES",
+                                "true",
+                                "MLOG_BIND_ADDR",
+                                "0.0.0.0:9092",
+                                "MLOG_RPC_PORT",
+                                "9094"));
+        Stream.of(variables.split(" "))
+                .flatMap(word ->
+                        Stream.of(
+                                Map.of("PLAIN", PLAIN, "SASL", SASL, "THREE", THREE)
+                                        .getOrDefault(word, word)
+                                        .split(" ")))
+                .map(variable -> variable.split("=", 2))
+                .forEach(parts -> environment.put(parts[0], parts[1]));
+        return KafkaTranslation.of(environment, root);
+    }
+}
