@@ -214,12 +214,14 @@ testcontainers() { # the steps of KafkaContainer and ConfluentKafkaContainer of 
     remove_container
   done
 
-  kafka_module kafka $listeners,TC-0://kafka:19092
-  wait $container || status=$?
-  [ $status = 2 ]
-  grep 'leave out TC-0://kafka:19092' "$layers/log"
+  for name in inside server; do echo '10.94.0.5 kafka' >>"$layers/$name/root/etc/hosts"; done # the network alias
+  kafka_module kafka $listeners,TC-0://kafka:19092 TC-0://kafka:19092
+  wait_for 60 "the line that Testcontainers waits for" grep 'Transitioning from RECOVERY to RUNNING' "$layers/log"
+  through_kcat server kafka:19092 with-listener
+  on client kcat -b log1:32771 -L | grep 'at log1:32771'
+  remove_container
 
-  variables= status=0
+  variables=
   start_container $(instructions CMD | tr -d '[],"') >"$layers/log" 2>&1
   wait $container || status=$?
   [ $status = 2 ]
@@ -228,12 +230,78 @@ testcontainers() { # the steps of KafkaContainer and ConfluentKafkaContainer of 
   variables=MLOG_INSECURE=true
   start_container $(instructions CMD | tr -d '[],"')
   wait_for 60 "/ready" on server curl -sSf http://10.94.0.5:9094/ready
-  through_kcat server 10.94.0.5:9094 generic
+  through_kcat server 10.94.0.5:9092 generic
 }
 
-kafka_module() { # MAKER LISTENERS: a shell waits for a script, which is copied in once the published port is known
+hardened() { # the image as Kubernetes runs it: a read-only root and a noexec temporary directory
+  container_machines 9094 9094
+  image "$old"
+  local root=$layers/inside/root
+  [[ $(instructions USER) =~ ^[0-9]+$ ]]
+  mount -t tmpfs -o uid=9094 tmpfs "$root/var/lib/mlog"
+  mount -o remount,noexec "$root/tmp"
+  mount -o remount,bind,ro "$root"
+  variables='MLOG_ADVERTISE_ADDR=log1 MLOG_CONFIG=/tmp/secure/log1/mlog.conf'
+  inside bin/mlog security init --dir /tmp/secure --hosts log1
+  start_container server >"$layers/log" 2>&1
+  wait_for 60 "health" healthy
+  carry inside /tmp/secure/clients/admin client
+  client_file=admin/client.conf
+  for codec in zstd snappy lz4; do
+    seq 100 | client produce $codec --compression $codec
+    client consume $codec --from-beginning --until-end | cmp - <(seq 100)
+  done
+  for library in zstd-jni snappyjava lz4-java netty_tcnative netty_transport_native_epoll; do
+    grep -q "/opt/mlog/runtime/native/lib$library" "/proc/$(java_of inside)/maps"
+  done
+
+  # The runtime trusts the CAs of the machine on which it runs, and no others.
+  client_file=
+  local login='--addrs log1:9094 --tls --login admin --password-file admin/password --timeout 5'
+  if client topic list $login; then exit 1; fi
+  on client sh -c 'cat admin/ca.pem >>/etc/ssl/certs/ca-certificates.crt'
+  client topic list $login
+  [ ! -e "$root/opt/mlog/runtime/lib/security/cacerts" ]
+  echo "all 300 records are there"
+}
+
+maintainer() { # the package's scripts start only a broker that was running, and only if the policy allows it
+  machine log1 1
+  printf '#!/bin/sh\n' >"$layers/log1/root/usr/bin/nice" # no ahead-of-time caches
+  download log1 "$old"/*.deb "$new"/*.deb
+  local first second policy=$layers/log1/root/usr/sbin/policy-rc.d
+  first=$(basename "$old"/*.deb) second=$(basename "$new"/*.deb)
+  stopped() { ! on log1 systemctl is-active mlog; }
+
+  printf '#!/bin/sh\nexit 101\n' >"$policy"
+  chmod +x "$policy"
+  on log1 dpkg -i "$first"
+  stopped
+  rm "$policy"
+  on log1 dpkg -i "$second"
+  stopped
+
+  on log1 systemctl start mlog
+  on log1 rm /etc/systemd/system/multi-user.target.wants/mlog.service
+  on log1 sh -c 'seq 100 | mlog produce load'
+  on log1 dpkg -i "$first"
+  serves log1 127.0.0.1:9094
+
+  # dpkg aborts an upgrade whose preinst fails, after the old prerm has stopped the broker.
+  on log1 sh -c 'mkdir -p bad/DEBIAN && cd bad/DEBIAN && printf "#!/bin/sh\nexit 1\n" >preinst && chmod 755 . preinst'
+  dpkg-deb -f "$new"/*.deb >"$layers/log1/root/root/downloads/bad/DEBIAN/control"
+  on log1 dpkg-deb --build bad
+  if on log1 dpkg -i bad.deb; then exit 1; fi
+  serves log1 127.0.0.1:9094
+  on log1 mlog consume load --from-beginning --until-end | cmp - <(seq 100)
+  echo "all 100 records are there"
+}
+
+kafka_module() { # MAKER ADVERTISED [WITH_LISTENER]: a shell waits for a script, which is copied in once the published port is known
   local script=/tmp/testcontainers_start.sh
-  variables='KAFKA_NODE_ID=1 KAFKA_LISTENERS=PLAINTEXT://0.0.0.0:9092,BROKER://0.0.0.0:9093,CONTROLLER://0.0.0.0:9094'
+  variables='KAFKA_NODE_ID=1 KAFKA_LISTENERS=PLAINTEXT://0.0.0.0:9092,BROKER://0.0.0.0:9093,CONTROLLER://0.0.0.0:9094'${3:+,$3}
+  variables+=' KAFKA_LISTENER_SECURITY_PROTOCOL_MAP=BROKER:PLAINTEXT,PLAINTEXT:PLAINTEXT,CONTROLLER:PLAINTEXT,TC-0:PLAINTEXT'
+  variables+=' KAFKA_CONTROLLER_QUORUM_VOTERS=1@localhost:9094 KAFKA_INTER_BROKER_LISTENER_NAME=BROKER'
   variables+=' KAFKA_NUM_PARTITIONS=2' # of the module's user
   start_container sh -c "until [ -f $script ]; do sleep 0.1; done; $script" >"$layers/log" 2>&1
   printf '#!/bin/bash\nexport KAFKA_ADVERTISED_LISTENERS=%s\n/etc/%s/docker/run\n' "$2" "$1" |

@@ -28,7 +28,7 @@ machine() { # NAME NUMBER: adds one, with the address 10.94.0.NUMBER
   printf '#!/bin/sh\nexec "$@"\n' >"$layers/$1/nice"
   install "$layers/$1/nice" "$root/usr/bin/nice"
   echo 'APT::Get::Assume-Yes "true";' >"$root/etc/apt/apt.conf.d/99-nobody-is-asked"
-  rm -f "$root/usr/bin/systemctl"
+  rm -f "$root/usr/bin/systemctl" "$root/usr/sbin/policy-rc.d"
   cp "$tests/systemctl" "$root/usr/bin/systemctl"
   printf '127.0.0.1 localhost %s\n10.94.0.1 log1\n10.94.0.2 log2\n10.94.0.3 log3\n' "$(uname -n)" >"$root/etc/hosts"
 

@@ -85,6 +85,16 @@ class InstallationsTest {
         play("testcontainers");
     }
 
+    @Test
+    void theImageWorksWithAReadOnlyRootAndANoexecTemporaryDirectory() throws Exception {
+        play("hardened");
+    }
+
+    @Test
+    void thePackageRestartsOnlyABrokerThatWasRunning() throws Exception {
+        play("maintainer");
+    }
+
     private static void play(String scene) throws Exception {
         for (String tool : List.of("apt", "ip", "curl", "setpriv", "/usr/bin/python3")) {
             Tools.requireOrSkip(tool);
