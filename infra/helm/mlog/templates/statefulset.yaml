@@ -1,0 +1,152 @@
+{{- $name := include "mlog.name" . -}}
+{{- $domain := include "mlog.podDomain" . -}}
+{{- $first := min 3 (int .Values.replicas) | int -}}
+
+{{- $settings := dict "node-id" "$(POD_NAME)" "advertise-addr" (printf "$(POD_NAME).%s" $domain) -}}
+{{- $_ := set $settings "http-hosts" (include "mlog.serviceNames" .) -}}
+{{- if gt $first 1 -}}
+  {{- $peers := list -}}
+  {{- range until $first -}}
+    {{- $peers = append $peers (printf "%s-%d.%s:9092" $name . $domain) -}}
+  {{- end -}}
+  {{- $_ = merge $settings (dict "peer" (join "," $peers) "bootstrap-expect" $first) -}}
+{{- end -}}
+{{- if .Values.security.enabled -}}
+  {{- $_ = merge $settings (dict
+    "tls-certificate" "/etc/mlog/tls/tls.crt" "tls-key" "/etc/mlog/tls/tls.key" "tls-ca" "/etc/mlog/tls/ca.crt"
+    "tls-client-certificates" "off" "login" "required" "acls" "on" "bootstrap-user" "admin:/etc/mlog/admin/password") -}}
+{{- else -}}
+  {{- $_ = set $settings "insecure" true -}}
+{{- end -}}
+{{- if .Values.external.enabled -}}
+  {{- $port := int .Values.external.port -}}
+  {{- $_ = set $settings "listeners" (printf "EXTERNAL://:%d" $port) -}}
+  {{- $_ = set $settings "advertised-listeners" (printf "EXTERNAL://$(POD_NAME).%s:%d" (include "mlog.externalDomain" .) $port) -}}
+{{- end -}}
+{{- range $setting, $value := .Values.settings -}}
+  {{- /* YAML numbers arrive as floats, which would be printed with an exponent. */ -}}
+  {{- if kindIs "float64" $value -}}
+    {{- $value = int64 $value -}}
+  {{- else if kindIs "slice" $value -}}
+    {{- $value = join "," $value -}}
+  {{- end -}}
+  {{- $_ = set $settings $setting $value -}}
+{{- end -}}
+
+apiVersion: apps/v1
+kind: StatefulSet
+metadata:
+  name: {{ $name }}
+  labels: {{- include "mlog.labels" . | nindent 4 }}
+spec:
+  serviceName: {{ $name }}-brokers
+  replicas: {{ int .Values.replicas }}
+  # No broker is ready before a majority has started. Updates still replace one pod at a time.
+  podManagementPolicy: Parallel
+  selector:
+    matchLabels: {{- include "mlog.selector" . | nindent 6 }}
+  template:
+    metadata:
+      labels: {{- include "mlog.labels" . | nindent 8 }}
+      annotations: {{- toYaml .Values.podAnnotations | nindent 8 }}
+    spec:
+      automountServiceAccountToken: false
+      enableServiceLinks: false
+      terminationGracePeriodSeconds: {{ add .Values.safeToStopSeconds 60 }}
+      imagePullSecrets: {{- toYaml .Values.image.pullSecrets | nindent 8 }}
+      nodeSelector: {{- toYaml .Values.nodeSelector | nindent 8 }}
+      tolerations: {{- toYaml .Values.tolerations | nindent 8 }}
+      affinity: {{- toYaml .Values.affinity | nindent 8 }}
+      topologySpreadConstraints:
+        {{- range list "topology.kubernetes.io/zone" "kubernetes.io/hostname" }}
+        - topologyKey: {{ . }}
+          maxSkew: 1
+          whenUnsatisfiable: ScheduleAnyway
+          labelSelector:
+            matchLabels: {{- include "mlog.selector" $ | nindent 14 }}
+        {{- end }}
+      securityContext:
+        runAsNonRoot: true
+        seccompProfile: {type: RuntimeDefault}
+        {{- with .Values.podUser }}
+        {{- toYaml . | nindent 8 }}
+        {{- end }}
+      containers:
+        - name: mlog
+          image: {{ printf "%s:%s" .Values.image.repository (toString (.Values.image.tag | default .Chart.AppVersion)) | quote }}
+          imagePullPolicy: {{ .Values.image.pullPolicy }}
+          args: [server]
+          env:
+            - name: POD_NAME
+              valueFrom: {fieldRef: {fieldPath: metadata.name}}
+            {{- range $setting, $value := $settings }}
+            - name: MLOG_{{ $setting | upper | replace "-" "_" }}
+              value: {{ toString $value | quote }}
+            {{- end }}
+            {{- if and .Values.zonesAsRacks (not (hasKey $settings "rack")) }}
+            - name: MLOG_RACK
+              valueFrom: {fieldRef: {fieldPath: "metadata.labels['topology.kubernetes.io/zone']"}}
+            {{- end }}
+            {{- if .Values.security.enabled }}
+            - name: MLOG_CLUSTER_KEY
+              valueFrom: {secretKeyRef: {name: {{ include "mlog.secret" . }}, key: cluster-key}}
+            - name: MLOG_METRICS_TOKEN
+              valueFrom: {secretKeyRef: {name: {{ include "mlog.secret" . }}, key: metrics-token}}
+            {{- end }}
+          ports:
+            - {name: kafka, containerPort: 9092}
+            - {name: raft, containerPort: 9093}
+            - {name: rpc, containerPort: 9094}
+            {{- if .Values.external.enabled }}
+            - {name: external, containerPort: {{ .Values.external.port }}}
+            {{- end }}
+          # The port is open during recovery, however long that takes.
+          livenessProbe:
+            tcpSocket: {port: rpc}
+            periodSeconds: 10
+            failureThreshold: 6
+          readinessProbe:
+            httpGet: {path: /caught-up, port: rpc}
+            periodSeconds: 2
+            timeoutSeconds: 5
+            failureThreshold: 5
+          {{- if ge $first 3 }}
+          lifecycle:
+            preStop:
+              exec:
+                command: [/usr/local/bin/entrypoint, cluster, await-safe-to-stop, --node-config, /dev/null, --wait, "{{ int .Values.safeToStopSeconds }}"]
+          {{- end }}
+          resources: {{- toYaml .Values.resources | nindent 12 }}
+          securityContext:
+            allowPrivilegeEscalation: false
+            readOnlyRootFilesystem: true
+            capabilities: {drop: [ALL]}
+          volumeMounts:
+            - {name: data, mountPath: /var/lib/mlog}
+            - {name: tmp, mountPath: /tmp}
+            {{- if .Values.security.enabled }}
+            - {name: tls, mountPath: /etc/mlog/tls, readOnly: true}
+            - {name: admin, mountPath: /etc/mlog/admin, readOnly: true}
+            {{- end }}
+      volumes:
+        - name: tmp
+          emptyDir: {sizeLimit: 64Mi}
+        {{- if .Values.security.enabled }}
+        - name: tls
+          secret: {secretName: {{ include "mlog.tlsSecret" . }}}
+        - name: admin
+          secret:
+            secretName: {{ include "mlog.secret" . }}
+            items: [{key: admin-password, path: password}]
+        {{- end }}
+  volumeClaimTemplates:
+    - metadata:
+        name: data
+      spec:
+        accessModes: [ReadWriteOnce]
+        {{- with .Values.storage.className }}
+        storageClassName: {{ . | quote }}
+        {{- end }}
+        resources:
+          requests:
+            storage: {{ .Values.storage.size }}

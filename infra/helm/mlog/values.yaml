@@ -1,0 +1,72 @@
+# docs/operations/kubernetes.md explains these values.
+
+image:
+  # Build the image as docs/operations/containers.md describes, and push it to your registry.
+  repository: mlog
+  # Defaults to the chart's appVersion.
+  tag: ""
+  pullPolicy: IfNotPresent
+  pullSecrets: []
+
+# Before you lower this number, decommission the brokers with the highest numbers.
+replicas: 3
+
+# Further broker settings by name, such as retention-ms: 604800000.
+settings: {}
+
+security:
+  # false turns off TLS, authentication and ACLs. Anyone who can reach a pod then has full access.
+  enabled: true
+  # A Secret with the keys cluster-key, admin-password and metrics-token. If empty, the chart generates one.
+  existingSecret: ""
+  # A Secret with the keys tls.crt, tls.key and ca.crt, as cert-manager writes it. If empty, the chart generates one.
+  existingTlsSecret: ""
+  # The validity of a generated certificate.
+  certificateDays: 730
+
+storage:
+  size: 20Gi
+  # Defaults to the cluster's default storage class.
+  className: ""
+
+# The heap is half of the memory limit, up to 2 GiB. The rest is page cache.
+resources:
+  requests:
+    cpu: 500m
+    memory: 2Gi
+  limits:
+    memory: 2Gi
+
+# Uses each pod's zone as the broker's rack. Kubernetes copies the zone to pods from version 1.35 on.
+zonesAsRacks: true
+
+# How long a stopping pod waits for the cluster to tolerate its loss.
+safeToStopSeconds: 240
+
+external:
+  # Gives each broker a Service of its own, for clients outside Kubernetes.
+  enabled: false
+  # Each broker advertises POD.DOMAIN. That name must resolve to the broker's Service.
+  domain: ""
+  port: 9095
+  type: LoadBalancer
+  annotations: {}
+
+monitoring:
+  # Creates a ServiceMonitor for the Prometheus Operator.
+  enabled: false
+  interval: 30s
+  labels: {}
+
+clusterDomain: cluster.local
+podAnnotations: {}
+nodeSelector: {}
+tolerations: []
+affinity: {}
+
+# Set this to null on OpenShift, which chooses the user itself.
+podUser:
+  runAsUser: 9094
+  runAsGroup: 9094
+  fsGroup: 9094
+  fsGroupChangePolicy: OnRootMismatch
