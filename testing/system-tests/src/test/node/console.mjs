@@ -109,3 +109,14 @@ export async function foreignPage(page, read, command) {
 export async function refused(page, command) {
   assert.equal(await page.evaluate(async path => (await fetch(path, { method: 'POST' })).status, command), 403);
 }
+
+/** Cookies of another application on the same host, of about this size in total. */
+export async function addCookies(page, bytes) {
+  const url = new URL('/', page.url()).href;
+  await page.context().addCookies([0, 1, 2, 3].map(n => ({ name: `sso${n}`, value: 'x'.repeat(bytes / 4), url })));
+}
+
+export async function sessionCookieIsSecure(page) {
+  const cookies = await page.context().cookies();
+  assert.deepEqual(cookies.filter(cookie => cookie.name.includes('mlog')).map(cookie => cookie.secure), [true]);
+}

@@ -53,7 +53,7 @@ import org.junit.jupiter.api.io.TempDir;
  */
 @Timeout(300)
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
-final class ConsoleTest {
+class ConsoleTest {
     private static final Duration LIMIT = Duration.ofSeconds(60);
     private static final Set<String> SHARED =
             Set.of("orders", "payments", "billing", "nightly-report", "warehouse");
@@ -62,6 +62,7 @@ final class ConsoleTest {
     private BrokerProcess broker;
     private AdminClient admin;
     private Browser browser;
+    private String site;
     private final Deque<AutoCloseable> begun = new ArrayDeque<>();
 
     @BeforeAll
@@ -70,6 +71,7 @@ final class ConsoleTest {
         browser = begun(new Browser());
         broker = begun(BrokerProcess.in(folder.resolve("data")));
         broker.start();
+        site = siteOf(broker, folder);
         admin = begun(AdminClient.connect(broker.address()));
         admin.createTopic("orders", 4, 1, Map.of());
         Orders.write(broker.address());
@@ -155,7 +157,9 @@ final class ConsoleTest {
                 .press("Search")
                 .see("\"order\":255,")
                 .accessible();
-        browser.open("/topics/orders").press("Search older records").see("100 matches so far in");
+        browser.open(site + "/topics/orders")
+                .press("Search older records")
+                .see("100 matches so far in");
         long first = admin.inspect().volume("orders", 60).bars().getFirst();
         browser.play("pickFirstBar")
                 .see("\"order\":" + (first - 1) + ",")
@@ -463,17 +467,16 @@ final class ConsoleTest {
 
     @Test
     void foreignPagesAndNamesAreRefused() throws Exception {
-        String own = "http://" + broker.address();
         browser.visit("http://foreign.test:" + broker.rpcPort())
                 .see("is not a known name of this broker");
-        browser.play("foreignPage", own + "/api/topics", own + "/api/create-topic?topic=planted");
+        browser.play("foreignPage", site + "/api/topics", site + "/api/create-topic?topic=planted");
         assertThat(broker.http("/api/create-topic?topic=planted").statusCode()).isEqualTo(400);
         assertThat(admin.listTopics()).noneMatch(topic -> topic.name().equals("planted"));
     }
 
     @Test
     void withoutJavaScriptThereIsTheStatusPage() throws Exception {
-        visit("/status").accessible().play("withoutJavaScript", "http://" + broker.address());
+        visit("/status").accessible().play("withoutJavaScript", site);
     }
 
     @Test
@@ -510,13 +513,18 @@ final class ConsoleTest {
         assertThat(admin.inspect().lag("warehouse").records()).isZero();
     }
 
-    private <T extends AutoCloseable> T begun(T thing) {
+    /** The address at which the browser reaches the shared broker. */
+    String siteOf(BrokerProcess shared, Path temporary) throws Exception {
+        return "http://" + shared.address();
+    }
+
+    <T extends AutoCloseable> T begun(T thing) {
         begun.push(thing);
         return thing;
     }
 
     private Browser visit(String path) throws Exception {
-        return browser.visit("http://" + broker.address() + path);
+        return browser.visit(site + path);
     }
 
     private void write(String topic, NewRecord record) {
