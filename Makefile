@@ -55,7 +55,7 @@ build: dist/.trained ## compile the jars that bin/mlog runs into dist/lib, and c
 build-server build-producer build-consumer build-topic: build
 
 # The broker does not wait for the startup caches, which only make later starts faster.
-run: dist/.built ## run a broker on port 9094; pass flags in ARGS, such as ARGS='--rpc-port 9194'
+run: dist/.built ## run a broker on ports 9092 and 9094; pass flags in ARGS, such as ARGS='--rpc-port 9194'
 	@(nice bin/aot-cache make </dev/null >/dev/null &)
 	@exec bin/server $(ARGS)
 
