@@ -84,7 +84,7 @@ final class ListenerRegistration implements Feature {
                 edits.add(new ConfigEdit.Put(name, address));
             }
         });
-        return edits;
+        return List.copyOf(edits);
     }
 
     @Override

@@ -37,10 +37,9 @@ public final class Peers {
             X509Certificate leaf =
                     (X509Certificate) tls.engine().getSession().getPeerCertificates()[0];
             return Optional.of(
-                            new Peer.Certificate(
-                                    leaf.getSubjectX500Principal().getName(),
-                                    ClientCertificateTrust.isForClients(leaf)))
-                    .filter(shown -> !shown.subject().isEmpty() || !shown.forClients());
+                    new Peer.Certificate(
+                            leaf.getSubjectX500Principal().getName(),
+                            ClientCertificateTrust.isForClients(leaf)));
         } catch (SSLPeerUnverifiedException none) {
             return Optional.empty();
         }

@@ -22,28 +22,44 @@ public record Admission(
         Optional<String> certificateProblem,
         boolean onlyBrokers) {
     static Admission of(Peer peer, ConnectionRules rules, Optional<PrincipalMapping> mapping) {
-        boolean lacksTls = rules.requiresTls() && !peer.tls();
-        if (peer.certificate().isEmpty()) {
-            return new Admission(
-                    Optional.empty(), rules.login(), lacksTls, Optional.empty(), false);
+        // The handshake does not settle this: a TLS session from another listener can be resumed.
+        Optional<Peer.Certificate> shown =
+                peer.certificate().filter(_ -> rules.clientCertificates() != Demand.OFF);
+        if (shown.isEmpty()) {
+            return peer.tls() && rules.clientCertificates() == Demand.REQUIRED
+                    ? unidentified("this listener requires a client certificate", rules)
+                    : as(Optional.empty(), peer, rules);
         }
-        Peer.Certificate certificate = peer.certificate().get();
+        String subject = shown.get().subject();
+        if (!shown.get().forClients()) {
+            return unidentified(
+                    "the certificate '%s' is not valid for client authentication, because its extended key usage lacks clientAuth"
+                            .formatted(subject),
+                    rules);
+        }
         Optional<String> user =
-                mapping.map(rule -> rule.userOf(certificate.subject()))
-                        .orElse(Optional.of(certificate.subject()))
+                mapping.map(rule -> rule.userOf(subject))
+                        .orElse(Optional.of(subject))
                         .filter(name -> !name.isEmpty() && !Principals.isReserved(name));
-        if (certificate.forClients() && user.isPresent()) {
-            return new Admission(user, rules.login(), lacksTls, Optional.empty(), false);
-        }
-        String problem =
-                certificate.forClients()
-                        ? "principal-mapping-rules gives the certificate '%s' no user name, or a reserved one"
-                        : "the certificate '%s' is not valid for client authentication, because its extended key usage lacks clientAuth";
+        return user.isEmpty() && mapping.isPresent()
+                ? unidentified(
+                        "principal-mapping-rules gives the certificate '%s' no user name, or a reserved one"
+                                .formatted(subject),
+                        rules)
+                : as(user, peer, rules);
+    }
+
+    private static Admission as(Optional<String> user, Peer peer, ConnectionRules rules) {
+        return new Admission(
+                user, rules.login(), rules.requiresTls() && !peer.tls(), Optional.empty(), false);
+    }
+
+    private static Admission unidentified(String problem, ConnectionRules rules) {
         return new Admission(
                 Optional.empty(),
                 Demand.REQUIRED,
-                lacksTls,
-                Optional.of(problem.formatted(certificate.subject())),
+                false,
+                Optional.of(problem),
                 rules.login() == Demand.OFF || rules.clientCertificates() == Demand.REQUIRED);
     }
 }

@@ -178,6 +178,7 @@ class HttpSiteTest implements Pages {
 
     @Test
     void aCertificateLogsIn() {
+        start(LOGINS + " --tls-certificate=unread.pem --tls-ca=unread.pem");
         peer =
                 new Peer(
                         "127.0.0.1",

@@ -16,6 +16,7 @@ import java.net.Socket;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.stream.Stream;
 import org.apache.kafka.common.quota.ClientQuotaAlteration;
 import org.apache.kafka.common.quota.ClientQuotaEntity;
@@ -88,6 +89,29 @@ final class NamedListenerSecurityTest {
                                             security.caller(principal, "127.0.0.1")
                                                     .checkCluster(Operation.CLUSTER_ACTION)))
                     .containsExactly(Principals.NODE);
+        }
+    }
+
+    /** As after the resumption of a TLS session that began on the other listener. */
+    @Test
+    void aCertificateCountsOnlyWhereItIsRequestedAndIsNeededWhereItIsRequired() {
+        BrokerConfig config =
+                BrokerConfig.ofFlags(
+                        "--listeners=SSL://:1,SASL_SSL://:2",
+                        "--cluster-key=" + SecuredBroker.CLUSTER_KEY,
+                        "--tls-certificate=unread.pem",
+                        "--tls-ca=unread.pem",
+                        "--tls-client-certificates=required");
+        Optional<Peer.Certificate> shown = Optional.of(new Peer.Certificate("CN=shop", true));
+        try (Security security = new Security(config)) {
+            assertThat(security.login(new Peer("127.0.0.1", "SSL", true, shown)).isStranger())
+                    .isFalse();
+            assertThat(
+                            security.login(new Peer("127.0.0.1", "SSL", true, Optional.empty()))
+                                    .isStranger())
+                    .isTrue();
+            assertThat(security.login(new Peer("127.0.0.1", "SASL_SSL", true, shown)).isStranger())
+                    .isTrue();
         }
     }
 
