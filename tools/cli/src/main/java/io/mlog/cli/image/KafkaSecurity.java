@@ -129,10 +129,12 @@ final class KafkaSecurity {
                 .ifPresent(file ->
                         settings.put(SecuritySettings.TLS_CA, file, "SSL_TRUSTSTORE_LOCATION"));
         String wanted = kafka.find("SSL_CLIENT_AUTH").orElse("none").toLowerCase(Locale.ROOT);
-        settings.put(
-                SecuritySettings.TLS_CLIENT_CERTIFICATES,
-                Map.of("none", "off", "requested", "optional").getOrDefault(wanted, wanted),
-                "SSL_CLIENT_AUTH");
+        if (keystore.isPresent() || !wanted.equals("none")) {
+            settings.put(
+                    SecuritySettings.TLS_CLIENT_CERTIFICATES,
+                    Map.of("none", "off", "requested", "optional").getOrDefault(wanted, wanted),
+                    "SSL_CLIENT_AUTH");
+        }
         return wanted.equals("required");
     }
 
