@@ -23,6 +23,7 @@ import java.util.ArrayList;
 import java.util.Deque;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.stream.Stream;
 import org.apache.kafka.clients.admin.Admin;
 import org.apache.kafka.clients.admin.AlterConfigOp;
@@ -83,7 +84,9 @@ final class AddressesTest {
         assertTold(one.named, "localhost:" + one.named, "localhost:" + two.named);
         try (Admin admin = KafkaClients.admin(at(one.named))) {
             ConfigResource second = new ConfigResource(ConfigResource.Type.BROKER, "2");
-            Config configs = admin.describeConfigs(List.of(second)).all().get().get(second);
+            Config configs =
+                    Objects.requireNonNull(
+                            admin.describeConfigs(List.of(second)).all().get().get(second));
             assertThat(
                             Stream.of(
                                             "node.id",

@@ -12,6 +12,7 @@ import io.mlog.protocol.NewRecord;
 import io.mlog.systemtests.harness.BrokerProcess;
 import io.mlog.systemtests.harness.KafkaClients;
 import io.mlog.systemtests.harness.Launch;
+import io.mlog.systemtests.harness.Ports;
 import io.mlog.systemtests.harness.SecureFiles;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -133,6 +134,10 @@ class SettingsTest {
         Map<String, String> expected = new TreeMap<>(given);
         expected.put("cluster-key", "(secret)");
         expected.put("metrics-token", "(secret)");
+        expected.put("tls-key-password", "(secret)");
+        expected.put("tls-ca-password", "(secret)");
+        expected.put("jaas-users", "(secret)");
+        expected.put("listeners", given.get("listeners") + ",PLAINTEXT://" + broker.address());
         assertThat(told).isEqualTo(expected);
     }
 
@@ -212,6 +217,18 @@ class SettingsTest {
         given.put("http-hosts", "log.example");
         given.put("insecure", "true");
         given.put("console", "read");
+        given.put("clients-on-gossip-port", "off");
+        given.put("listeners", "OUT://127.0.0.1:" + Ports.free(1).getFirst());
+        given.put("advertised-listeners", "OUT://log.example:29092");
+        given.put("listener-security-protocol-map", "OUT:SSL");
+        given.put("create-topics", "orders:2");
+        given.put("tls-key-password", "of-the-key");
+        given.put("tls-ca-password", "of-the-truststore");
+        given.put("principal-mapping-rules", "DEFAULT");
+        given.put("jaas-users", "user_cem=secret");
+        given.put("oauth-ca", secure.ca().toString());
+        given.put("oauth-principal-claim", "client_id");
+        given.put("http-urls", "https://ops.example/mlog");
         assertThat(given.keySet())
                 .as("a new setting is to be given here, too; peers are ClusterTest's")
                 .containsExactlyInAnyOrderElementsOf(

@@ -13,6 +13,7 @@ import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
@@ -56,7 +57,7 @@ final class ComposeTest {
 
         assertRoundTrip(broker, "-b localhost:9092");
         assertThat(broker.shell("kcat -b localhost:9092 -L -t trip")).contains("with 2 partitions");
-        assertThat(services.get(broker).output())
+        assertThat(Objects.requireNonNull(services.get(broker)).output())
                 .contains(
                         "insecure=true",
                         "these Kafka variables are ignored: KAFKA_NUM_NETWORK_THREADS\n");
@@ -137,7 +138,7 @@ final class ComposeTest {
         }
         for (var service : services.entrySet()) {
             service.getKey().awaitPage(service.getValue(), CLIENT_PORT, "/ready");
-            service.getKey().run(healthChecks.get(service.getKey())).ok();
+            service.getKey().run(Objects.requireNonNull(healthChecks.get(service.getKey()))).ok();
         }
         return services.keySet().iterator().next();
     }

@@ -7,10 +7,12 @@ import io.mlog.systemtests.harness.Checkout;
 import io.mlog.systemtests.harness.Child;
 import io.mlog.systemtests.harness.Folders;
 import io.mlog.systemtests.harness.Launch;
+import io.mlog.systemtests.harness.Ran;
 import io.mlog.systemtests.harness.Tools;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
@@ -143,6 +145,12 @@ final class HelmChartTest {
                 .contains("at mlog-0.mlog-brokers.single.svc.cluster.local:9092");
         assertThat(kubernetes("kubectl get secret -l app.kubernetes.io/name=mlog -o name"))
                 .isEmpty();
+        Ran waited =
+                pod.host.run(
+                        Hosts.image(pod.variables)
+                                .with("cluster", "await-safe-to-stop", "--wait", "1"));
+        assertThat(waited.exit()).isOne();
+        assertThat(waited.err()).contains("not a majority", "mlog-0 is not safe to stop");
         pod.kill();
     }
 
@@ -210,7 +218,7 @@ final class HelmChartTest {
         private final Path root;
         private final Hosts.Host host;
         private final Map<String, String> variables;
-        private Child broker;
+        private Optional<Child> broker = Optional.empty();
 
         Pod(String namespace, int number) throws Exception {
             this.namespace = namespace;
@@ -237,23 +245,23 @@ final class HelmChartTest {
             if (number == 0) {
                 hosts.name("mlog.%s.svc".formatted(namespace), address);
             }
-            broker = host.startImage(variables);
+            broker = Optional.of(host.startImage(variables));
         }
 
         void awaitReady() throws Exception {
-            host.awaitPage(broker, 9094, field("readinessProbe.httpGet.path"));
+            host.awaitPage(broker.orElseThrow(), 9094, field("readinessProbe.httpGet.path"));
         }
 
         void kill() {
-            broker.close();
+            broker.orElseThrow().close();
         }
 
         void stopAsAKubeletDoes() throws Exception {
             String[] hook = field("lifecycle.preStop.exec.command[1:]").split(" ", -1);
             assertThat(host.run(Hosts.image(variables).with(hook)).ok().out())
                     .contains(name + " is safe to stop");
-            broker.signal("TERM");
-            assertThat(broker.awaitExit(Hosts.LIMIT)).isZero();
+            broker.orElseThrow().signal("TERM");
+            assertThat(broker.orElseThrow().awaitExit(Hosts.LIMIT)).isZero();
         }
 
         String cluster() throws Exception {
