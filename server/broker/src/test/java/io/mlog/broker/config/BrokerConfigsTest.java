@@ -20,6 +20,15 @@ import org.junit.jupiter.api.Test;
 
 /** The settings of broker 7 as its clients see them. */
 class BrokerConfigsTest {
+    private static final HostPort ADDRESS = HostPort.parse("127.0.0.1:9094");
+    private static final List<BoundListener> LISTENERS =
+            List.of(
+                    new BoundListener(
+                            AdvertisedAddresses.CLIENT_PORT,
+                            ADDRESS,
+                            ADDRESS,
+                            ListenerProtocol.PLAINTEXT));
+
     private final Map<ConfigOwner, Map<String, String>> stored = new HashMap<>();
 
     private LiveConfig live(String... flags) {
@@ -46,15 +55,7 @@ class BrokerConfigsTest {
     }
 
     private Map<String, ConfigEntry> entries(LiveConfig live) {
-        return new BrokerConfigs(
-                        7,
-                        live,
-                        List.of(
-                                new BoundListener(
-                                        AdvertisedAddresses.CLIENT_PORT,
-                                        HostPort.parse("127.0.0.1:9094"),
-                                        HostPort.parse("127.0.0.1:9094"),
-                                        ListenerProtocol.PLAINTEXT)))
+        return new BrokerConfigs(7, live, LISTENERS)
                         .inForce(
                                 stored.getOrDefault(ConfigOwner.broker(7), Map.of()),
                                 stored.getOrDefault(ConfigOwner.ALL_BROKERS, Map.of()),
@@ -143,16 +144,7 @@ class BrokerConfigsTest {
 
     @Test
     void aValueIsCheckedBeforeItIsStored() {
-        BrokerConfigs configs =
-                new BrokerConfigs(
-                        7,
-                        live("--max-frame-bytes=2000000"),
-                        List.of(
-                                new BoundListener(
-                                        AdvertisedAddresses.CLIENT_PORT,
-                                        HostPort.parse("127.0.0.1:9094"),
-                                        HostPort.parse("127.0.0.1:9094"),
-                                        ListenerProtocol.PLAINTEXT)));
+        BrokerConfigs configs = new BrokerConfigs(7, live("--max-frame-bytes=2000000"), LISTENERS);
         assertThat(checked(configs, "log.retention.ms", "5")).isEqualTo("5");
         assertThat(checked(configs, "follower.replication.throttled.rate", "" + Long.MAX_VALUE))
                 .isEqualTo("0");
@@ -185,16 +177,7 @@ class BrokerConfigsTest {
     /** A rate of 0 stops copying in Kafka, and is the setting's word for no limit. */
     @Test
     void aRateIsCheckedAsKafkasBrokersDo() {
-        BrokerConfigs configs =
-                new BrokerConfigs(
-                        7,
-                        live(),
-                        List.of(
-                                new BoundListener(
-                                        AdvertisedAddresses.CLIENT_PORT,
-                                        HostPort.parse("127.0.0.1:9094"),
-                                        HostPort.parse("127.0.0.1:9094"),
-                                        ListenerProtocol.PLAINTEXT)));
+        BrokerConfigs configs = new BrokerConfigs(7, live(), LISTENERS);
         refused(
                 configs,
                 "follower.replication.throttled.rate",
@@ -215,16 +198,7 @@ class BrokerConfigsTest {
     /** Its frames may be larger than those of the broker that is asked. */
     @Test
     void aValueForAnotherBrokerNeedsNotFitThisOne() {
-        BrokerConfigs configs =
-                new BrokerConfigs(
-                        7,
-                        live("--max-frame-bytes=2000000"),
-                        List.of(
-                                new BoundListener(
-                                        AdvertisedAddresses.CLIENT_PORT,
-                                        HostPort.parse("127.0.0.1:9094"),
-                                        HostPort.parse("127.0.0.1:9094"),
-                                        ListenerProtocol.PLAINTEXT)));
+        BrokerConfigs configs = new BrokerConfigs(7, live("--max-frame-bytes=2000000"), LISTENERS);
         ConfigOwner other = ConfigOwner.broker(8);
         assertThat(configs.checked(other, "max-message-bytes", "9000000")).isEqualTo("9000000");
         assertThatThrownBy(() -> configs.checked(other, "max-message-bytes", "much"))
