@@ -15,6 +15,7 @@ import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
+import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -45,6 +46,9 @@ public final class Checkpoints {
     private final Path root;
     private final ConcurrentMap<PartitionName, PartitionLog> logs = new ConcurrentHashMap<>();
     private final Set<PartitionName> unopened = ConcurrentHashMap.newKeySet();
+
+    /** Deleted logs whose entries are still in the files. Guarded by this. */
+    private final Set<PartitionName> removed = new HashSet<>();
 
     // These maps are replaced, never changed.
     private Map<PartitionName, RecoveryPoint> points = Map.of();
@@ -176,12 +180,21 @@ public final class Checkpoints {
     }
 
     private synchronized void forget(PartitionName name) {
-        Map<PartitionName, RecoveryPoint> next = new LinkedHashMap<>(points);
-        next.remove(name);
-        points = next;
-        Map<PartitionName, CleanerOffset> others = new LinkedHashMap<>(cleaned);
-        others.remove(name);
-        cleaned = others;
+        removed.add(name);
+    }
+
+    /**
+     * Durably drops the recovery point and the cleaner offset that an earlier replica of a
+     * partition has left, before a new log is created. With that point, a start would neither
+     * replay nor check the new log's first records. The high watermark stays, because its records
+     * are committed in any replica.
+     */
+    synchronized void discard(PartitionName name) throws IOException {
+        if (points.containsKey(name) || cleaned.containsKey(name)) {
+            removed.add(name);
+            writeRecoveryPoints();
+        }
+        removed.remove(name);
     }
 
     List<PartitionLog> logs() {
@@ -194,6 +207,7 @@ public final class Checkpoints {
      */
     synchronized void writeCleanerOffsets() throws IOException {
         Map<PartitionName, CleanerOffset> next = new LinkedHashMap<>(cleaned);
+        next.keySet().removeAll(removed);
         logs.forEach((name, log) -> {
             if (log.cleaned().equals(CleanerOffset.NOTHING)) {
                 next.remove(name);
@@ -218,11 +232,13 @@ public final class Checkpoints {
     synchronized void writeRecoveryPoints() throws IOException {
         writeCleanerOffsets();
         Map<PartitionName, RecoveryPoint> next = new LinkedHashMap<>(points);
+        next.keySet().removeAll(removed);
         logs.forEach((name, log) -> log.recoveryPoint().ifPresent(point -> next.put(name, point)));
         if (!next.equals(points)) {
             savePoints(next);
             points = next;
         }
+        removed.clear();
         logs.forEach((name, log) -> {
             RecoveryPoint saved = next.get(name);
             if (saved != null) {

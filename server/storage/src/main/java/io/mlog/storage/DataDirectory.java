@@ -326,8 +326,10 @@ public final class DataDirectory implements AutoCloseable {
         boolean isNew = !store.exists(place);
         try {
             return DescriptorWait.call(() -> {
-                // An earlier replica of the same partition may have left entries.
-                journal.discard(new PartitionName(partition, topicId));
+                // An earlier replica of the same partition may have left entries and checkpoints.
+                PartitionName name = new PartitionName(partition, topicId);
+                journal.discard(name);
+                checkpoints.discard(name);
                 synced.withdraw();
                 LogContext context = context(directories.create(place, partition, topicId));
                 PartitionLog created = opener.create(context, config, producers);

@@ -14,6 +14,7 @@ import io.mlog.storage.log.RetentionLimits;
 import io.mlog.storage.memory.MemoryFileStore.Crash;
 import java.io.IOException;
 import java.util.List;
+import java.util.Map;
 import java.util.Objects;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -147,6 +148,29 @@ class JournalReplayTest {
             assertThat(journaled.after(Crash.POWER)).isEqualTo(Disk.expected(0, 1));
             journaled.maintain();
             assertThat(journaled.format()).as("nothing keeps the journal").isEqualTo(1);
+        }
+    }
+
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void aReplicaThatIsMovedAwayAndBackDoesNotInheritItsRecoveryPoint(boolean checkpointBetween)
+            throws IOException {
+        try (JournaledDisk journaled = JournaledDisk.withLargeSegments()) {
+            Disk disk = journaled.disk;
+            journaled.produce(6);
+            disk.log.flush();
+            disk.checkpoint();
+
+            disk.directory.deleteLog(disk.log);
+            if (checkpointBetween) {
+                disk.directory.writeCheckpoints(Map.of());
+            }
+            disk.log =
+                    disk.directory.createLog(
+                            Disk.ORDERS, Disk.ORDERS_ID, disk.config, ProducerState.NONE);
+            assertThat(journaled.produce(8)).isEqualTo(8);
+
+            assertThat(journaled.after(Crash.POWER)).isEqualTo(Disk.expected(0, 8));
         }
     }
 
