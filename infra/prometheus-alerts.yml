@@ -42,6 +42,14 @@ groups:
           summary: "Less than 10% of the disk is free on {{ $labels.instance }}"
           description: "Add disk space, lower the retention, or delete topics or records."
           runbook: "docs/operations/alerts.md#mlogdiskfillsup"
+      - alert: MlogBalancerBlocked
+        expr: max by (cause) (mlog_balance_blocked{cause=~"outage|no_receiver|no_leader|disk_full|no_room"}) > 0
+        for: 1m
+        labels: {severity: warning}
+        annotations:
+          summary: "The balancer is blocked: {{ $labels.cause }}"
+          description: "Run 'mlog cluster balance' for the reason and the remedy."
+          runbook: "docs/operations/alerts.md#mlogbalancerblocked"
       - alert: MlogGroupBehind
         expr: max by (group, topic) (mlog_group_lag_seconds) > 300
         for: 5m

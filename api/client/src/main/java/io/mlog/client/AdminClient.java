@@ -18,10 +18,12 @@ import io.mlog.protocol.AlterConfigs;
 import io.mlog.protocol.AlterQuota;
 import io.mlog.protocol.AlterTopic;
 import io.mlog.protocol.AlterUser;
+import io.mlog.protocol.CancelLeave;
 import io.mlog.protocol.CommitOffset;
 import io.mlog.protocol.CreateTopic;
 import io.mlog.protocol.DeleteGroup;
 import io.mlog.protocol.DeleteTopic;
+import io.mlog.protocol.DescribeBalance;
 import io.mlog.protocol.DescribeCluster;
 import io.mlog.protocol.DescribeConfigs;
 import io.mlog.protocol.DescribeQuorum;
@@ -48,6 +50,7 @@ import io.mlog.protocol.ReassignPartitions;
 import io.mlog.protocol.RpcRequest;
 import io.mlog.protocol.RpcResponse;
 import io.mlog.protocol.SetOffsets;
+import io.mlog.protocol.StartBalance;
 import io.mlog.protocol.TransactionStatus;
 import java.util.ArrayList;
 import java.util.List;
@@ -215,6 +218,25 @@ public final class AdminClient implements AutoCloseable {
      */
     public LeaveCluster.Response leave(String node, boolean fewerReplicas) {
         return read(new LeaveCluster.Request(node, fewerReplicas));
+    }
+
+    /**
+     * Stops decommissioning a broker.
+     *
+     * @return false if the broker was not being decommissioned
+     */
+    public boolean cancelLeave(String node) {
+        return read(new CancelLeave.Request(node)).cancelled();
+    }
+
+    /** Returns the balancer's plan, its progress and what blocks it. */
+    public DescribeBalance.Response describeBalance() {
+        return read(new DescribeBalance.Request());
+    }
+
+    /** Makes the controller carry out the balancer's plan now, and returns when it has begun. */
+    public StartBalance.Response startBalance() {
+        return read(new StartBalance.Request());
     }
 
     /** Lists the consumer groups of the brokers that respond, sorted by name. */

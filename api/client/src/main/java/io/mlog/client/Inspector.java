@@ -54,6 +54,15 @@ public final class Inspector {
                 nodes(), Optional.of(partition.topic()), OptionalInt.of(partition.partition()));
     }
 
+    /**
+     * Returns the notes about the whole cluster, such as the balancer's plan. A survey omits them.
+     */
+    public List<Finding> clusterNotes() {
+        return ClusterFindings.of(nodes(), Optional.empty(), OptionalInt.empty()).stream()
+                .filter(each -> each.level().equals(Finding.NOTE) && each.about().equals("cluster"))
+                .toList();
+    }
+
     /** Returns a group's lag and its causes. */
     public GroupLag lag(String group) {
         return new GroupLags(caller, nodes()).one(group);

@@ -219,6 +219,8 @@ final class RetryingCall<R extends RpcResponse> {
             follow(elsewhere);
         } else if (error.code() == ErrorCode.NOT_COORDINATOR && route instanceof Route.Any) {
             follow(error.leader().filter(other -> !other.equals(address)));
+        } else if (error.code() == ErrorCode.NOT_CONTROLLER && error.leader().isPresent()) {
+            follow(error.leader().filter(other -> !other.equals(address)));
         } else if (error.code() == ErrorCode.CORRUPT_MESSAGE) {
             // Damage on a disk is permanent; the next call may find another replica without it.
             leaveReplica();

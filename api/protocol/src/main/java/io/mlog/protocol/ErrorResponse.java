@@ -12,8 +12,8 @@ import java.util.Optional;
  *
  * @param code the error code; a code unknown to this version is read as UNKNOWN_SERVER_ERROR
  * @param message what happened and what to do
- * @param leader the leader's address for NOT_LEADER, or the coordinator's address for
- *     NOT_COORDINATOR, if known
+ * @param leader the leader's address for NOT_LEADER, the coordinator's for NOT_COORDINATOR, or the
+ *     controller's for NOT_CONTROLLER, if known
  * @param retriable whether the same request may succeed later
  */
 public record ErrorResponse(
@@ -41,6 +41,11 @@ public record ErrorResponse(
     /** NOT_COORDINATOR, with the coordinator's address. */
     public static ErrorResponse notCoordinator(String message, HostPort coordinator) {
         return elsewhere(ErrorCode.NOT_COORDINATOR, message, coordinator);
+    }
+
+    /** NOT_CONTROLLER, with the controller's address. */
+    public static ErrorResponse notController(String message, HostPort controller) {
+        return elsewhere(ErrorCode.NOT_CONTROLLER, message, controller);
     }
 
     private static ErrorResponse elsewhere(ErrorCode code, String message, HostPort where) {

@@ -38,6 +38,8 @@ public final class ReassignPartitions {
                 out.list(nodes.nodes(), out::value);
             } else if (target instanceof Target.Count count) {
                 out.number("replicaCount", count.count());
+            } else if (target instanceof Target.Unpin) {
+                out.bool("unpin", true);
             } else {
                 out.bool("cancel", true);
             }
@@ -50,6 +52,7 @@ public final class ReassignPartitions {
             Target nodes = null;
             Target count = null;
             Target cancel = null;
+            Target unpin = null;
             for (String field = in.nextField(); field != null; field = in.nextField()) {
                 switch (field) {
                     case "topic" -> topic = in.string();
@@ -57,6 +60,7 @@ public final class ReassignPartitions {
                     case "replicas" -> nodes = new Target.Nodes(in.list(in::string));
                     case "replicaCount" -> count = new Target.Count(in.int32(1, Integer.MAX_VALUE));
                     case "cancel" -> cancel = in.bool() ? new Target.Cancel() : null;
+                    case "unpin" -> unpin = in.bool() ? new Target.Unpin() : null;
                     default -> in.skip();
                 }
             }
@@ -64,12 +68,13 @@ public final class ReassignPartitions {
                     Stream.of(
                                     Optional.ofNullable(nodes),
                                     Optional.ofNullable(count),
-                                    Optional.ofNullable(cancel))
+                                    Optional.ofNullable(cancel),
+                                    Optional.ofNullable(unpin))
                             .flatMap(Optional::stream)
                             .toList();
             Range.check(
                     given.size() == 1,
-                    "exactly one of 'replicas', 'replicaCount' and 'cancel' is required, but %d are set"
+                    "exactly one of 'replicas', 'replicaCount', 'cancel' and 'unpin' is required, but %d are set"
                             .formatted(given.size()));
             return new Request(in.required("topic", topic), partition, given.get(0));
         }
@@ -77,7 +82,10 @@ public final class ReassignPartitions {
 
     /** The new replica assignment. */
     public sealed interface Target {
-        /** Assigns the replicas to the brokers with these node IDs, preferred leader first. */
+        /**
+         * Assigns the replicas to the brokers with these node IDs, preferred leader first, and pins
+         * the partition against balancing.
+         */
         record Nodes(List<String> nodes) implements Target {
             public Nodes {
                 nodes = List.copyOf(nodes);
@@ -98,6 +106,9 @@ public final class ReassignPartitions {
 
         /** Cancels the reassignment in progress and restores the previous assignment. */
         record Cancel() implements Target {}
+
+        /** Keeps the replicas, and lets the balancer move them again. */
+        record Unpin() implements Target {}
     }
 
     /**

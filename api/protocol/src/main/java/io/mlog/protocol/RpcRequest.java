@@ -23,13 +23,16 @@ public sealed interface RpcRequest<R extends RpcResponse> extends Message
                 AlterUser.Request,
                 Authenticate.Request,
                 AwaitMetadata.Request,
+                CancelLeave.Request,
                 CommitOffset.Request,
                 CreateTopic.Request,
                 DeleteGroup.Request,
                 DeleteRecords.Request,
                 DeleteTopic.Request,
+                DescribeBalance.Request,
                 DescribeCluster.Request,
                 DescribeConfigs.Request,
+                DescribeDisk.Request,
                 DescribeGroup.Request,
                 DescribeLag.Request,
                 DescribeLoad.Request,
@@ -59,7 +62,8 @@ public sealed interface RpcRequest<R extends RpcResponse> extends Message
                 ProduceBatch.Request,
                 ReassignPartitions.Request,
                 Search.Request,
-                SetOffsets.Request {
+                SetOffsets.Request,
+                StartBalance.Request {
     /** The class of the response to a successful request. */
     Class<R> responseType();
 

@@ -18,13 +18,16 @@ public sealed interface RpcResponse extends Message
                 AlterUser.Response,
                 Authenticate.Response,
                 AwaitMetadata.Response,
+                CancelLeave.Response,
                 CommitOffset.Response,
                 CreateTopic.Response,
                 DeleteGroup.Response,
                 DeleteRecords.Response,
                 DeleteTopic.Response,
+                DescribeBalance.Response,
                 DescribeCluster.Response,
                 DescribeConfigs.Response,
+                DescribeDisk.Response,
                 DescribeGroup.Response,
                 DescribeLag.Response,
                 DescribeLoad.Response,
@@ -55,7 +58,8 @@ public sealed interface RpcResponse extends Message
                 ProduceBatch.Response,
                 ReassignPartitions.Response,
                 Search.Response,
-                SetOffsets.Response {
+                SetOffsets.Response,
+                StartBalance.Response {
     /** The {@code type} field, such as {@code ProduceResponse}. */
     @Override
     default String type() {

@@ -1,5 +1,6 @@
 package io.mlog.broker;
 
+import io.mlog.broker.balance.Balancing;
 import io.mlog.broker.config.BrokerConfig;
 import io.mlog.broker.config.BrokerConfigs;
 import io.mlog.broker.config.LiveConfig;
@@ -147,7 +148,8 @@ final class BrokerStart {
             Replication replication,
             ConsumerGroups groups,
             BrokerTransactions transactions,
-            ProducerIds producerIds) {}
+            ProducerIds producerIds,
+            Balancing balancing) {}
 
     private BrokerStart(Surroundings given) {
         this.given = given;
@@ -218,7 +220,8 @@ final class BrokerStart {
         ConsumerGroups groups = features.add(new ConsumerGroups(broker));
         BrokerTransactions transactions =
                 features.add(new BrokerTransactions(broker, groups, producerIds));
-        return new Providers(replication, groups, transactions, producerIds);
+        Balancing balancing = features.add(new Balancing(broker));
+        return new Providers(replication, groups, transactions, producerIds, balancing);
     }
 
     /** The features that use open partitions. They are closed before the partitions stop. */
@@ -276,6 +279,7 @@ final class BrokerStart {
                         registration,
                         config.replication().electionWaitMs(),
                         config.groups().offsetsReplicas(),
+                        () -> live.now().balance(),
                         fatal,
                         given.whenLeft(),
                         closing);
@@ -456,6 +460,7 @@ final class BrokerStart {
                                 reconciler,
                                 new DamagedLeads(broker.self(), log, hosted, broker.timer()),
                                 previews),
+                        providers.balancing(),
                         groupService,
                         new RemoteCommittedOffsets(log, peers),
                         providers.transactions().service(topics, groupService),

@@ -10,20 +10,27 @@ import io.mlog.cluster.raft.VoterReconciler;
 import io.mlog.core.controller.WatchTimes;
 import io.mlog.core.membership.MemberState;
 import io.mlog.core.membership.MembershipEvent;
+import io.mlog.core.metadata.balance.BalanceMode;
+import io.mlog.core.metadata.balance.BalancePolicy;
 import io.mlog.core.metadata.image.BrokerImage;
 import io.mlog.core.metadata.image.MetadataImage;
+import io.mlog.core.metadata.image.MetadataLevel;
 import io.mlog.core.metadata.quorum.QuorumLeadership;
 import io.mlog.core.metadata.quorum.QuorumListener;
+import io.mlog.core.metadata.quorum.VoterPreferences;
 import io.mlog.model.PeerId;
 import io.mlog.model.TopicIdPartition;
 import io.mlog.services.Feature;
 import io.mlog.services.Timer;
+import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
+import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Consumer;
+import java.util.function.Supplier;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -65,6 +72,7 @@ final class ClusterParticipation implements Feature {
             BrokerRegistration registration,
             long electionWaitMs,
             int ownTopicReplicas,
+            Supplier<BalancePolicy> balance,
             Consumer<Throwable> fatal,
             Runnable whenLeft,
             CloseStack closing) {
@@ -83,7 +91,8 @@ final class ClusterParticipation implements Feature {
                         VoterReconciler.start(
                                 registration.quorum(),
                                 () -> belonging(registration.log().image()),
-                                registration.clusterMembers()::raftPeers));
+                                registration.clusterMembers()::raftPeers,
+                                () -> preferences(registration.log().image(), balance.get())));
         ClusterParticipation life =
                 new ClusterParticipation(registration, controller, voters, whenLeft);
         registration.quorum().listen(controller);
@@ -181,6 +190,23 @@ final class ClusterParticipation implements Feature {
             peers.add(new PeerId(broker.nodeId(), broker.directoryId()));
         }
         return peers;
+    }
+
+    /**
+     * Older releases cannot turn a voter into an observer, so swaps wait for the balancer's
+     * version.
+     */
+    private static VoterPreferences preferences(MetadataImage image, BalancePolicy policy) {
+        Map<String, String> racks = new HashMap<>();
+        for (BrokerImage broker : image.brokers().values()) {
+            if (broker.rack() != null) {
+                racks.put(broker.nodeId(), broker.rack());
+            }
+        }
+        boolean swaps =
+                image.level() >= MetadataLevel.BALANCING
+                        && policy.mode().in(image) == BalanceMode.ON;
+        return new VoterPreferences(racks, swaps, policy.offlineMs());
     }
 
     private static long monotonicMs() {

@@ -1,9 +1,13 @@
 package io.mlog.inspection;
 
+import io.mlog.core.metadata.balance.BalanceStatus;
+import io.mlog.core.metadata.balance.DiskReport;
 import io.mlog.core.metadata.image.PartitionImage;
 import io.mlog.core.metadata.image.TopicImage;
 import io.mlog.model.ErrorCode;
 import io.mlog.model.MlogException;
+import io.mlog.protocol.DescribeBalance;
+import io.mlog.protocol.DescribeDisk;
 import io.mlog.protocol.DescribeLag;
 import io.mlog.protocol.DescribeLoad;
 import io.mlog.protocol.DescribeVolume;
@@ -14,6 +18,8 @@ import io.mlog.services.LogSummary;
 import io.mlog.services.MemoryBudget;
 import io.mlog.services.Services;
 import java.time.InstantSource;
+import java.util.ArrayList;
+import java.util.List;
 import java.util.concurrent.ArrayBlockingQueue;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
@@ -81,6 +87,33 @@ public final class Inspections {
                                         .filter(topic -> caller.sees(topic.name()))
                                         .map(this::sizeOf)
                                         .toList()));
+    }
+
+    /** Turns the balancer's status into a response. */
+    public CompletableFuture<DescribeBalance.Response> balance(BalanceStatus status) {
+        return on(sums, () -> new BalanceView(status, services.topics().metadata()).response());
+    }
+
+    /** Reports this broker's disk use. */
+    public CompletableFuture<DescribeDisk.Response> disk(DescribeDisk.Request request) {
+        return on(
+                sums,
+                () -> {
+                    DiskReport report = services.balance().diskReport(request.replicas());
+                    List<DescribeDisk.Replica> replicas = new ArrayList<>();
+                    report.replicaBytes()
+                            .forEach((id, bytes) ->
+                                    replicas.add(
+                                            new DescribeDisk.Replica(
+                                                    id.topicId().toString(),
+                                                    id.partition(),
+                                                    bytes)));
+                    return new DescribeDisk.Response(
+                            report.totalBytes(),
+                            report.usedBytes(),
+                            report.replicaRoom(),
+                            replicas);
+                });
     }
 
     private DescribeLoad.Topic sizeOf(TopicImage topic) {

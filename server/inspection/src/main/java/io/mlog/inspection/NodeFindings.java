@@ -77,6 +77,14 @@ final class NodeFindings {
                             0,
                             "The cluster has no controller: topic changes and leader elections are unavailable until a majority of the voters can reach each other."));
         }
+        if (request.topic().isEmpty()
+                && caller.may(
+                        Operation.DESCRIBE, ResourceType.CLUSTER, ResourceType.CLUSTER_NAME)) {
+            services.balance()
+                    .lastStatus()
+                    .ifPresent(status ->
+                            findings.addAll(BalanceFindings.all(status, image.clusterId())));
+        }
         return new ListFindings.Response(
                 findings, request.stop() ? StopRisks.of(image, services.broker()) : List.of());
     }

@@ -11,10 +11,12 @@ import io.mlog.fixtures.FakeReplicas;
 import io.mlog.fixtures.FakeSecurity;
 import io.mlog.fixtures.FakeTopics;
 import io.mlog.fixtures.FakeTransactions;
+import io.mlog.fixtures.Unused;
 import io.mlog.kafka.api.KafkaLimits;
 import io.mlog.kafka.api.KafkaReply;
 import io.mlog.kafka.api.ReplyPart;
 import io.mlog.records.RecordsSlice;
+import io.mlog.services.BalanceService;
 import io.mlog.services.GroupRequest;
 import io.mlog.services.MemoryBudget;
 import io.mlog.services.Services;
@@ -66,6 +68,7 @@ final class KafkaExchange {
                 replicas,
                 topics,
                 placement,
+                Unused.service(BalanceService.class),
                 groups,
                 groups,
                 transactions,

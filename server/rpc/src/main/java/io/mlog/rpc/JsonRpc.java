@@ -46,7 +46,9 @@ public final class JsonRpc implements JsonService, MetricSource {
         this.fetches = new FetchHandler(services, limits, workers, memory);
         fetches.addTo(handlers);
         new OffsetHandler(services).addTo(handlers);
-        new InspectionHandler(new Inspections(services, clock, memory)).addTo(handlers);
+        Inspections inspections = new Inspections(services, clock, memory);
+        new InspectionHandler(inspections).addTo(handlers);
+        new BalanceHandler(services, inspections).addTo(handlers);
         new TopicHandler(services).addTo(handlers);
         new ClusterHandler(services).addTo(handlers);
         new PlacementHandler(services).addTo(handlers);

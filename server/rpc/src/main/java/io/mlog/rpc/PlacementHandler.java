@@ -12,6 +12,7 @@ import io.mlog.model.MlogException;
 import io.mlog.model.Plural;
 import io.mlog.model.ResourceType;
 import io.mlog.model.TopicPartition;
+import io.mlog.protocol.CancelLeave;
 import io.mlog.protocol.ElectLeaders;
 import io.mlog.protocol.LeaveCluster;
 import io.mlog.protocol.ListReassignments;
@@ -29,7 +30,7 @@ import java.util.OptionalInt;
 import java.util.concurrent.CompletableFuture;
 import java.util.stream.IntStream;
 
-/** ReassignPartitions, ListReassignments, ElectLeaders and LeaveCluster. */
+/** ReassignPartitions, ListReassignments, ElectLeaders, LeaveCluster and CancelLeave. */
 final class PlacementHandler {
     private final Services services;
 
@@ -41,7 +42,8 @@ final class PlacementHandler {
         requests.on(ReassignPartitions.Request.class, this::reassign)
                 .on(ListReassignments.Request.class, this::list)
                 .on(ElectLeaders.Request.class, this::elect)
-                .on(LeaveCluster.Request.class, this::leave);
+                .on(LeaveCluster.Request.class, this::leave)
+                .on(CancelLeave.Request.class, this::cancelLeave);
     }
 
     void reassign(ReassignPartitions.Request request, Call call) {
@@ -53,6 +55,8 @@ final class PlacementHandler {
                     case Target.Nodes(List<String> nodes) ->
                             move(request.topic(), partitions, brokerIds(image, nodes));
                     case Target.Cancel() -> move(request.topic(), partitions, List.of());
+                    case Target.Unpin() ->
+                            services.placement().unpin(named(request.topic(), request.partition()));
                     case Target.Count(int count) ->
                             services.placement().resize(request.topic(), partitions, count);
                 };
@@ -108,6 +112,11 @@ final class PlacementHandler {
                 progress ->
                         new LeaveCluster.Response(
                                 request.node(), phase(progress.phase()), progress.partitions()));
+    }
+
+    void cancelLeave(CancelLeave.Request request, Call call) {
+        call.answerWhenDone(
+                services.placement().cancelLeave(request.node()), CancelLeave.Response::new);
     }
 
     private static LeaveCluster.Phase phase(LeaveProgress.Phase phase) {

@@ -24,13 +24,16 @@ import io.mlog.protocol.AlterTopic;
 import io.mlog.protocol.AlterUser;
 import io.mlog.protocol.Authenticate;
 import io.mlog.protocol.AwaitMetadata;
+import io.mlog.protocol.CancelLeave;
 import io.mlog.protocol.CommitOffset;
 import io.mlog.protocol.CreateTopic;
 import io.mlog.protocol.DeleteGroup;
 import io.mlog.protocol.DeleteRecords;
 import io.mlog.protocol.DeleteTopic;
+import io.mlog.protocol.DescribeBalance;
 import io.mlog.protocol.DescribeCluster;
 import io.mlog.protocol.DescribeConfigs;
+import io.mlog.protocol.DescribeDisk;
 import io.mlog.protocol.DescribeGroup;
 import io.mlog.protocol.DescribeLag;
 import io.mlog.protocol.DescribeLoad;
@@ -62,6 +65,7 @@ import io.mlog.protocol.ReassignPartitions;
 import io.mlog.protocol.RpcRequest;
 import io.mlog.protocol.Search;
 import io.mlog.protocol.SetOffsets;
+import io.mlog.protocol.StartBalance;
 import io.mlog.services.Caller;
 import io.mlog.services.ConfigService;
 import io.mlog.services.Login;
@@ -151,7 +155,10 @@ final class RpcAccess {
             case AlterUser.Request _, AlterAcls.Request _ -> caller.requireCluster(ALTER);
             case ListQuotas.Request _ -> caller.requireCluster(DESCRIBE_CONFIGS);
             case AlterQuota.Request _ -> caller.requireCluster(ALTER_CONFIGS);
-            case DescribeQuorum.Request _, AwaitMetadata.Request _ ->
+            case DescribeQuorum.Request _,
+                    AwaitMetadata.Request _,
+                    DescribeBalance.Request _,
+                    DescribeDisk.Request _ ->
                     caller.requireCluster(DESCRIBE);
             case ListReassignments.Request r ->
                     r.topic()
@@ -162,6 +169,8 @@ final class RpcAccess {
             case AbortInPartition.Request _,
                     ElectLeaders.Request _,
                     LeaveCluster.Request _,
+                    CancelLeave.Request _,
+                    StartBalance.Request _,
                     ReassignPartitions.Request _ ->
                     caller.requireCluster(ALTER);
             // Their handlers leave out what the caller may not see.

@@ -27,6 +27,12 @@ public interface PlacementService {
     CompletableFuture<List<PartitionResult>> resize(
             String topic, List<Integer> partitions, int replicas);
 
+    /** Lets the balancer move explicitly assigned partitions. Results as for {@link #reassign}. */
+    CompletableFuture<List<PartitionResult>> unpin(List<TopicPartition> partitions);
+
+    /** Stops the removal of a node; completes with false if it was not being removed. */
+    CompletableFuture<Boolean> cancelLeave(String nodeId);
+
     /**
      * Elects leaders.
      *

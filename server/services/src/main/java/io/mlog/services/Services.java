@@ -6,6 +6,7 @@ public record Services(
         ReplicaService replicas,
         TopicService topics,
         PlacementService placement,
+        BalanceService balance,
         GroupService groups,
         RemoteOffsets remoteOffsets,
         TransactionService transactions,

@@ -1,5 +1,6 @@
 package io.mlog.simulation;
 
+import io.mlog.broker.balance.Balancer;
 import io.mlog.broker.disk.DiskPartitionStore;
 import io.mlog.broker.life.BrokerSession;
 import io.mlog.broker.life.Controller;
@@ -17,6 +18,7 @@ import io.mlog.broker.transactions.CoordinatorContext;
 import io.mlog.broker.transactions.CoordinatorQuestions;
 import io.mlog.broker.transactions.MarkerWriter;
 import io.mlog.broker.transactions.TransactionCoordinator;
+import io.mlog.core.metadata.balance.BalanceStatus;
 import io.mlog.core.metadata.command.CommandResult;
 import io.mlog.core.metadata.command.MetadataCommand;
 import io.mlog.core.metadata.image.BrokerImage;
@@ -41,6 +43,7 @@ import io.mlog.storage.DataDirectory;
 import java.io.IOException;
 import java.util.HashMap;
 import java.util.Map;
+import java.util.Optional;
 import java.util.function.Consumer;
 import java.util.random.RandomGenerator;
 import org.jspecify.annotations.Nullable;
@@ -71,6 +74,7 @@ final class BrokerLife {
     private final FencingRecordService records;
     private final Reconciler reconciler;
     private final Controller controller;
+    private final Balancer balancer;
     private final PartitionContext context;
     private final LogReports reports;
     private final MarkerWriter markers;
@@ -193,11 +197,20 @@ final class BrokerLife {
                         3,
                         machines.scheduler()::nowMs,
                         lifetime);
+        this.balancer =
+                new Balancer(
+                        seat,
+                        () -> SimulatedBalancing.POLICY,
+                        (other, _) -> machine.askForReport(other.id()),
+                        lifetime);
     }
 
     /** Registers, recovers, and goes into service. */
     void begin() {
         seat.listen(controller);
+        if (machines.settings().balances()) {
+            seat.listen(balancer);
+        }
         published(seat.image());
         register();
     }
@@ -206,6 +219,7 @@ final class BrokerLife {
     private void published(MetadataImage image) {
         fetchers.published(image);
         reconciler.published(image);
+        balancer.wake();
     }
 
     private void register() {
@@ -218,7 +232,7 @@ final class BrokerLife {
                                 null,
                                 address,
                                 address,
-                                null,
+                                machines.settings().rackOf(machine.id()),
                                 MetadataLevel.told("simulated", "")))
                 .whenComplete((result, failure) -> registered(result));
     }
@@ -311,6 +325,7 @@ final class BrokerLife {
             session.close();
         }
         controller.close();
+        balancer.close();
         fetchers.close();
         reconciler.close();
         for (Partition each : hosted.all()) {
@@ -336,6 +351,10 @@ final class BrokerLife {
     /** Whether the partitions have the roles of the metadata at that index, or newer ones. */
     boolean hasActedOn(long index) {
         return actedIndex >= index;
+    }
+
+    Optional<BalanceStatus> balanceStatus() {
+        return balancer.lastStatus();
     }
 
     boolean serves() {
@@ -377,7 +396,7 @@ final class BrokerLife {
     /** The hosted partition, null while it is not open. */
     @Nullable Partition partition(int index) {
         Partition known = partitions[index];
-        if (known == null) {
+        if (known == null || machines.settings().balances()) {
             known = hosted.find(machines.settings().partition(index));
             partitions[index] = known;
         }

@@ -83,7 +83,7 @@ final class Cluster {
                         machines.settings().partition(from).topic(),
                         id,
                         to - from,
-                        machines.settings().brokers(),
+                        Settings.REPLICAS,
                         assignments(from, to),
                         Map.of(
                                 TopicConfigs.MIN_INSYNC_REPLICAS,
@@ -102,7 +102,7 @@ final class Cluster {
         List<List<Integer>> assignments = new ArrayList<>();
         for (int partition = from; partition < to; partition++) {
             List<Integer> replicas = new ArrayList<>();
-            for (int i = 0; i < brokers; i++) {
+            for (int i = 0; i < Settings.REPLICAS; i++) {
                 replicas.add(1 + (partition + i) % brokers);
             }
             assignments.add(replicas);
@@ -196,11 +196,14 @@ final class Cluster {
                 .allMatch(each -> each.life() != null && each.running().serves());
     }
 
+    /** Whether every broker hosts exactly the replicas that are assigned to it. */
     private boolean allOpen() {
         return machines.all().stream()
                 .allMatch(each -> {
                     for (int i = 0; i < machines.settings().partitions(); i++) {
-                        if (each.life() == null || each.running().partition(i) == null) {
+                        if (each.life() == null
+                                || (each.running().partition(i) != null)
+                                        != decided(i).replicas().contains(each.id())) {
                             return false;
                         }
                     }
@@ -219,7 +222,7 @@ final class Cluster {
                 return false;
             }
             long end = broker(image.leader()).running().logEnd(i);
-            for (SimulatedBroker each : machines.all()) {
+            for (SimulatedBroker each : machines.replicasOf(i)) {
                 Partition replica = each.running().partition(i);
                 if (replica == null
                         || replica.log().logEndOffset() != end

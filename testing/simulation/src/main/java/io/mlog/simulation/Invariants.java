@@ -83,6 +83,12 @@ final class Invariants {
             if (after.leaderEpoch() != before.leaderEpoch() && after.hasLeader()) {
                 counts.one(Counts.Kind.ELECTIONS);
             }
+            for (int broker : before.replicas()) {
+                if (!after.replicas().contains(broker)) {
+                    machines.broker(broker)
+                            .replicaRemoved(i, image.appliedIndex(), after.partitionEpoch());
+                }
+            }
             if (!after.isr().containsAll(before.isr())) {
                 counts.one(Counts.Kind.ISR_SHRINKS);
             }
@@ -121,8 +127,8 @@ final class Invariants {
     void checkAtRest() {
         intents.checkAtRest();
         for (int index = 0; index < partitions.size(); index++) {
-            for (ReplicaWatch each : watches.get(index)) {
-                each.checkWhole();
+            for (SimulatedBroker each : machines.replicasOf(index)) {
+                watches.get(index).get(each.id() - 1).checkWhole();
             }
             counts.add(Counts.Kind.BATCHES_COMMITTED, partitions.get(index).size());
         }
@@ -180,7 +186,8 @@ final class Invariants {
                                 status.partitionEpoch());
         for (int member : proposed) {
             long safe = machines.broker(member).safeOffset(index);
-            if (safe < leader.highWatermark()) {
+            if (safe < leader.highWatermark()
+                    && !machines.broker(member).wasRemovedAfter(index, status.partitionEpoch())) {
                 throw new Violation(
                         "%s commits up to %d, but broker %d, which it proposed for the ISR, has %d on disk"
                                 .formatted(leader.who(), leader.highWatermark(), member, safe));

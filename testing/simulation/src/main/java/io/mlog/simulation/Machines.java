@@ -30,7 +30,11 @@ record Machines(
     /** The same for the partitions from index {@code from} up to {@code to}. */
     void prefer(int first, int from, int to) {
         List<Integer> order = new ArrayList<>(List.of(first));
-        all.stream().map(SimulatedBroker::id).filter(id -> id != first).forEach(order::add);
+        all.stream()
+                .map(SimulatedBroker::id)
+                .filter(id -> id != first)
+                .limit(Settings.REPLICAS - 1)
+                .forEach(order::add);
         List<MetadataCommand.Reassignment> wishes = new ArrayList<>();
         for (int index = from; index < to; index++) {
             wishes.add(new MetadataCommand.Reassignment(settings.partition(index), order));
@@ -39,6 +43,13 @@ record Machines(
         quorum.apply(
                 new MetadataCommand.ElectLeaders(
                         MetadataCommand.Election.PREFERRED, List.of(), settings.partitions()));
+    }
+
+    /** The brokers to which the metadata assigns a partition, by ID. */
+    List<SimulatedBroker> replicasOf(int partition) {
+        List<Integer> replicas =
+                quorum.image().partition(settings.partition(partition)).orElseThrow().replicas();
+        return all.stream().filter(each -> replicas.contains(each.id())).toList();
     }
 
     SimulatedBroker at(HostPort address) {

@@ -76,6 +76,10 @@ final class PowerCut {
                             .image()
                             .partition(machines.settings().partition(partition))
                             .orElseThrow();
+            if (image.isReassigning()) {
+                return List
+                        .of(); // Redirecting the move could drop the only intact replica at once.
+            }
             long end = invariants.records(partition).end();
             whole.retainAll(image.lastSet());
             whole.removeIf(id -> machines.broker(id).safeOffset(partition) < end);

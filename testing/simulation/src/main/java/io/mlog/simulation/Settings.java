@@ -7,12 +7,13 @@ import io.mlog.model.TopicId;
 import io.mlog.model.TopicPartition;
 import io.mlog.storage.journal.Journal;
 import java.util.random.RandomGenerator;
+import org.jspecify.annotations.Nullable;
 
 /**
  * The settings of the simulated cluster. Its times are shorter than a product's, so that more
  * happens in a run.
  *
- * @param brokers how many; each partition has a replica on each
+ * @param brokers how many; with more than {@link #REPLICAS}, the balancer runs
  * @param partitions of all topics: the first two are the clients', further ones the coordinators'
  * @param minIsr least in-sync replicas for acks=all
  * @param flushes whether acknowledged records are on disk; if they are only in the memory of the
@@ -33,6 +34,8 @@ record Settings(
         WatchTimes watchTimes) {
     /** Long enough for every broker that comes back, whatever other faults happen meanwhile. */
     static final long ELECTION_WAIT_MS = 30_000;
+
+    static final int REPLICAS = 3;
 
     static final String TOPIC = "orders";
     static final TopicId TOPIC_ID = new TopicId(7, 11);
@@ -110,6 +113,29 @@ record Settings(
                 fetchRecords,
                 isrLimits,
                 watchTimes);
+    }
+
+    /** Two partitions for clients, on a cluster with spare brokers. */
+    Settings withBrokers(int count) {
+        return new Settings(
+                count,
+                Math.max(partitions, MOST_FOR_CLIENTS),
+                minIsr,
+                flushes,
+                segmentBytes,
+                journalBytes,
+                fetchRecords,
+                isrLimits,
+                watchTimes);
+    }
+
+    boolean balances() {
+        return brokers > REPLICAS;
+    }
+
+    /** Six brokers stand in three racks; smaller clusters have none. */
+    @Nullable String rackOf(int broker) {
+        return brokers == 2 * REPLICAS ? "rack-" + (broker + 1) / 2 : null;
     }
 
     int clientPartitions() {

@@ -1,10 +1,13 @@
 package io.mlog.simulation;
 
+import io.mlog.core.metadata.balance.DiskReport;
 import io.mlog.model.HostPort;
 import io.mlog.partitions.Partition;
 import io.mlog.storage.memory.MemoryFileStore.Crash;
 import java.io.IOException;
 import java.util.Arrays;
+import java.util.concurrent.CompletableFuture;
+import java.util.function.BiFunction;
 import java.util.random.RandomGenerator;
 import org.jspecify.annotations.Nullable;
 
@@ -23,6 +26,14 @@ final class SimulatedBroker {
     private final long[] safeOffsets;
     private final boolean[] lossy;
     private final boolean[] knewLastEpoch;
+
+    /** By partition, the metadata index and the partition epoch of this replica's last removal. */
+    private final long[] removedAtIndex;
+
+    private final int[] removedInEpoch;
+
+    private BiFunction<Integer, Integer, CompletableFuture<DiskReport>> reports =
+            (_, _) -> new CompletableFuture<>();
     private @Nullable BrokerLife life;
     private String directoryId = "";
     private boolean power = true;
@@ -36,6 +47,8 @@ final class SimulatedBroker {
         this.disk = new SimulatedDisk(clock::millis, random);
         this.safeOffsets = new long[machines.settings().partitions()];
         this.lossy = new boolean[machines.settings().partitions()];
+        this.removedAtIndex = new long[lossy.length];
+        this.removedInEpoch = new int[lossy.length];
         this.knewLastEpoch = new boolean[machines.settings().partitions()];
     }
 
@@ -70,6 +83,26 @@ final class SimulatedBroker {
             throw new IllegalStateException("broker " + id + " does not run");
         }
         return life;
+    }
+
+    /** Sets the source of disk reports, which takes the IDs of the asking and the asked broker. */
+    void reportsFrom(BiFunction<Integer, Integer, CompletableFuture<DiskReport>> source) {
+        reports = source;
+    }
+
+    CompletableFuture<DiskReport> askForReport(int other) {
+        return reports.apply(id, other);
+    }
+
+    /** A reassignment has removed this broker's replica, so the broker may delete its records. */
+    void replicaRemoved(int partition, long metadataIndex, int partitionEpoch) {
+        safeOffsets[partition] = 0;
+        removedAtIndex[partition] = metadataIndex;
+        removedInEpoch[partition] = partitionEpoch;
+    }
+
+    boolean wasRemovedAfter(int partition, int partitionEpoch) {
+        return removedInEpoch[partition] > partitionEpoch;
     }
 
     boolean hasPower() {
@@ -228,7 +261,10 @@ final class SimulatedBroker {
         ends(gone);
         gone.closeCleanly();
         for (int partition = 0; partition < safeOffsets.length; partition++) {
-            safeOffsets[partition] = Math.max(safeOffsets[partition], gone.safeOffset(partition));
+            if (gone.hasActedOn(removedAtIndex[partition])) {
+                safeOffsets[partition] =
+                        Math.max(safeOffsets[partition], gone.safeOffset(partition));
+            }
         }
         disk.crash(Crash.PROCESS);
         machineTellsOthers();
@@ -237,7 +273,9 @@ final class SimulatedBroker {
     private void ends(BrokerLife gone) {
         for (int partition = 0; partition < safeOffsets.length; partition++) {
             knewLastEpoch[partition] = knowsLastEpoch(partition);
-            safeOffsets[partition] = safeOffset(partition);
+            if (gone.hasActedOn(removedAtIndex[partition])) {
+                safeOffsets[partition] = safeOffset(partition);
+            }
         }
         gone.end();
         life = null;

@@ -2,14 +2,18 @@ package io.mlog.simulation;
 
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Optional;
 import java.util.SplittableRandom;
 
 /**
  * One run: a cluster with clients, and faults that the seed chooses, for a minimum number of
  * events; then all faults are repaired, and the cluster must settle without lost records. The same
- * seed gives the same run. Negative seeds have transactions.
+ * seed gives the same run. Negative seeds have transactions. Seeds at least {@link
+ * #FIRST_BALANCING_SEED} away from 0 have more brokers than replicas, and the balancer.
  */
 public final class Simulation {
+    static final long FIRST_BALANCING_SEED = 1L << 50;
+
     private static final long SETTLE_MS = 60_000;
     private static final int PRODUCERS = 2;
     private static final int CONSUMERS = 2;
@@ -18,7 +22,7 @@ public final class Simulation {
     /** One of so many runs without transactions deletes records. */
     private static final int DELETING_EVERY = 3;
 
-    /** A run with transactions has so many times the events. */
+    /** A run with transactions or the balancer has so many times the events. */
     private static final int LONGER = 6;
 
     private final long seed;
@@ -27,6 +31,7 @@ public final class Simulation {
     private final Settings settings;
     private final Cluster cluster;
     private final Faults faults;
+    private final Optional<SimulatedBalancing> balancing;
     private final List<VirtualProducer> producers = new ArrayList<>();
     private final List<TransactionalApplication> applications = new ArrayList<>();
 
@@ -51,14 +56,24 @@ public final class Simulation {
     private Simulation(long seed, int leastEvents, boolean keepsTrace) {
         SplittableRandom random = new SplittableRandom(seed);
         this.seed = seed;
-        this.leastEvents = seed < 0 ? LONGER * leastEvents : leastEvents;
+        boolean balances = Math.abs(seed) >= FIRST_BALANCING_SEED;
+        this.leastEvents = seed < 0 || balances ? LONGER * leastEvents : leastEvents;
         this.trace = new Trace(keepsTrace);
         Settings chosen = Settings.chosenBy(random);
+        if (balances) {
+            chosen = chosen.withBrokers(Settings.REPLICAS + 1 + random.nextInt(3));
+        }
         this.settings = seed < 0 ? chosen.withCoordinators(1 + random.nextInt(2)) : chosen;
         this.cluster = new Cluster(settings, random, trace);
         this.faults =
                 new Faults(
                         cluster.machines(), cluster.invariants(), cluster.counts(), random.split());
+        this.balancing =
+                balances
+                        ? Optional.of(
+                                new SimulatedBalancing(
+                                        cluster.machines(), cluster.counts(), random.split()))
+                        : Optional.empty();
     }
 
     /**
@@ -109,6 +124,7 @@ public final class Simulation {
         } else {
             beginClients();
         }
+        balancing.ifPresent(SimulatedBalancing::begin);
         faults.begin();
         long least = cluster.scheduler().executed() + leastEvents;
         while (cluster.scheduler().executed() < least) {
@@ -118,7 +134,9 @@ public final class Simulation {
             }
         }
         faults.end();
+        balancing.ifPresent(SimulatedBalancing::endFaults);
         cluster.until("heals", SETTLE_MS, () -> isHealed());
+        balancing.ifPresent(each -> each.checkMovesStop(cluster, SETTLE_MS));
         if (settings.hasTransactions()) {
             TransactionsAtRest rest = new TransactionsAtRest(cluster);
             rest.awaitStable();

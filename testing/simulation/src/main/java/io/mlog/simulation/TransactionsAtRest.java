@@ -34,7 +34,9 @@ record TransactionsAtRest(Cluster cluster) {
         awaitStable();
         cluster.until("every replica is in the ISR, so that it can be read", this::allKnowFullIsr);
         for (SimulatedBroker each : cluster.machines().all()) {
-            partitions().forEach(index -> readWhole(each.running(), index));
+            partitions()
+                    .filter(index -> cluster.machines().replicasOf(index).contains(each))
+                    .forEach(index -> readWhole(each.running(), index));
             cluster.counts().add(Counts.Kind.TRANSACTION_INDEXES, each.disk().count(".txnidx"));
         }
         cluster.until("all is settled", cluster::isSettled);
@@ -85,7 +87,7 @@ record TransactionsAtRest(Cluster cluster) {
     }
 
     private boolean isStable(int partition, long end) {
-        return cluster.machines().all().stream()
+        return cluster.machines().replicasOf(partition).stream()
                 .map(each -> each.running().partition(partition))
                 .allMatch(replica -> replica != null && replica.lastStableOffset() >= end);
     }

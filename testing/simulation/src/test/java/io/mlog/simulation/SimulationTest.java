@@ -24,7 +24,9 @@ final class SimulationTest {
     private static final long SEEDS = Long.getLong("simulation.seeds", 5000);
     private static final String NO_SEED = "";
 
-    /** For so many fresh seeds there is a further one with transactions. */
+    /**
+     * For so many fresh seeds there is a further one with transactions, and one with the balancer.
+     */
     private static final int PER_TRANSACTIONAL = 62;
 
     @Test
@@ -41,11 +43,13 @@ final class SimulationTest {
         simulate(runs, first, SEEDS);
         if (further > 0) {
             simulate(runs, -first, further);
+            simulate(runs, Simulation.FIRST_BALANCING_SEED + first, further);
+            simulate(runs, -Simulation.FIRST_BALANCING_SEED - first, further / 4);
         }
 
         Counts counts = runs.counts();
         System.out.println(counts);
-        assertThat(counts.of(Counts.Kind.RUNS)).isEqualTo(SEEDS + further);
+        assertThat(counts.of(Counts.Kind.RUNS)).isEqualTo(SEEDS + 2 * further + further / 4);
         assertThat(counts.of(Counts.Kind.EVENTS)).isGreaterThan(SEEDS * EVENTS);
         if (further >= 80) {
             assertThat(counts.zeros()).as("kinds of events that never happened").isEmpty();
@@ -94,7 +98,7 @@ final class SimulationTest {
 
     @Test
     void theSameSeedIsTheSameRun() {
-        for (long seed = -2; seed <= 3; seed++) {
+        for (long seed : new long[] {-2, -1, 0, 1, 2, 3, Simulation.FIRST_BALANCING_SEED}) {
             Simulation.Outcome one = Simulation.run(seed, EVENTS, true, new Counts());
             Simulation.Outcome other = Simulation.run(seed, EVENTS, true, new Counts());
 

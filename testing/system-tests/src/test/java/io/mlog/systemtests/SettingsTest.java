@@ -189,6 +189,10 @@ class SettingsTest {
         given.put("isr-lag-time", "2000");
         given.put("election-wait-ms", "10000");
         given.put("reassignment-bytes-per-second", "1000000");
+        given.put("balance", "advise");
+        given.put("balance-offline-ms", "60000");
+        given.put("balance-settle-ms", "10000");
+        given.put("balance-disk-percent", "90");
         given.put("group-min-session-timeout-ms", "5000");
         given.put("group-max-session-timeout-ms", "600000");
         given.put("group-initial-rebalance-delay-ms", "100");

@@ -41,6 +41,7 @@ public final class Console implements Pages {
                     route("visitor", Kind.READ, ClusterViews::visitor),
                     route("overview", Kind.READ, (visit, _) -> ClusterViews.overview(visit)),
                     route("brokers", Kind.READ, (visit, _) -> ClusterViews.brokers(visit)),
+                    route("balance", Kind.READ, (visit, _) -> visit.admin().describeBalance()),
                     route("settings", Kind.READ, ClusterViews::settings),
                     route("topics", Kind.READ, TopicViews::list),
                     route("topic", Kind.READ, TopicViews::one),

@@ -1,5 +1,6 @@
 package io.mlog.broker.config;
 
+import io.mlog.core.metadata.balance.BalancePolicy;
 import io.mlog.core.transaction.TransactionLimits;
 import io.mlog.model.HostPort;
 import java.nio.file.Files;
@@ -20,6 +21,7 @@ public record BrokerConfig(
         NetworkConfig network,
         StorageConfig storage,
         ReplicationConfig replication,
+        BalancePolicy balance,
         TopicDefaults topics,
         GroupConfig groups,
         TransactionLimits transactions,
@@ -79,6 +81,7 @@ public record BrokerConfig(
                 network,
                 StorageConfig.from(values),
                 ReplicationConfig.from(values),
+                BalanceSettings.policyFrom(values),
                 TopicDefaults.from(values),
                 GroupConfig.from(values),
                 new TransactionLimits(

@@ -19,7 +19,11 @@ public final class ChangeableSettings {
                     Settings.KEEP_UNKNOWN_CONFIGS,
                     Settings.DEFAULT_PARTITIONS,
                     Settings.REASSIGNMENT_BYTES_PER_SECOND,
-                    Settings.LOG_LEVEL);
+                    Settings.LOG_LEVEL,
+                    BalanceSettings.BALANCE,
+                    BalanceSettings.OFFLINE_MS,
+                    BalanceSettings.SETTLE_MS,
+                    BalanceSettings.DISK_PERCENT);
 
     private ChangeableSettings() {}
 

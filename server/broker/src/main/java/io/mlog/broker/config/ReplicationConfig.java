@@ -10,13 +10,19 @@ package io.mlog.broker.config;
  *     once one of these replicas could lead
  * @param reassignmentBytesPerSecond limit for copying partitions that a reassignment adds to this
  *     broker; 0 without limit
+ * @param throttlesOnlyBalancer whether the limit leaves out the reassignments of operators
  */
 public record ReplicationConfig(
         int batchSize,
         long isrLagRecords,
         long isrLagMs,
         long electionWaitMs,
-        long reassignmentBytesPerSecond) {
+        long reassignmentBytesPerSecond,
+        boolean throttlesOnlyBalancer) {
+
+    /** The limit for the balancer's moves if the operator has set none. */
+    private static final long BALANCER_BYTES_PER_SECOND = 50_000_000;
+
     public ReplicationConfig {
         Settings.REPLICATION_BATCH_SIZE.check((long) batchSize);
         Settings.ISR_LAG_THRESHOLD.check(isrLagRecords);
@@ -26,11 +32,17 @@ public record ReplicationConfig(
     }
 
     static ReplicationConfig from(SettingValues values) {
+        boolean unset =
+                values.sourceOf(Settings.REASSIGNMENT_BYTES_PER_SECOND)
+                        == SettingValues.Source.DEFAULT;
         return new ReplicationConfig(
                 values.intOf(Settings.REPLICATION_BATCH_SIZE),
                 values.of(Settings.ISR_LAG_THRESHOLD),
                 values.of(Settings.ISR_LAG_TIME),
                 values.of(Settings.ELECTION_WAIT),
-                values.of(Settings.REASSIGNMENT_BYTES_PER_SECOND));
+                unset
+                        ? BALANCER_BYTES_PER_SECOND
+                        : values.of(Settings.REASSIGNMENT_BYTES_PER_SECOND),
+                unset);
     }
 }

@@ -420,7 +420,7 @@ public final class Settings {
                     0,
                     NO_LIMIT,
                     "bytes per second",
-                    "Limit on the total throughput at which this broker replicates partitions that are being reassigned to it; 0 for no limit.");
+                    "Limit on the total throughput at which this broker replicates partitions that are being reassigned to it; 0 for no limit. If this is not set, only the balancer's moves are limited, to 50,000,000.");
     public static final Setting<Long> GROUP_MIN_SESSION_TIMEOUT_MS =
             number(
                     "group-min-session-timeout-ms",
@@ -554,7 +554,9 @@ public final class Settings {
                     LOG_FORMAT);
 
     private static final List<Setting<?>> ALL =
-            Stream.concat(GENERAL.stream(), SecuritySettings.ALL.stream()).toList();
+            Stream.of(GENERAL, BalanceSettings.ALL, SecuritySettings.ALL)
+                    .flatMap(List::stream)
+                    .toList();
 
     private Settings() {}
 

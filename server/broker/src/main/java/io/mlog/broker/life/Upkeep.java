@@ -14,6 +14,7 @@ import io.mlog.core.metadata.image.FromImage;
 import io.mlog.core.metadata.image.MetadataImage;
 import io.mlog.core.metadata.image.MetadataLevel;
 import io.mlog.core.metadata.image.MetadataLimits;
+import io.mlog.core.metadata.image.PreferredLeaders;
 import io.mlog.model.Plural;
 import io.mlog.model.TopicPartition;
 import java.util.EnumSet;
@@ -129,7 +130,11 @@ final class Upkeep {
             LOG.info(
                     "adding replicas to internal topic partitions: {}",
                     missing.stream().map(Reassignment::partition).toList());
-            submit(Duty.COPIES, new ReassignPartitions(missing));
+            submit(
+                    Duty.COPIES,
+                    image.level() < MetadataLevel.BALANCING
+                            ? new ReassignPartitions(missing)
+                            : new MetadataCommand.ResizePartitions(missing));
         }
     }
 

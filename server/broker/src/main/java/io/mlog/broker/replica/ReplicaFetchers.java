@@ -115,7 +115,7 @@ public final class ReplicaFetchers implements FollowerListener, AutoCloseable {
         Set<TopicIdPartition> added = new HashSet<>();
         for (TopicImage topic : image.topicsByName().values()) {
             for (PartitionImage partition : topic.partitions()) {
-                if (partition.addingReplicas().contains(context.self().brokerId())) {
+                if (context.throttle().appliesTo(partition, context.self().brokerId())) {
                     added.add(new TopicIdPartition(topic.id(), partition.partition()));
                 }
             }

@@ -74,12 +74,13 @@ public final class Replication implements Feature {
                         replication.batchSize(),
                         random,
                         broker.fatal());
-        broker.live()
-                .listen(now -> limitReassignments(now.replication().reassignmentBytesPerSecond()));
+        broker.live().listen(now -> limitReassignments(now.replication()));
     }
 
-    /** Limits the copying of partitions that are being added here; 0: no limit. */
-    private void limitReassignments(long bytesPerSecond) {
+    /** Limits the copying of partitions that are being added here. */
+    private void limitReassignments(ReplicationConfig config) {
+        long bytesPerSecond = config.reassignmentBytesPerSecond();
+        throttle.onlyBalancer(config.throttlesOnlyBalancer());
         throttle.limit(bytesPerSecond == 0 ? ReplicationThrottle.UNLIMITED : bytesPerSecond);
     }
 

@@ -1,5 +1,6 @@
 package io.mlog.broker.replica;
 
+import io.mlog.core.metadata.image.PartitionImage;
 import io.mlog.model.TopicIdPartition;
 import java.util.Set;
 import java.util.concurrent.TimeUnit;
@@ -23,6 +24,7 @@ public final class ReplicationThrottle {
     private volatile long bytesPerSecond; // changed while holding this
     private final LongSupplier nanoTime;
     private volatile Set<TopicIdPartition> throttled = Set.of();
+    private volatile boolean onlyBalancer;
     private long left; // guarded by this; below 0: fetched ahead
     private long filledNanos; // guarded by this
 
@@ -54,6 +56,18 @@ public final class ReplicationThrottle {
             left = rate;
             filledNanos = nanoTime.getAsLong();
         }
+    }
+
+    /** Whether to leave out the reassignments of operators, from the next image on. */
+    void onlyBalancer(boolean only) {
+        onlyBalancer = only;
+    }
+
+    /** A replica that has joined the ISR is not limited, because commits wait for it. */
+    boolean appliesTo(PartitionImage partition, int broker) {
+        return (!onlyBalancer || partition.origin().movingFor() != null)
+                && partition.addingReplicas().contains(broker)
+                && !partition.isr().contains(broker);
     }
 
     /** Whether there is a limit. */

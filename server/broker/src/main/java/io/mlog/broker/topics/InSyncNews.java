@@ -53,7 +53,8 @@ final class InSyncNews {
         if (before.isr().equals(now.isr())) {
             return;
         }
-        add(left, name, before.isr(), now.isr());
+        // A replica that a reassignment has removed is no reason for a warning.
+        add(left, name, before.isr().stream().filter(now.replicas()::contains).toList(), now.isr());
         add(joined, name, now.isr(), before.isr());
     }
 

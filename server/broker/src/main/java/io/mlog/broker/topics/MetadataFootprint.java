@@ -28,6 +28,9 @@ record MetadataFootprint(long topicBytes, long configBytes, Map<Integer, Long> r
     /** The topic's name is in the paths of a replica's directory and segment, as bytes and text. */
     private static final int NAMES_OF_REPLICA = 4;
 
+    /** A replica with four peers and the longest topic name. */
+    static final int LARGE_REPLICA_BYTES = REPLICA_BYTES + 4 * PEER_BYTES + NAMES_OF_REPLICA * 249;
+
     private static final int CONFIG_BYTES = 120;
     private static final int ACL_BYTES = 400;
     private static final int CREDENTIAL_BYTES = 600;

@@ -1,13 +1,15 @@
 package io.mlog.broker.topics;
 
 import io.mlog.core.metadata.BrokerRemovalPlan;
-import io.mlog.core.metadata.ReplicaMoves;
+import io.mlog.core.metadata.balance.ReplicaMoves;
 import io.mlog.core.metadata.command.CommandResult;
 import io.mlog.core.metadata.command.CommandResult.PartitionResult;
 import io.mlog.core.metadata.command.MetadataCommand;
 import io.mlog.core.metadata.command.MetadataCommand.Election;
 import io.mlog.core.metadata.command.MetadataCommand.Reassignment;
 import io.mlog.core.metadata.command.MetadataLog;
+import io.mlog.core.metadata.image.BrokerImage;
+import io.mlog.core.metadata.image.MetadataLevel;
 import io.mlog.core.metadata.image.MetadataLimits;
 import io.mlog.core.metadata.image.TopicImage;
 import io.mlog.core.metadata.quorum.MetadataQuorum;
@@ -69,7 +71,19 @@ public final class MetadataPlacement implements PlacementService {
                             return new ReplicaMoves(log.image())
                                     .resize(known, Set.copyOf(partitions), replicas);
                         })
-                .thenCompose(this::reassign);
+                .thenCompose(this::reassignUnpinned);
+    }
+
+    @Override
+    public CompletableFuture<List<PartitionResult>> unpin(List<TopicPartition> partitions) {
+        return results(new MetadataCommand.UnpinPartitions(partitions));
+    }
+
+    /** Reassigns to brokers that the cluster chose. Before the balancer's version, nothing pins. */
+    private CompletableFuture<List<PartitionResult>> reassignUnpinned(List<Reassignment> wishes) {
+        return log.image().level() < MetadataLevel.BALANCING
+                ? reassign(wishes)
+                : results(new MetadataCommand.ResizePartitions(wishes));
     }
 
     @Override
@@ -91,6 +105,25 @@ public final class MetadataPlacement implements PlacementService {
                 .thenCompose(step -> carryOut(step, nodeId, fewerReplicas));
     }
 
+    @Override
+    public CompletableFuture<Boolean> cancelLeave(String nodeId) {
+        return log.barrier()
+                .thenCompose(_ -> {
+                    BrokerImage broker =
+                            log.image()
+                                    .broker(nodeId)
+                                    .orElseThrow(() ->
+                                            new MlogException(
+                                                    ErrorCode.INVALID_REQUEST,
+                                                    "no broker has the node ID '%s'"
+                                                            .formatted(nodeId)));
+                    return broker.leaving()
+                            ? submit(new MetadataCommand.MarkLeaving(broker.id(), false))
+                                    .thenApply(_ -> true)
+                            : CompletableFuture.completedFuture(false);
+                });
+    }
+
     /** Each step makes the next one possible; only a wait, or the end, is answered. */
     private CompletableFuture<LeaveProgress> carryOut(
             BrokerRemovalPlan.Step step, String nodeId, boolean fewerReplicas) {
@@ -100,8 +133,11 @@ public final class MetadataPlacement implements PlacementService {
             case BrokerRemovalPlan.Step.Await(int partitions) ->
                     CompletableFuture.completedFuture(new LeaveProgress(Phase.MOVING, partitions));
             case BrokerRemovalPlan.Step.Move(List<Reassignment> moves) ->
-                    reassign(moves)
+                    reassignUnpinned(moves)
                             .thenApply(MetadataPlacement::allChanged)
+                            .thenCompose(done -> leave(nodeId, fewerReplicas));
+            case BrokerRemovalPlan.Step.Mark(int brokerId) ->
+                    submit(new MetadataCommand.MarkLeaving(brokerId, true))
                             .thenCompose(done -> leave(nodeId, fewerReplicas));
             case BrokerRemovalPlan.Step.Shutdown(int brokerId, long bootEpoch) ->
                     submit(new MetadataCommand.BeginShutdown(brokerId, bootEpoch))

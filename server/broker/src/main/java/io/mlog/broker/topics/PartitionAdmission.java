@@ -67,6 +67,9 @@ public final class PartitionAdmission implements CommandAdmission {
             case MetadataCommand.ReassignPartitions reassign ->
                     reassign.reassignments().stream()
                             .allMatch(each -> InternalTopics.contains(each.partition().topic()));
+            case MetadataCommand.ResizePartitions resize ->
+                    resize.reassignments().stream()
+                            .allMatch(each -> InternalTopics.contains(each.partition().topic()));
             default -> false;
         };
     }
@@ -87,7 +90,10 @@ public final class PartitionAdmission implements CommandAdmission {
             case MetadataCommand.CreatePartitions more ->
                     "the increase of topic '%s' to %d partitions"
                             .formatted(more.topic(), more.total());
-            case MetadataCommand.ReassignPartitions _ -> "the reassignment";
+            case MetadataCommand.ReassignPartitions _,
+                    MetadataCommand.ResizePartitions _,
+                    MetadataCommand.MovePartitions _ ->
+                    "the reassignment";
             case MetadataCommand.ChangeAccess _ -> "the change of users, ACLs or quotas";
             default -> "the config change";
         };

@@ -48,6 +48,13 @@ public final class PartitionMemory {
         return segmentBytes;
     }
 
+    /** How many more replicas fit into this broker's share, as of the last measurement. */
+    public static int replicaRoom(MemoryBudget budget) {
+        long free =
+                budget.shareBytes(MemoryKind.PARTITIONS) - budget.usedBytes(MemoryKind.PARTITIONS);
+        return Math.clamp(free / MetadataFootprint.LARGE_REPLICA_BYTES, 0, Integer.MAX_VALUE);
+    }
+
     /** Updates the budget. */
     public void measure() {
         MetadataImage image = metadata.get();

@@ -46,18 +46,7 @@ final class CaughtUpTest {
 
     private void replicas(List<Integer> isr, int leader, List<Integer> adding) {
         PartitionImage partition =
-                new PartitionImage(
-                        0,
-                        List.of(1, 2),
-                        isr,
-                        leader,
-                        0,
-                        0,
-                        adding,
-                        List.of(),
-                        null,
-                        List.of(),
-                        List.of());
+                new PartitionImage(0, List.of(1, 2), isr, leader, 0, 0, adding, List.of(), null);
         topics.byName.put(
                 "orders",
                 new TopicImage("orders", new TopicId(1, 1), List.of(partition), Map.of()));

@@ -41,6 +41,7 @@ import io.mlog.partitions.ReplayedProducers;
 import io.mlog.partitions.ReplicaSessions;
 import io.mlog.partitions.flush.FlushMeter;
 import io.mlog.partitions.flush.GroupFlusher;
+import io.mlog.services.BalanceService;
 import io.mlog.services.ConfigService;
 import io.mlog.services.GroupService;
 import io.mlog.services.MemoryBudget;
@@ -218,6 +219,7 @@ final class TestBroker implements AutoCloseable {
                         sessions,
                         topics,
                         Unused.service(PlacementService.class),
+                        Unused.service(BalanceService.class),
                         Unused.service(GroupService.class),
                         Unused.service(RemoteOffsets.class),
                         Unused.service(TransactionService.class),

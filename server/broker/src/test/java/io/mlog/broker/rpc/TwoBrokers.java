@@ -7,6 +7,7 @@ import io.mlog.core.metadata.image.TopicImage;
 import io.mlog.core.metadata.quorum.QuorumLeadership;
 import io.mlog.core.metadata.quorum.QuorumMember;
 import io.mlog.core.metadata.quorum.QuorumView;
+import io.mlog.fixtures.FakeBalance;
 import io.mlog.fixtures.FakeBroker;
 import io.mlog.fixtures.FakeConfigs;
 import io.mlog.fixtures.FakeGroups;
@@ -101,6 +102,7 @@ final class TwoBrokers {
                 Unused.service(ReplicaService.class),
                 topics,
                 placement,
+                new FakeBalance(),
                 groups,
                 groups,
                 Unused.service(TransactionService.class),

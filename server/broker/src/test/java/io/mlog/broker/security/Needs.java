@@ -175,9 +175,11 @@ final class Needs {
                     row("AbortTransaction", TRANSACTION),
                     row("DescribeTransaction", "DESCRIBE TRANSACTIONAL_ID"),
                     row("ListTransactions", "DESCRIBE TRANSACTIONAL_ID").listing(),
-                    row("ListUsers ListAcls DescribeQuorum AwaitMetadata", "DESCRIBE CLUSTER"),
                     row(
-                            "AlterUser AlterAcls ElectLeaders ReassignPartitions LeaveCluster AbortInPartition",
+                            "ListUsers ListAcls DescribeQuorum AwaitMetadata DescribeBalance DescribeDisk",
+                            "DESCRIBE CLUSTER"),
+                    row(
+                            "AlterUser AlterAcls ElectLeaders ReassignPartitions LeaveCluster CancelLeave StartBalance AbortInPartition",
                             "ALTER CLUSTER"),
                     row("DescribeConfigs ListQuotas", "DESCRIBE_CONFIGS CLUSTER"),
                     row("AlterConfigs AlterQuota", "ALTER_CONFIGS CLUSTER"));

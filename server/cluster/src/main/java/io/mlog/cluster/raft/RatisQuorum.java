@@ -190,6 +190,10 @@ final class RatisQuorum {
                 taken(voter, newVoters);
                 newVoters.add(taken(listener, newListeners));
             }
+            case QuorumChange.Swap(PeerId voter, PeerId listener) -> {
+                newVoters.add(taken(listener, newListeners));
+                newListeners.add(taken(voter, newVoters));
+            }
         }
         return Arguments.newBuilder()
                 .setServersInNewConf(newVoters)

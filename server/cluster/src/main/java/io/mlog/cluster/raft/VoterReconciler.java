@@ -5,6 +5,7 @@ import io.mlog.core.metadata.quorum.QuorumChange;
 import io.mlog.core.metadata.quorum.QuorumLeadership;
 import io.mlog.core.metadata.quorum.QuorumView;
 import io.mlog.core.metadata.quorum.VoterPlan;
+import io.mlog.core.metadata.quorum.VoterPreferences;
 import io.mlog.model.HostPort;
 import io.mlog.model.PeerId;
 import java.util.HashMap;
@@ -34,6 +35,7 @@ public final class VoterReconciler implements AutoCloseable {
     private final MetadataQuorum quorum;
     private final Supplier<Set<PeerId>> belonging;
     private final Supplier<Map<PeerId, HostPort>> present;
+    private final Supplier<VoterPreferences> preferences;
     private final Semaphore due = new Semaphore(0);
     private final Map<PeerId, Long> failedNanos = new HashMap<>();
     private final Thread thread;
@@ -41,10 +43,12 @@ public final class VoterReconciler implements AutoCloseable {
     private VoterReconciler(
             MetadataQuorum quorum,
             Supplier<Set<PeerId>> belonging,
-            Supplier<Map<PeerId, HostPort>> present) {
+            Supplier<Map<PeerId, HostPort>> present,
+            Supplier<VoterPreferences> preferences) {
         this.quorum = quorum;
         this.belonging = belonging;
         this.present = present;
+        this.preferences = preferences;
         thread = Thread.ofPlatform().daemon().name("voter-keeper").unstarted(this::keep);
     }
 
@@ -57,8 +61,9 @@ public final class VoterReconciler implements AutoCloseable {
     public static VoterReconciler start(
             MetadataQuorum quorum,
             Supplier<Set<PeerId>> belonging,
-            Supplier<Map<PeerId, HostPort>> present) {
-        VoterReconciler keeper = new VoterReconciler(quorum, belonging, present);
+            Supplier<Map<PeerId, HostPort>> present,
+            Supplier<VoterPreferences> preferences) {
+        VoterReconciler keeper = new VoterReconciler(quorum, belonging, present, preferences);
         keeper.thread.start();
         quorum.listen(keeper::leadershipChanged);
         return keeper;
@@ -114,7 +119,8 @@ public final class VoterReconciler implements AutoCloseable {
     /** Whether a step was made, so that there may be another one. */
     private boolean step() throws InterruptedException {
         QuorumView view = quorum.view();
-        Optional<VoterPlan.Step> next = VoterPlan.next(view, belonging.get(), presentAndWilling());
+        Optional<VoterPlan.Step> next =
+                VoterPlan.next(view, belonging.get(), presentAndWilling(), preferences.get());
         if (next.isEmpty()) {
             return false;
         }

@@ -337,6 +337,46 @@ class QuorumTest {
     }
 
     @Test
+    void aRunningVoterBecomesAListenerAndOutlivesTheLeader() throws Exception {
+        try (Cluster cluster = Cluster.of(directory, 3)) {
+            String leader = cluster.leader().name;
+            Cluster.Member former = cluster.others(leader).getFirst();
+            Cluster.Member heir = cluster.join("d");
+
+            cluster.change(new QuorumChange.Swap(former.peer, heir.peer));
+            cluster.kill(leader);
+
+            cluster.leaderBesides(leader);
+            cluster.done(former.name, new AllocateProducerIds(1));
+            assertThat(cluster.listeners(former.name)).containsExactly(former.name);
+            assertThat(former.removed).isFalse();
+        }
+    }
+
+    /** It still takes itself for a voter, and asks for votes before it hears the leader. */
+    @Test
+    void aVoterThatBecameAListenerWhileOfflineIsNotShutDown() throws Exception {
+        try (Cluster cluster = Cluster.of(directory, 3)) {
+            String leader = cluster.leader().name;
+            Cluster.Member former = cluster.others(leader).getFirst();
+            Cluster.Member heir = cluster.join("d");
+            cluster.isolate(former.name);
+            cluster.change(new QuorumChange.Swap(former.peer, heir.peer));
+
+            AtomicInteger requests = new AtomicInteger();
+            Relay toLeader = cluster.relay(former.name, leader);
+            toLeader.watch((relay, frame) -> requests.incrementAndGet());
+            toLeader.open();
+            eventually("it has asked several times", () -> requests.get() >= 4 || former.removed);
+            cluster.heal(former.name);
+
+            assertThat(former.removed).isFalse();
+            cluster.done(former.name, new AllocateProducerIds(1));
+            assertThat(cluster.listeners(former.name)).containsExactly(former.name);
+        }
+    }
+
+    @Test
     void aNodeThatIsTakenOutIsToldAndTheOthersGoOn() throws Exception {
         try (Cluster cluster = Cluster.of(directory, 3)) {
             Cluster.Member out = cluster.others(cluster.leader().name).getFirst();

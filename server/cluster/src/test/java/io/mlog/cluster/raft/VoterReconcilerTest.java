@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.mlog.core.metadata.command.MetadataCommand.AllocateProducerIds;
 import io.mlog.core.metadata.quorum.QuorumMember;
+import io.mlog.core.metadata.quorum.VoterPreferences;
 import io.mlog.model.PeerId;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -62,7 +63,10 @@ class VoterReconcilerTest {
 
     private static VoterReconciler keeper(Cluster cluster, String name, Set<PeerId> belonging) {
         return VoterReconciler.start(
-                cluster.log(name), () -> belonging, () -> cluster.addressesFrom(name));
+                cluster.log(name),
+                () -> belonging,
+                () -> cluster.addressesFrom(name),
+                () -> VoterPreferences.NONE);
     }
 
     private static Cluster.Member voterBesides(Cluster cluster, Cluster.Member leader) {

@@ -1,8 +1,7 @@
 package io.mlog.core.controller;
 
-import io.mlog.core.metadata.ReplicaMoves;
+import io.mlog.core.metadata.balance.ReplicaMoves;
 import io.mlog.core.metadata.command.MetadataCommand.Reassignment;
-import io.mlog.core.metadata.image.BrokerImage;
 import io.mlog.core.metadata.image.MetadataImage;
 import io.mlog.core.metadata.image.PartitionImage;
 import io.mlog.core.metadata.image.TopicImage;
@@ -45,7 +44,11 @@ public final class MissingCopies {
 
     /** The reassignments to make now; the same ones are returned again only after another wait. */
     public List<Reassignment> due(MetadataImage image, long nowMs) {
-        int brokers = (int) image.brokers().values().stream().filter(BrokerImage::active).count();
+        int brokers =
+                (int)
+                        image.brokers().values().stream()
+                                .filter(broker -> broker.active() && !broker.leaving())
+                                .count();
         int wanted = Math.min(replicas, brokers);
         int mostNow = MOST_AT_ONCE;
         Map<TopicPartition, Lack> next = new LinkedHashMap<>();

@@ -2,10 +2,12 @@ package io.mlog.core.metadata;
 
 import io.mlog.core.metadata.command.CommandResult.Outcome;
 import io.mlog.core.metadata.command.MetadataCommand.CreateCluster;
+import io.mlog.core.metadata.command.MetadataCommand.MarkLeaving;
 import io.mlog.core.metadata.command.MetadataCommand.RegisterBroker;
 import io.mlog.core.metadata.command.MetadataCommand.UnregisterBroker;
 import io.mlog.core.metadata.image.BrokerImage;
 import io.mlog.core.metadata.image.MetadataImage;
+import io.mlog.core.metadata.image.MetadataLevel;
 import io.mlog.core.metadata.image.MetadataLimits;
 import io.mlog.core.metadata.image.MetadataRecord;
 import io.mlog.core.metadata.image.MetadataRecord.BrokerRegistered;
@@ -51,7 +53,8 @@ final class BrokerDecider {
         Optional<BrokerImage> known = image.broker(command.nodeId());
         known.ifPresent(earlier -> checkSuccessor(earlier, command));
         int id = known.map(BrokerImage::id).orElse(image.nextBrokerId());
-        BrokerImage present = brokerOf(id, command);
+        BrokerImage present =
+                brokerOf(id, command).withLeaving(known.filter(BrokerImage::leaving).isPresent());
         List<MetadataRecord> records = new ArrayList<>();
         records.add(new BrokerRegistered(present));
         known.ifPresent(earlier -> FencingDecider.replaceBoot(image, earlier, present, records));
@@ -85,6 +88,16 @@ final class BrokerDecider {
                                     held.getFirst()));
         }
         return Decision.accept(List.of(new BrokerUnregistered(broker.id())));
+    }
+
+    static Decision markLeaving(MetadataImage image, MarkLeaving command) {
+        LevelDecider.require(image, MetadataLevel.BALANCING);
+        BrokerImage broker = FencingDecider.registered(image, command.brokerId());
+        return Decision.accept(
+                broker.leaving() == command.leaving()
+                        ? List.of()
+                        : List.of(
+                                new MetadataRecord.LeavingChange(broker.id(), command.leaving())));
     }
 
     private static void checkSuccessor(BrokerImage earlier, RegisterBroker command) {

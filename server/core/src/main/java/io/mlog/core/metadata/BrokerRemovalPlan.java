@@ -1,8 +1,10 @@
 package io.mlog.core.metadata;
 
+import io.mlog.core.metadata.balance.ReplicaMoves;
 import io.mlog.core.metadata.command.MetadataCommand.Reassignment;
 import io.mlog.core.metadata.image.BrokerImage;
 import io.mlog.core.metadata.image.MetadataImage;
+import io.mlog.core.metadata.image.MetadataLevel;
 import io.mlog.core.metadata.image.PartitionImage;
 import io.mlog.core.metadata.image.TopicImage;
 import io.mlog.model.ErrorCode;
@@ -19,8 +21,10 @@ import java.util.List;
  * <tr><td>the node is not registered</td><td>{@link Step.Gone}</td></tr>
  * <tr><td>no other broker is in service, or the only in-sync copy of a partition is on this one and
  * out of reach</td><td>refused</td></tr>
- * <tr><td>it has replicas</td><td>{@link Step.Move}: they move to other brokers, which copy them
- * while this one still serves</td></tr>
+ * <tr><td>it is not marked as leaving</td><td>{@link Step.Mark}: the balancer moves its replicas to
+ * other brokers, which copy them while this one still serves</td></tr>
+ * <tr><td>no other broker can take a replica, or the metadata version has no balancer yet</td>
+ * <td>{@link Step.Move}</td></tr>
  * <tr><td>some moves are not finished</td><td>{@link Step.Await}</td></tr>
  * <tr><td>it may still be given new ones</td><td>{@link Step.Shutdown}</td></tr>
  * <tr><td>it is not fenced</td><td>{@link Step.Fence}</td></tr>
@@ -37,6 +41,9 @@ public final class BrokerRemovalPlan {
 
     /** What to do. */
     public sealed interface Step {
+        /** Mark the broker as leaving. */
+        record Mark(int brokerId) implements Step {}
+
         /** Move these partitions to other brokers. */
         record Move(List<Reassignment> moves) implements Step {
             public Move {
@@ -79,8 +86,14 @@ public final class BrokerRemovalPlan {
         checkOthersServe(image, broker);
         checkNothingIsLost(image, broker);
         List<Reassignment> moves = moves(image, broker, fewerReplicas);
+        if (image.level() >= MetadataLevel.BALANCING) {
+            if (!broker.leaving()) {
+                return new Step.Mark(broker.id());
+            }
+            moves = moves.stream().filter(move -> shrinks(image, move)).toList();
+        }
         if (!moves.isEmpty()) {
-            return new Step.Move(moves);
+            return new Step.Move(moves.stream().limit(MOVES_AT_ONCE).toList());
         }
         int left = partitionsOn(image, broker.id());
         if (left > 0) {
@@ -97,7 +110,8 @@ public final class BrokerRemovalPlan {
     private static void checkOthersServe(MetadataImage image, BrokerImage broker) {
         boolean alone =
                 image.brokers().values().stream()
-                        .noneMatch(other -> other.id() != broker.id() && other.active());
+                        .noneMatch(other ->
+                                other.id() != broker.id() && other.active() && !other.leaving());
         if (alone) {
             throw new MlogException(
                     ErrorCode.INVALID_REQUEST,
@@ -124,13 +138,19 @@ public final class BrokerRemovalPlan {
     private static List<Reassignment> moves(
             MetadataImage image, BrokerImage broker, boolean fewerReplicas) {
         try {
-            return new ReplicaMoves(image).away(broker.id(), fewerReplicas, MOVES_AT_ONCE);
+            return new ReplicaMoves(image).away(broker.id(), fewerReplicas);
         } catch (MlogException refusal) {
             throw new MlogException(
                     refusal.code(),
                     "%s: add a broker, lower the topic's replication factor first, or use --fewer-replicas"
                             .formatted(refusal.reason()));
         }
+    }
+
+    /** The balancer never lowers a replication factor. */
+    private static boolean shrinks(MetadataImage image, Reassignment move) {
+        return move.replicas().size()
+                < image.partition(move.partition()).orElseThrow().targetReplicas().size();
     }
 
     private static int partitionsOn(MetadataImage image, int broker) {

@@ -38,6 +38,11 @@ final class CommandDispatcher {
                     case MetadataCommand.ReportLogs c -> LogReportDecider.report(image, c);
                     case MetadataCommand.ReassignPartitions c ->
                             ReassignmentDecider.reassign(image, c);
+                    case MetadataCommand.ResizePartitions c -> ReassignmentDecider.resize(image, c);
+                    case MetadataCommand.UnpinPartitions c -> ReassignmentDecider.unpin(image, c);
+                    case MetadataCommand.MovePartitions c -> BalanceDecider.move(image, c);
+                    case MetadataCommand.SetBalanceProgress c -> BalanceDecider.progress(image, c);
+                    case MetadataCommand.MarkLeaving c -> BrokerDecider.markLeaving(image, c);
                     case MetadataCommand.CompareImage c -> Decision.accept(List.of());
                     case MetadataCommand.Retired c ->
                             throw new MlogException(

@@ -1,5 +1,7 @@
 package io.mlog.core.metadata;
 
+import io.mlog.core.metadata.image.AssignmentOrigin;
+import io.mlog.core.metadata.image.BalanceGoal;
 import io.mlog.core.metadata.image.LiveBrokers;
 import io.mlog.core.metadata.image.LongestLog;
 import io.mlog.core.metadata.image.MetadataImage;
@@ -49,6 +51,7 @@ final class PartitionDraft {
     private @Nullable String lostDirectory;
     private List<Integer> eligible;
     private List<ReplicaLog> logs;
+    private AssignmentOrigin origin;
     private boolean confirmed;
     private boolean inherited;
 
@@ -65,6 +68,7 @@ final class PartitionDraft {
         this.lostDirectory = before.lostDirectory();
         this.eligible = before.eligible();
         this.logs = before.logs();
+        this.origin = before.origin();
     }
 
     TopicPartition name() {
@@ -73,6 +77,23 @@ final class PartitionDraft {
 
     PartitionImage before() {
         return before;
+    }
+
+    TopicImage topic() {
+        return topic;
+    }
+
+    int isrSize() {
+        return isr.size();
+    }
+
+    void pin(boolean pinned) {
+        origin = new AssignmentOrigin(pinned, origin.movingFor());
+    }
+
+    /** Marks the reassignment as the balancer's until it ends; null for any other origin. */
+    void movingFor(@Nullable BalanceGoal goal) {
+        origin = new AssignmentOrigin(origin.pinned(), goal);
     }
 
     int leader() {
@@ -337,6 +358,10 @@ final class PartitionDraft {
         }
         if (!eligible.equals(before.eligible()) || !logs.equals(before.logs())) {
             records.add(new CandidatesChange(name, eligible, logs, epoch));
+        }
+        AssignmentOrigin after = adding.isEmpty() && removing.isEmpty() ? origin.atRest() : origin;
+        if (!after.equals(before.origin())) {
+            records.add(new MetadataRecord.OriginChange(name, after, epoch));
         }
         if (otherEpoch) {
             records.add(new LeaderChange(name, leader, before.leaderEpoch() + 1, epoch));

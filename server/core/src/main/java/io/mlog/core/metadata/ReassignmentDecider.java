@@ -2,8 +2,11 @@ package io.mlog.core.metadata;
 
 import io.mlog.core.metadata.command.MetadataCommand.ReassignPartitions;
 import io.mlog.core.metadata.command.MetadataCommand.Reassignment;
+import io.mlog.core.metadata.command.MetadataCommand.ResizePartitions;
+import io.mlog.core.metadata.command.MetadataCommand.UnpinPartitions;
 import io.mlog.core.metadata.image.LiveBrokers;
 import io.mlog.core.metadata.image.MetadataImage;
+import io.mlog.core.metadata.image.MetadataLevel;
 import io.mlog.core.metadata.image.PartitionImage;
 import io.mlog.core.metadata.image.TopicImage;
 import io.mlog.model.ErrorCode;
@@ -18,45 +21,73 @@ final class ReassignmentDecider {
     private ReassignmentDecider() {}
 
     static Decision reassign(MetadataImage image, ReassignPartitions command) {
-        PartitionBatch.checkSize(command.reassignments().size());
-        LiveBrokers live = new LiveBrokers(image);
+        return reassign(image, command.reassignments(), image.level() >= MetadataLevel.BALANCING);
+    }
+
+    static Decision resize(MetadataImage image, ResizePartitions command) {
+        LevelDecider.require(image, MetadataLevel.BALANCING);
+        return reassign(image, command.reassignments(), false);
+    }
+
+    static Decision unpin(MetadataImage image, UnpinPartitions command) {
+        LevelDecider.require(image, MetadataLevel.BALANCING);
+        PartitionBatch.checkSize(command.partitions().size());
         Set<TopicPartition> seen = new HashSet<>();
         PartitionResultsDraft results = new PartitionResultsDraft();
-        for (Reassignment wish : command.reassignments()) {
+        for (TopicPartition name : command.partitions()) {
             results.add(() -> {
-                TopicPartition name = wish.partition();
-                TopicImage topic = TopicDecider.existing(image, name.topic());
-                PartitionImage partition = PartitionBatch.partitionOf(topic, name.partition());
-                if (!seen.add(name)) {
-                    throw PartitionBatch.namedTwice(topic, name.partition());
-                }
-                return draft(image, topic, partition, wish.replicas(), live);
+                PartitionDraft draft = open(image, name, seen);
+                draft.pin(false);
+                return draft;
             });
         }
         return results.decision();
     }
 
-    private static PartitionDraft draft(
-            MetadataImage image,
-            TopicImage topic,
-            PartitionImage partition,
-            List<Integer> wished,
-            LiveBrokers live) {
-        PartitionDraft draft = new PartitionDraft(image, topic, partition);
-        List<Integer> wanted = wished.isEmpty() ? original(draft) : wished;
-        if (!wished.isEmpty()) {
-            Assignments.checkTarget(image, wished);
-            checkMinIsr(topic, wished.size());
+    private static Decision reassign(MetadataImage image, List<Reassignment> wishes, boolean pins) {
+        PartitionBatch.checkSize(wishes.size());
+        LiveBrokers live = new LiveBrokers(image);
+        Set<TopicPartition> seen = new HashSet<>();
+        PartitionResultsDraft results = new PartitionResultsDraft();
+        for (Reassignment wish : wishes) {
+            results.add(() -> {
+                PartitionDraft draft = open(image, wish.partition(), seen);
+                if (!wish.replicas().isEmpty()) {
+                    Assignments.checkTarget(image, wish.replicas());
+                    checkMinIsr(draft.topic(), wish.replicas().size());
+                    if (pins) {
+                        draft.pin(true);
+                    }
+                }
+                draft.movingFor(null);
+                begin(draft, wish.replicas(), live);
+                return draft;
+            });
         }
+        return results.decision();
+    }
+
+    /** The draft of a partition that exists and that the command has not named before. */
+    static PartitionDraft open(MetadataImage image, TopicPartition name, Set<TopicPartition> seen) {
+        TopicImage topic = TopicDecider.existing(image, name.topic());
+        PartitionImage partition = PartitionBatch.partitionOf(topic, name.partition());
+        if (!seen.add(name)) {
+            throw PartitionBatch.namedTwice(topic, name.partition());
+        }
+        return new PartitionDraft(image, topic, partition);
+    }
+
+    /** Starts the reassignment to {@code wished}, or cancels the current one if that is empty. */
+    static void begin(PartitionDraft draft, List<Integer> wished, LiveBrokers live) {
+        List<Integer> wanted = wished.isEmpty() ? original(draft) : wished;
         if (!draft.reassign(wanted)) {
             throw new MlogException(
                     ErrorCode.INVALID_REPLICA_ASSIGNMENT,
                     "%s cannot be reassigned to %s: the ISR is only %s"
-                            .formatted(draft.name(), wanted, partition.isr()));
+                            .formatted(draft.name(), wanted, draft.before().isr()));
         }
         draft.completeReassignment();
         draft.elect(live);
-        return draft;
     }
 
     private static void checkMinIsr(TopicImage topic, int replicas) {

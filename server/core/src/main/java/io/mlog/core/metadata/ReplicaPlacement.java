@@ -15,8 +15,6 @@ import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
-import java.util.Objects;
-import java.util.Optional;
 import java.util.Set;
 import java.util.function.Predicate;
 
@@ -25,24 +23,23 @@ import java.util.function.Predicate;
  * rotating start; each further one goes to a rack that has none of the partition yet, then to the
  * broker with the fewest replicas, then to the next one round. When more replicas are requested
  * than there are active brokers, the rest is placed by the same rules on brokers that are down, and
- * gets in sync after they come back. One use for one decision, or one plan of moves.
+ * gets in sync after they come back. One use for one decision.
+ *
+ * <p>From {@link MetadataLevel} 9 on, {@link EvenPlacement} chooses instead.
  */
 final class ReplicaPlacement {
+    private final MetadataImage image;
     private final List<BrokerImage> live;
     private final List<BrokerImage> away;
     private final Map<Integer, Integer> replicaCounts = new HashMap<>();
 
     ReplicaPlacement(MetadataImage image) {
+        this.image = image;
         live = brokers(image, BrokerImage::active);
         away =
                 image.level() < MetadataLevel.REPLICAS_AWAY
                         ? List.of()
                         : brokers(image, broker -> !broker.active());
-        for (TopicImage topic : image.topicsByName().values()) {
-            for (PartitionImage partition : topic.partitions()) {
-                partition.replicas().forEach(this::count);
-            }
-        }
     }
 
     private static List<BrokerImage> brokers(
@@ -53,12 +50,14 @@ final class ReplicaPlacement {
                 .toList();
     }
 
-    int liveBrokers() {
-        return live.size();
+    /** The number of brokers that can take replicas and are not being decommissioned. */
+    int stayingBrokers() {
+        long leaving = image.brokers().values().stream().filter(BrokerImage::leaving).count();
+        return Math.min(mostReplicas(), live.size() + away.size() - (int) leaving);
     }
 
     /** How many replicas a new partition may have. */
-    int mostReplicas() {
+    private int mostReplicas() {
         return live.isEmpty()
                 ? 0
                 : Math.min(live.size() + away.size(), MetadataLimits.REPLICAS_OF_PARTITION);
@@ -67,11 +66,13 @@ final class ReplicaPlacement {
     /**
      * Brokers for each of {@code partitions} new partitions.
      *
+     * @param existing the topic's other partitions
      * @param start where the round of first replicas begins; any number
      * @throws io.mlog.model.MlogException INVALID_REPLICATION_FACTOR when there are too few brokers
      *     for {@code replicas}, or none is live
      */
-    List<List<Integer>> place(int partitions, int replicas, int start) {
+    List<List<Integer>> place(
+            List<PartitionImage> existing, int partitions, int replicas, int start) {
         if (replicas < 1 || replicas > mostReplicas()) {
             throw new MlogException(
                     ErrorCode.INVALID_REPLICATION_FACTOR,
@@ -81,6 +82,14 @@ final class ReplicaPlacement {
                                     mostReplicas(),
                                     Plural.of(live.size(), "broker"),
                                     away.isEmpty() ? "" : " and " + away.size() + " offline"));
+        }
+        if (image.level() >= MetadataLevel.BALANCING) {
+            return new EvenPlacement(image, existing, start).place(partitions, replicas);
+        }
+        for (TopicImage topic : image.topicsByName().values()) {
+            for (PartitionImage partition : topic.partitions()) {
+                partition.replicas().forEach(this::count);
+            }
         }
         List<List<Integer>> placed = new ArrayList<>(partitions);
         for (int i = 0; i < partitions; i++) {
@@ -107,7 +116,7 @@ final class ReplicaPlacement {
         for (int distance = 1; distance <= brokers.size(); distance++) {
             BrokerImage candidate = brokers.get((first + distance) % brokers.size());
             long cost =
-                    (racks.contains(rackOf(candidate)) ? 1L << 32 : 0)
+                    (racks.contains(candidate.failureDomain()) ? 1L << 32 : 0)
                             + replicaCounts.getOrDefault(candidate.id(), 0);
             if (cost < bestCost && !chosen.contains(candidate.id())) {
                 best = candidate;
@@ -117,42 +126,13 @@ final class ReplicaPlacement {
         return best;
     }
 
-    /**
-     * The broker for one more replica beside {@code present} ones; empty when every active broker
-     * but {@code leftOut} has one.
-     */
-    Optional<Integer> oneMore(List<Integer> present, int leftOut) {
-        Set<String> racks = new HashSet<>();
-        for (BrokerImage broker : live) {
-            if (present.contains(broker.id())) {
-                racks.add(rackOf(broker));
-            }
-        }
-        Optional<BrokerImage> chosen =
-                live.stream()
-                        .filter(broker -> broker.id() != leftOut)
-                        .filter(broker -> !present.contains(broker.id()))
-                        .min(
-                                Comparator.comparing((BrokerImage broker) ->
-                                                racks.contains(rackOf(broker)))
-                                        .thenComparing(broker ->
-                                                replicaCounts.getOrDefault(broker.id(), 0)));
-        chosen.ifPresent(broker -> count(broker.id()));
-        return chosen.map(BrokerImage::id);
-    }
-
     private void take(BrokerImage broker, List<Integer> chosen, Set<String> racks) {
         chosen.add(broker.id());
-        racks.add(rackOf(broker));
+        racks.add(broker.failureDomain());
         count(broker.id());
     }
 
     private void count(int broker) {
         replicaCounts.merge(broker, 1, Integer::sum);
-    }
-
-    /** A broker without a rack is a rack of its own. */
-    private static String rackOf(BrokerImage broker) {
-        return Objects.requireNonNullElse(broker.rack(), "/" + broker.id());
     }
 }

@@ -5,6 +5,7 @@ import io.mlog.core.metadata.command.MetadataCommand;
 import io.mlog.core.metadata.command.MetadataCommand.CreatePartitions;
 import io.mlog.core.metadata.command.MetadataCommand.CreateTopic;
 import io.mlog.core.metadata.command.MetadataCommand.DeleteTopic;
+import io.mlog.core.metadata.image.AssignmentOrigin;
 import io.mlog.core.metadata.image.MetadataImage;
 import io.mlog.core.metadata.image.MetadataLevel;
 import io.mlog.core.metadata.image.MetadataLimits;
@@ -50,7 +51,7 @@ final class TopicDecider {
                         replicas.getFirst().size());
         List<MetadataRecord> records = new ArrayList<>(replicas.size() + 1);
         records.add(new TopicCreated(name, id, configs));
-        addPartitionRecords(image, name, 0, replicas, records);
+        addPartitionRecords(image, name, 0, replicas, !command.assignments().isEmpty(), records);
         return Decision.acceptTopic(name, records);
     }
 
@@ -117,12 +118,17 @@ final class TopicDecider {
         if (replicas.isEmpty()) {
             replicas =
                     new ReplicaPlacement(image)
-                            .place(added, topic.replicationFactor(), seed(topic.id()) + present);
+                            .place(
+                                    topic.partitions(),
+                                    added,
+                                    topic.replicationFactor(),
+                                    seed(topic.id()) + present);
         } else {
             Assignments.check(image, replicas, added, topic.replicationFactor());
         }
         List<MetadataRecord> records = new ArrayList<>(added);
-        addPartitionRecords(image, topic.name(), present, replicas, records);
+        addPartitionRecords(
+                image, topic.name(), present, replicas, !command.assignments().isEmpty(), records);
         return Decision.acceptTopic(topic.name(), records);
     }
 
@@ -149,8 +155,8 @@ final class TopicDecider {
         int replicas =
                 asked(
                         command.replicas(),
-                        Math.clamp(placement.mostReplicas(), 1, DEFAULT_REPLICAS));
-        return placement.place(partitions, replicas, seed(command.topicId()));
+                        Math.clamp(placement.stayingBrokers(), 1, DEFAULT_REPLICAS));
+        return placement.place(List.of(), partitions, replicas, seed(command.topicId()));
     }
 
     private static int asked(int number, int otherwise) {
@@ -185,7 +191,12 @@ final class TopicDecider {
             String topic,
             int firstIndex,
             List<List<Integer>> replicas,
+            boolean explicit,
             List<MetadataRecord> records) {
+        AssignmentOrigin origin =
+                explicit && image.level() >= MetadataLevel.BALANCING
+                        ? AssignmentOrigin.OPERATOR
+                        : AssignmentOrigin.CLUSTER;
         for (int i = 0; i < replicas.size(); i++) {
             List<Integer> isr =
                     replicas.get(i).stream().filter(id -> Assignments.active(image, id)).toList();
@@ -193,7 +204,13 @@ final class TopicDecider {
                     new PartitionCreated(
                             topic,
                             new PartitionImage(
-                                    firstIndex + i, replicas.get(i), isr, isr.getFirst(), 0, 0)));
+                                            firstIndex + i,
+                                            replicas.get(i),
+                                            isr,
+                                            isr.getFirst(),
+                                            0,
+                                            0)
+                                    .withOrigin(origin, 0)));
         }
     }
 

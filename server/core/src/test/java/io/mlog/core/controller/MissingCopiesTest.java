@@ -79,7 +79,8 @@ class MissingCopiesTest {
         join(2);
         join(3);
 
-        assertThat(settled(100_000)).containsExactly(wish(0, 1, 2, 3));
+        // Broker 1 leads both topics, so another broker becomes the preferred leader.
+        assertThat(settled(100_000)).containsExactly(wish(0, 3, 2, 1));
     }
 
     /** More than half of the copies must be in sync, so two are worse than one when one dies. */

@@ -5,11 +5,13 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.mlog.core.metadata.BrokerRemovalPlan.Step;
 import io.mlog.core.metadata.command.CommandResult;
+import io.mlog.core.metadata.command.MetadataCommand;
 import io.mlog.core.metadata.command.MetadataCommand.BeginShutdown;
 import io.mlog.core.metadata.command.MetadataCommand.FenceBroker;
 import io.mlog.core.metadata.command.MetadataCommand.ReassignPartitions;
 import io.mlog.core.metadata.command.MetadataCommand.Reassignment;
 import io.mlog.core.metadata.command.MetadataCommand.UnregisterBroker;
+import io.mlog.core.metadata.image.MetadataLevel;
 import io.mlog.model.TopicPartition;
 import java.util.List;
 import org.junit.jupiter.api.Test;
@@ -18,9 +20,26 @@ import org.junit.jupiter.api.Test;
 class BrokerRemovalPlanTest {
     private static final String NODE = "node-1";
 
+    /** At this metadata version the plan moves the replicas itself. */
+    private static final int BEFORE_BALANCER = MetadataLevel.BALANCING - 1;
+
+    @Test
+    void theBrokerIsMarkedAndTheBalancerMovesItsReplicas() {
+        BalancedCluster balanced = new BalancedCluster(Commands.clusterOf(4).withTopic(1, 2, 3));
+        Commands cluster = balanced.commands;
+
+        assertThat(next(cluster)).isEqualTo(new Step.Mark(1));
+        carryOut(cluster, next(cluster));
+        assertThat(next(cluster)).isEqualTo(new Step.Await(1));
+
+        balanced.run(5000);
+        assertThat(cluster.topic("t").partitions().getFirst().replicas()).containsExactly(4, 2, 3);
+        assertThat(next(cluster)).isEqualTo(new Step.Shutdown(1, 1));
+    }
+
     @Test
     void aLeaderLeavesStepByStepAndTheOthersGoOn() {
-        Commands cluster = Commands.clusterOf(4).withTopic(1, 2, 3);
+        Commands cluster = Commands.clusterOf(4, BEFORE_BALANCER).withTopic(1, 2, 3);
 
         Step move = next(cluster);
         assertThat(move)
@@ -48,7 +67,7 @@ class BrokerRemovalPlanTest {
 
     @Test
     void aDeadBrokerIsForgottenOnceOthersHaveItsReplicas() {
-        Commands cluster = Commands.clusterOf(4).withTopic(1, 2, 3);
+        Commands cluster = Commands.clusterOf(4, BEFORE_BALANCER).withTopic(1, 2, 3);
         cluster.fence(1);
 
         carryOut(cluster, next(cluster));
@@ -61,6 +80,7 @@ class BrokerRemovalPlanTest {
     @Test
     void aBrokerThatIsGivenAPartitionMeanwhileMovesThatToo() {
         Commands cluster = Commands.clusterOf(2);
+        carryOut(cluster, next(cluster));
         carryOut(cluster, next(cluster));
         assertThat(next(cluster)).isEqualTo(new Step.Fence(1, 1));
 
@@ -79,6 +99,7 @@ class BrokerRemovalPlanTest {
                 .hasMessageContaining("t-0 has 3 replicas")
                 .hasMessageContaining(
                         "add a broker, lower the topic's replication factor first, or use --fewer-replicas");
+        carryOut(cluster, BrokerRemovalPlan.next(cluster.image(), NODE, true));
         carryOut(cluster, BrokerRemovalPlan.next(cluster.image(), NODE, true));
         assertThat(cluster.shown("t", 0)).isEqualTo("2,3 isr 2,3 leader 2 epochs 1/1");
     }
@@ -119,6 +140,8 @@ class BrokerRemovalPlanTest {
                     cluster.done(new BeginShutdown(broker, boot));
             case Step.Fence(int broker, long boot) -> cluster.done(new FenceBroker(broker, boot));
             case Step.Forget(int broker) -> cluster.done(new UnregisterBroker(broker));
+            case Step.Mark(int broker) ->
+                    cluster.done(new MetadataCommand.MarkLeaving(broker, true));
             case Step.Await await -> throw new AssertionError(await);
             case Step.Gone gone -> throw new AssertionError(gone);
         }

@@ -15,6 +15,8 @@ import io.mlog.core.metadata.command.MetadataCommand.RegisterBroker;
 import io.mlog.core.metadata.command.MetadataCommand.ReportLogs;
 import io.mlog.core.metadata.command.MetadataCommand.UnfenceBroker;
 import io.mlog.core.metadata.command.MetadataCommand.UnregisterBroker;
+import io.mlog.core.metadata.image.BalanceGoal;
+import io.mlog.core.metadata.image.BalanceProgress;
 import io.mlog.core.metadata.image.BrokerImage;
 import io.mlog.core.metadata.image.MetadataImage;
 import io.mlog.core.metadata.image.MetadataLevel;
@@ -46,7 +48,7 @@ final class RandomClusterCommands {
     }
 
     MetadataCommand next(MetadataImage image) {
-        return switch (random.nextInt(40)) {
+        return switch (random.nextInt(42)) {
             case 0, 1 -> registration(image);
             case 2, 3, 4, 5, 6, 7, 8 -> unfencing(image);
             case 9 -> fencing(image);
@@ -56,8 +58,42 @@ final class RandomClusterCommands {
             case 14, 15 -> reassignment(image);
             case 16, 17, 18, 19, 20, 21, 22 -> logReports(image);
             case 23 -> new RaiseLevel(random.nextInt(MetadataLevel.NEWEST + 1));
+            case 24, 25 -> balancing(image);
             default -> isrChanges(image);
         };
+    }
+
+    private MetadataCommand balancing(MetadataImage image) {
+        return switch (random.nextInt(8)) {
+            case 0 -> new MetadataCommand.MarkLeaving(broker(image), random.nextInt(3) == 0);
+            case 1 -> new MetadataCommand.UnpinPartitions(List.of(partition(image)));
+            case 2 -> new MetadataCommand.ResizePartitions(reassignment(image).reassignments());
+            case 3 ->
+                    new MetadataCommand.SetBalanceProgress(
+                            new BalanceProgress(
+                                    random.nextBoolean(),
+                                    random.nextBoolean(),
+                                    random.nextBoolean(),
+                                    List.of(broker(image))));
+            default ->
+                    new MetadataCommand.MovePartitions(
+                            reassignment(image).reassignments().stream()
+                                    .map(wish -> move(image, wish))
+                                    .toList());
+        };
+    }
+
+    private MetadataCommand.PartitionMove move(MetadataImage image, Reassignment wish) {
+        return new MetadataCommand.PartitionMove(
+                new TopicIdPartition(
+                        image.topic(wish.partition().topic())
+                                .map(TopicImage::id)
+                                .orElse(TopicId.ZERO),
+                        wish.partition().partition()),
+                image.partition(wish.partition()).map(PartitionImage::partitionEpoch).orElse(0)
+                        + (rarely() ? 1 : 0),
+                wish.replicas(),
+                BalanceGoal.values()[random.nextInt(BalanceGoal.values().length)]);
     }
 
     private BeginShutdown shutdown(MetadataImage image) {

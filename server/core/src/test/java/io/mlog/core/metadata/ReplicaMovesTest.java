@@ -3,14 +3,19 @@ package io.mlog.core.metadata;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.mlog.core.metadata.balance.ReplicaMoves;
+import io.mlog.core.metadata.command.MetadataCommand;
 import io.mlog.core.metadata.command.MetadataCommand.ReassignPartitions;
 import io.mlog.core.metadata.command.MetadataCommand.Reassignment;
+import io.mlog.core.metadata.image.PartitionImage;
+import io.mlog.core.metadata.image.TopicImage;
 import io.mlog.model.ErrorCode;
 import io.mlog.model.MlogException;
 import io.mlog.model.TopicPartition;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import java.util.stream.Collectors;
 import org.junit.jupiter.api.Test;
 
 /** Where replicas go when only what is wanted of them is said. */
@@ -92,15 +97,50 @@ class ReplicaMovesTest {
     }
 
     @Test
-    void onlyPartitionsThatHaveAReplicaThereMoveAndNoMoreThanAskedFor() {
+    void onlyPartitionsThatHaveAReplicaThereMove() {
         Commands cluster = Commands.clusterOf(4).withTopic(1, 2);
         cluster.done(
                 cluster.topic("u", -1, -1, List.of(List.of(1), List.of(2), List.of(1)), Map.of()));
-        ReplicaMoves moves = new ReplicaMoves(cluster.image());
 
-        assertThat(moves.away(1, false, 100)).hasSize(3);
-        assertThat(moves.away(1, false, 2)).hasSize(2);
-        assertThat(moves.away(3, false, 100)).isEmpty();
+        assertThat(new ReplicaMoves(cluster.image()).away(1, false)).hasSize(3);
+        assertThat(new ReplicaMoves(cluster.image()).away(3, false)).isEmpty();
+    }
+
+    @Test
+    void fewerReplicasKeepAsManyRacksAsPossible() {
+        Commands cluster = BalancedCluster.of("aab").commands.withTopic(1, 2, 3);
+
+        assertThat(resized(cluster, 2)).containsExactly(1, 3);
+    }
+
+    @Test
+    void aLiveLeavingBrokersRackIsNotCountedAsTaken() {
+        Commands cluster = BalancedCluster.of("aabbcc").commands.withTopic(1, 3, 5);
+
+        assertThat(away(cluster, 5, false)).containsExactly(1, 3, 6);
+    }
+
+    @Test
+    void addingReplicasSpreadsThePreferredLeaders() {
+        BalancedCluster cluster =
+                BalancedCluster.of("-")
+                        .withTopic("t", 8, 1)
+                        .withTopic("u", 1, 1)
+                        .withTopic("v", 1, 1)
+                        .withTopic("w", 1, 1);
+        cluster.add("--");
+
+        for (TopicImage topic : cluster.image().topicsInOrder()) {
+            Set<Integer> all =
+                    topic.partitions().stream()
+                            .map(PartitionImage::partition)
+                            .collect(Collectors.toSet());
+            cluster.submit(
+                    new MetadataCommand.ResizePartitions(
+                            new ReplicaMoves(cluster.image()).resize(topic, all, 3)));
+        }
+
+        cluster.assertEven();
     }
 
     private static List<Integer> resized(Commands cluster, int count) {
@@ -108,7 +148,7 @@ class ReplicaMovesTest {
     }
 
     private static List<Integer> away(Commands cluster, int broker, boolean fewer) {
-        return only(new ReplicaMoves(cluster.image()).away(broker, fewer, 100));
+        return only(new ReplicaMoves(cluster.image()).away(broker, fewer));
     }
 
     private static List<Integer> only(List<Reassignment> wishes) {

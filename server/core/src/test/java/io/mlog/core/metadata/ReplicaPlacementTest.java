@@ -2,8 +2,10 @@ package io.mlog.core.metadata;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.mlog.core.metadata.command.MetadataCommand;
 import io.mlog.core.metadata.command.MetadataCommand.CreateCluster;
 import io.mlog.core.metadata.command.MetadataCommand.CreatePartitions;
+import io.mlog.core.metadata.image.AssignmentOrigin;
 import io.mlog.core.metadata.image.MetadataImage;
 import io.mlog.core.metadata.image.PartitionImage;
 import java.util.HashSet;
@@ -155,13 +157,56 @@ class ReplicaPlacementTest {
     }
 
     @Test
+    void aNewTopicIsEvenOnItsOwnThoughTheClusterIsNot() {
+        for (int brokers = 4; brokers <= 9; brokers++) {
+            for (int partitions = 1; partitions <= 25; partitions++) {
+                BalancedCluster cluster = BalancedCluster.of("---").withTopic("old", 12, 3);
+                cluster.add("-".repeat(brokers - 3));
+
+                cluster.withTopic("new", partitions, 1 + partitions % 3);
+
+                cluster.assertEven(
+                        partitions + " partitions", cluster.commands.topic("new").partitions());
+            }
+        }
+    }
+
+    @Test
+    void aFailedLeadersPartitionsGoToSeveralBrokers() {
+        BalancedCluster cluster = BalancedCluster.of("------").withTopic("t", 60, 3);
+
+        assertThat(
+                        cluster.partitions().stream()
+                                .filter(each -> each.leader() == 1)
+                                .map(each -> each.replicas().get(1))
+                                .distinct())
+                .hasSizeGreaterThan(2);
+    }
+
+    @Test
+    void aLeavingBrokerGetsAReplicaOnlyIfTheReplicationFactorRequiresIt() {
+        Commands cluster = Commands.clusterOf(3);
+        cluster.done(new MetadataCommand.MarkLeaving(2, true));
+
+        cluster.done(cluster.topic("default", 6, -1));
+        cluster.done(cluster.topic("three", 6, 3));
+
+        assertThat(cluster.topic("default").partitions())
+                .allSatisfy(each -> assertThat(each.replicas()).containsExactlyInAnyOrder(1, 3));
+        assertThat(cluster.topic("three").partitions())
+                .allSatisfy(each -> assertThat(each.replicas()).endsWith(2));
+    }
+
+    @Test
     void anAssignmentIsFollowedToTheLetter() {
         Commands cluster = Commands.clusterOf(3);
         cluster.done(cluster.topic("t", -1, -1, List.of(List.of(3, 1), List.of(2, 3)), Map.of()));
 
         assertThat(cluster.topic("t").partitions())
                 .containsExactly(
-                        new PartitionImage(0, List.of(3, 1), List.of(3, 1), 3, 0, 0),
-                        new PartitionImage(1, List.of(2, 3), List.of(2, 3), 2, 0, 0));
+                        new PartitionImage(0, List.of(3, 1), List.of(3, 1), 3, 0, 0)
+                                .withOrigin(AssignmentOrigin.OPERATOR, 0),
+                        new PartitionImage(1, List.of(2, 3), List.of(2, 3), 2, 0, 0)
+                                .withOrigin(AssignmentOrigin.OPERATOR, 0));
     }
 }

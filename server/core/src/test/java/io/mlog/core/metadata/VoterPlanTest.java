@@ -7,6 +7,7 @@ import io.mlog.core.metadata.quorum.QuorumLeadership;
 import io.mlog.core.metadata.quorum.QuorumMember;
 import io.mlog.core.metadata.quorum.QuorumView;
 import io.mlog.core.metadata.quorum.VoterPlan;
+import io.mlog.core.metadata.quorum.VoterPreferences;
 import io.mlog.model.HostPort;
 import io.mlog.model.PeerId;
 import java.util.ArrayList;
@@ -83,8 +84,66 @@ class VoterPlanTest {
     })
     void nextStep(
             String voters, String listeners, String belonging, String present, String expected) {
-        assertThat(told(VoterPlan.next(view(voters, listeners), peers(belonging), at(present))))
+        assertThat(
+                        told(
+                                VoterPlan.next(
+                                        view(voters, listeners),
+                                        peers(belonging),
+                                        at(present),
+                                        VoterPreferences.NONE)))
                 .isEqualTo(expected);
+    }
+
+    /**
+     * The racks are a b c, d e f and g h. A voter that does not answer has been offline for long.
+     */
+    @ParameterizedTest(name = "voters {0}, listeners {1}, belonging {2}: {3}")
+    @CsvSource({
+        "a,          b d g,  a b d g,          promote d g",
+        "a b d,      c g,    a b c d g,        promote c g",
+        "a b c,      d,      a b c d,          swap b d",
+        "a b d,      g,      a b d g,          swap b g",
+        "a b d,      g<,     a b d g,          nothing",
+        "a b d,      e,      a b d e,          nothing",
+        "a d g,      b,      a b d g,          nothing",
+        "a b c d g,  e,      a b c d e g,      swap b e",
+        "a b d e g,  c f h,  a b c d e f g h,  nothing",
+        "a d g-,     b,      a b d g,          swap g b",
+        "a d g-,     b-,     a b d g,          nothing",
+        "a d g-,     none,   a d g,            nothing",
+        "a b d e g-, c h,    a b c d e g h,    swap g h",
+        "a b d e g,  c h,    a b c d e h,      replace g h"
+    })
+    void votersAreSpreadOverRacksAndReplacedWhenOfflineForLong(
+            String voters, String listeners, String belonging, String expected) {
+        assertThat(
+                        told(
+                                VoterPlan.next(
+                                        view(voters, listeners),
+                                        peers(belonging),
+                                        Map.of(),
+                                        inRacks(true, 1000))))
+                .isEqualTo(expected);
+    }
+
+    @Test
+    void votersKeepTheirRolesDuringABriefAbsenceAndWhenSwapsAreOff() {
+        Set<PeerId> all = peers("a b d g");
+        assertThat(VoterPlan.next(view("a b d-", "g"), all, Map.of(), inRacks(true, 60_000)))
+                .isEmpty();
+        assertThat(VoterPlan.next(view("a b d-", "g"), all, Map.of(), inRacks(false, 1000)))
+                .isEmpty();
+        assertThat(VoterPlan.next(view("a b d", "g"), all, Map.of(), inRacks(false, 1000)))
+                .isEmpty();
+    }
+
+    private static VoterPreferences inRacks(boolean swaps, long offlineMs) {
+        return new VoterPreferences(
+                Map.of(
+                        "a", "1", "b", "1", "c", "1", "d", "2", "e", "2", "f", "2", "g", "3", "h",
+                        "3"),
+                swaps,
+                offlineMs);
     }
 
     @Test
@@ -95,13 +154,15 @@ class VoterPlanTest {
                         VoterPlan.next(
                                 new QuorumView(elsewhere, COMMITTED, true, view.members()),
                                 peers("a b c"),
-                                at("a b c")))
+                                at("a b c"),
+                                VoterPreferences.NONE))
                 .isEmpty();
         assertThat(
                         VoterPlan.next(
                                 new QuorumView(view.leadership(), COMMITTED, false, view.members()),
                                 peers("a b c"),
-                                at("a b c")))
+                                at("a b c"),
+                                VoterPreferences.NONE))
                 .isEmpty();
     }
 
@@ -112,7 +173,8 @@ class VoterPlanTest {
             QuorumView view = view("a", "none");
             for (int steps = 0; steps < 30; steps++) {
                 assertThat(view.voters().size() % 2).isOne();
-                Optional<VoterPlan.Step> step = VoterPlan.next(view, peers(all), at(all));
+                Optional<VoterPlan.Step> step =
+                        VoterPlan.next(view, peers(all), at(all), VoterPreferences.NONE);
                 if (step.isEmpty()) {
                     break;
                 }
@@ -126,7 +188,8 @@ class VoterPlanTest {
     @Test
     void everyStepFitsTheMembersItWasDecidedOn() {
         QuorumView view = view("a b c-", "c2 d");
-        Optional<VoterPlan.Step> step = VoterPlan.next(view, peers("a b c2 d"), at("a b c2 d"));
+        Optional<VoterPlan.Step> step =
+                VoterPlan.next(view, peers("a b c2 d"), at("a b c2 d"), VoterPreferences.NONE);
         assertThat(((VoterPlan.Step.Change) step.orElseThrow()).change().misfit(view)).isEmpty();
         assertThat(new QuorumChange.Remove(peer("a")).misfit(view))
                 .hasValueSatisfying(why -> assertThat(why).contains("is the controller"));
@@ -172,6 +235,8 @@ class VoterPlanTest {
                         case QuorumChange.Remove(PeerId peer) -> "remove " + name(peer);
                         case QuorumChange.Replace(PeerId voter, PeerId listener) ->
                                 "replace " + name(voter) + " " + name(listener);
+                        case QuorumChange.Swap(PeerId voter, PeerId listener) ->
+                                "swap " + name(voter) + " " + name(listener);
                     };
         };
     }

@@ -27,10 +27,13 @@ public final class DiskSpace {
     private final DiskShare records;
     private final DiskShare ownTopics;
     private final AtomicLong left = new AtomicLong();
-    private volatile Capacity capacity = new Capacity(0, 0);
+    private volatile Capacity capacity = new Capacity(0, 0, 0);
 
-    /** Size of the disk, and how much of it can still be written, as of the last measurement. */
-    public record Capacity(long totalBytes, long usableBytes) {}
+    /**
+     * Size of the disk, how much can still be written and how much is in use, as of the last
+     * measurement.
+     */
+    public record Capacity(long totalBytes, long usableBytes, long usedBytes) {}
 
     public DiskSpace(FileStore store, Path root, long marginBytes) throws IOException {
         this.store = store;
@@ -58,7 +61,7 @@ public final class DiskSpace {
     /** Measures the disk again; to be called every second or so. */
     public void measure() throws IOException {
         long usable = usableBytes();
-        capacity = new Capacity(store.totalBytes(root), usable);
+        capacity = new Capacity(store.totalBytes(root), usable, store.usedBytes(root));
         left.set(usable);
         records.measured(usable);
         ownTopics.measured(usable);

@@ -142,6 +142,11 @@ public final class FileCache implements FileStore {
     }
 
     @Override
+    public long usedBytes(Path path) throws IOException {
+        return store.usedBytes(path);
+    }
+
+    @Override
     public Closeable lock(Path file) throws IOException {
         return store.lock(file);
     }

@@ -117,6 +117,11 @@ public interface FileStore {
     /** Size of the disk that holds {@code path}. */
     long totalBytes(Path path) throws IOException;
 
+    /** Bytes that files take on that disk. Blocks that are reserved for root do not count. */
+    default long usedBytes(Path path) throws IOException {
+        return totalBytes(path) - usableBytes(path);
+    }
+
     /**
      * Takes a file as a lock among processes and within this one, creating it when missing.
      *

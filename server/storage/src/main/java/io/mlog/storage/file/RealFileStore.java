@@ -163,6 +163,11 @@ public final class RealFileStore implements FileStore {
     }
 
     @Override
+    public long usedBytes(Path path) {
+        return totalBytes(path) - path.toFile().getFreeSpace();
+    }
+
+    @Override
     public Closeable lock(Path file) throws IOException {
         return lock(file, RealFileStore::lockForWriting);
     }

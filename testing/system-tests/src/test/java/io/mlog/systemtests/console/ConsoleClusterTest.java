@@ -22,6 +22,26 @@ final class ConsoleClusterTest {
     private final Events events = new Events();
 
     @Test
+    void theBrokersPageShowsThePlanAndTheDisks(@TempDir Path folder) throws Exception {
+        try (Browser browser = new Browser();
+                ClusterProcesses cluster = ClusterProcesses.in(folder, 3);
+                AdminClient admin = AdminClient.connect(cluster.addresses())) {
+            cluster.start();
+            admin.createTopic("events", 12, 3, Map.of());
+            cluster.join(folder);
+
+            browser.visit("http://" + cluster.node(2).address() + "/brokers")
+                    .see("Waiting to start")
+                    .see("0 → 9")
+                    .see("even out replicas")
+                    .see("% of")
+                    .accessible();
+            admin.startBalance();
+            browser.see("The cluster is balanced");
+        }
+    }
+
+    @Test
     void everyRecordIsFoundOnceAndADeadBrokerIsOneFinding(@TempDir Path folder) throws Exception {
         try (Browser browser = new Browser();
                 ClusterProcesses cluster = ClusterProcesses.in(folder, 3);

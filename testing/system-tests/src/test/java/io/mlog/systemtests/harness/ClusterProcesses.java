@@ -34,6 +34,13 @@ public final class ClusterProcesses implements AutoCloseable {
      */
     public static ClusterProcesses in(List<Path> dataDirs, IntFunction<String> host)
             throws IOException {
+        return in(dataDirs, host, node -> "rack-" + node);
+    }
+
+    /** The same, with the brokers in these racks. */
+    public static ClusterProcesses in(
+            List<Path> dataDirs, IntFunction<String> host, IntFunction<String> rack)
+            throws IOException {
         int count = dataDirs.size();
         ClusterProcesses cluster = new ClusterProcesses();
         for (Path dataDir : dataDirs) {
@@ -41,7 +48,8 @@ public final class ClusterProcesses implements AutoCloseable {
         }
         for (int node = 1; node <= count; node++) {
             BrokerProcess broker =
-                    cluster.node(node).flag("--node-id", "node-" + node, "--rack", "rack-" + node);
+                    cluster.node(node)
+                            .flag("--node-id", "node-" + node, "--rack", rack.apply(node));
             broker.flag("--advertise-addr", host.apply(node));
             broker.flag("--advertise-client-addr", host.apply(node) + ":" + broker.rpcPort());
             for (int other = 1; other <= count; other++) {
@@ -109,6 +117,20 @@ public final class ClusterProcesses implements AutoCloseable {
         } catch (Exception | AssertionError e) {
             failures.add(e);
         }
+    }
+
+    /** Starts all of them, and waits until they serve and as many vote as may. */
+    public void startWithObservers() throws Exception {
+        startTogether(brokers, "--bootstrap");
+        int voters = Math.min(5, brokers.size() - 1 + brokers.size() % 2);
+        Await.until(
+                LIMIT,
+                "every broker is in service, and " + voters + " vote",
+                () -> {
+                    String cluster = describe(1);
+                    return count(cluster, "\"state\":\"up\"") == brokers.size()
+                            && count(cluster, "\"voter\"") == voters;
+                });
     }
 
     /** Waits until every broker is in service and votes. */

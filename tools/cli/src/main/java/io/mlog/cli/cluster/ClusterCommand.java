@@ -38,6 +38,7 @@ public final class ClusterCommand implements Callable<Integer> {
     public static CommandTree tree() {
         return CommandTree.of(
                 ClusterCommand.class,
+                CommandTree.of(BalanceCommand.class),
                 CommandTree.of(LeaveCommand.class),
                 CommandTree.of(AwaitSafeToStopCommand.class));
     }

@@ -27,7 +27,8 @@ import picocli.CommandLine.Spec;
             "Decommission a broker permanently, whether it is running or offline.",
             "The broker's replicas are first reassigned to other brokers. The broker"
                     + " is then removed from the cluster, and its process exits. If the command"
-                    + " is interrupted, run it again to continue."
+                    + " is interrupted, the replicas keep moving: run it again to finish, or with"
+                    + " --cancel to keep the broker."
         },
         mixinStandardHelpOptions = true,
         footerHeading = "%nExamples:%n",
@@ -63,6 +64,11 @@ final class LeaveCommand implements Callable<Integer> {
     private boolean fewerReplicas;
 
     @Option(
+            names = "--cancel",
+            description = "Stop decommissioning the broker, and keep it in the cluster.")
+    private boolean cancel;
+
+    @Option(
             names = "--timeout",
             paramLabel = "SECONDS",
             defaultValue = "3600",
@@ -80,6 +86,19 @@ final class LeaveCommand implements Callable<Integer> {
         long deadline = System.nanoTime() + TimeUnit.SECONDS.toNanos(timeoutSeconds);
         String told = "";
         try (AdminClient admin = AdminClient.connect(connect.connection())) {
+            if (cancel) {
+                boolean cancelled = admin.cancelLeave(node);
+                output.tell(
+                        node
+                                + (cancelled
+                                        ? " stays in the cluster"
+                                        : " is not being decommissioned; nothing was changed"),
+                        "node",
+                        node,
+                        "cancelled",
+                        cancelled);
+                return 0;
+            }
             boolean known =
                     admin.describeCluster().nodes().stream()
                             .anyMatch(each -> each.id().equals(node));
@@ -103,7 +122,7 @@ final class LeaveCommand implements Callable<Integer> {
                 if (System.nanoTime() - deadline > 0) {
                     say(
                             spec.commandLine().getErr(),
-                            "%s has not left the cluster after %d s: run this command again to continue"
+                            "%s has not left the cluster after %d s: run this command again to continue, or 'mlog cluster balance' to see the progress"
                                     .formatted(Printable.of(node), timeoutSeconds));
                     return 1;
                 }

@@ -29,8 +29,8 @@ import picocli.CommandLine.Spec;
         description = {
             "Reassign a topic's replicas, or change its replication factor.",
             "The old replicas keep serving while the new ones catch up, and are removed"
-                    + " once the new ones are in sync. Give one of --to, --replication-factor and"
-                    + " --cancel."
+                    + " once the new ones are in sync. Give one of --to, --replication-factor,"
+                    + " --cancel and --unpin."
         },
         mixinStandardHelpOptions = true,
         footerHeading = "%nExamples:%n",
@@ -70,7 +70,7 @@ final class ReassignTopicCommand implements Callable<Integer> {
                 split = ",",
                 description =
                         "Comma-separated node IDs of the new replicas, with the preferred leader"
-                                + " first.")
+                                + " first. This pins the partitions: the balancer leaves them there.")
         private List<String> nodes = new ArrayList<>();
 
         @Option(
@@ -84,11 +84,19 @@ final class ReassignTopicCommand implements Callable<Integer> {
                 description = "Cancel the reassignment in progress and keep the original replicas.")
         private boolean cancel;
 
+        @Option(
+                names = "--unpin",
+                description = "Let the balancer move partitions that were assigned explicitly.")
+        private boolean unpin;
+
         boolean isEmpty() {
-            return nodes.isEmpty() && count.isEmpty() && !cancel;
+            return nodes.isEmpty() && count.isEmpty() && !cancel && !unpin;
         }
 
         Target target() {
+            if (unpin) {
+                return new Target.Unpin();
+            }
             if (cancel) {
                 return new Target.Cancel();
             }
@@ -102,7 +110,7 @@ final class ReassignTopicCommand implements Callable<Integer> {
         if (wish.isEmpty()) {
             throw new ParameterException(
                     spec.commandLine(),
-                    "one of --to, --replication-factor and --cancel is required");
+                    "one of --to, --replication-factor, --cancel and --unpin is required");
         }
         try (AdminClient admin = AdminClient.connect(connect.connection())) {
             ReassignPartitions.Response response =

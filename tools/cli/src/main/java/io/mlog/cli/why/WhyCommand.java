@@ -12,6 +12,7 @@ import io.mlog.protocol.Finding;
 import java.util.List;
 import java.util.Locale;
 import java.util.concurrent.Callable;
+import java.util.stream.Stream;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Model.CommandSpec;
@@ -79,9 +80,17 @@ public final class WhyCommand implements Callable<Integer> {
             sentences =
                     switch (kind) {
                         case CLUSTER ->
-                                findings.isEmpty()
-                                        ? List.of("No problems found.")
-                                        : findings.stream().map(Finding::sentence).toList();
+                                Stream.concat(
+                                                findings.stream()
+                                                                .allMatch(each ->
+                                                                        each.level()
+                                                                                .equals(
+                                                                                        Finding
+                                                                                                .NOTE))
+                                                        ? Stream.of("No problems found.")
+                                                        : Stream.empty(),
+                                                findings.stream().map(Finding::sentence))
+                                        .toList();
                         case TOPIC -> admin.whyTopic(name);
                         case PARTITION -> admin.whyPartition(partition());
                         case GROUP -> admin.whyGroup(name);
@@ -115,7 +124,11 @@ public final class WhyCommand implements Callable<Integer> {
     private List<Finding> findings(Inspector inspector) {
         try {
             return switch (kind) {
-                case CLUSTER -> inspector.survey().findings();
+                case CLUSTER ->
+                        Stream.concat(
+                                        inspector.survey().findings().stream(),
+                                        inspector.clusterNotes().stream())
+                                .toList();
                 case TOPIC -> inspector.findings(name);
                 case PARTITION -> inspector.findings(partition());
                 case GROUP -> inspector.lag(name).findings();

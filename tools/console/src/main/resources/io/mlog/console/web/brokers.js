@@ -1,7 +1,8 @@
-// The brokers, whether each may be stopped, and the settings of one.
+// The brokers, whether each may be stopped, the balancer's plan, and the settings of one broker.
 import { html } from './ui.js';
 import { brokerUrl, parameters } from './address.js';
 import { useAnswer } from './api.js';
+import { Balance } from './balance.js';
 import { number } from './format.js';
 import { Answered, NameFilter, Table, Title } from './parts.js';
 
@@ -27,7 +28,8 @@ export const Brokers = () => html`
   <${Answered} answer=${useAnswer('brokers')}>${brokers => html`
     <${Table} label="Brokers" columns=${COLUMNS} rows=${brokers} id=${({ node }) => node.id} />
     <p class="quiet">“Safe to stop” assumes that you stop only one broker at a time.</p>`}
-  <//>`;
+  <//>
+  <${Balance} />`;
 
 const SETTING_COLUMNS = [
   ['Setting', row => (row.source === 'default' ? row.name : html`<strong>${row.name}</strong>`), 'name'],

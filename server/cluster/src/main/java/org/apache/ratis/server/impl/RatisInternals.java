@@ -5,13 +5,14 @@ import java.lang.reflect.Field;
 import org.apache.ratis.proto.RaftProtos.RaftPeerRole;
 import org.apache.ratis.proto.RaftProtos.RequestVoteReplyProto;
 import org.apache.ratis.proto.RaftProtos.RequestVoteRequestProto;
+import org.apache.ratis.protocol.RaftPeerId;
 import org.apache.ratis.server.RaftServer;
 import org.apache.ratis.server.leader.FollowerInfo;
 import org.apache.ratis.util.LifeCycle;
 
 /**
- * Three corrections to Ratis 3.3.0 that can only be made from its own package. All concern nodes
- * that listen before they vote; see decision record 5 for what happens without them.
+ * Corrections to Ratis 3.3.0 that can only be made from its own package. All concern nodes that
+ * listen before they vote; see decision record 5 for what happens without them.
  */
 public final class RatisInternals {
     private static final Field LIFE_CYCLE = lifeCycleField();
@@ -62,7 +63,7 @@ public final class RatisInternals {
             RaftServer.Division division, RequestVoteRequestProto request) throws IOException {
         RaftServerImpl server = (RaftServerImpl) division;
         if (server.getInfo().getCurrentRole() != RaftPeerRole.LISTENER) {
-            return server.requestVote(request);
+            return keepingListeners(server, request, server.requestVote(request));
         }
         synchronized (server) {
             boolean listens = server.getInfo().getCurrentRole() == RaftPeerRole.LISTENER;
@@ -79,6 +80,19 @@ public final class RatisInternals {
         }
     }
 
+    /**
+     * A voter that became a listener while it was offline asks for votes when it returns. Ratis
+     * takes it for a removed node and tells it to shut down.
+     */
+    private static RequestVoteReplyProto keepingListeners(
+            RaftServerImpl server, RequestVoteRequestProto request, RequestVoteReplyProto reply) {
+        RaftPeerId candidate = RaftPeerId.valueOf(request.getServerRequest().getRequestorId());
+        return reply.getShouldShutdown()
+                        && server.getRaftConf().containsInConf(candidate, RaftPeerRole.LISTENER)
+                ? reply.toBuilder().setShouldShutdown(false).build()
+                : reply;
+    }
+
     private static boolean waitsAsVoter(RaftServerImpl server) {
         return server.getInfo().getLifeCycleState() == LifeCycle.State.STARTING
                 && server.getRaftConf().containsInConf(server.getId());
@@ -91,15 +105,17 @@ public final class RatisInternals {
     private static RaftPeerRole configuredRole(RaftServerImpl server) {
         RaftPeerRole present = server.getInfo().getCurrentRole();
         RaftConfigurationImpl configuration = server.getRaftConf();
+        // Ratis shuts down a candidate that is not a voter of the new configuration. So a voter
+        // that
+        // is becoming a listener takes that role at once; it still answers candidates.
+        boolean listens = configuration.containsInConf(server.getId(), RaftPeerRole.LISTENER);
         boolean votes =
                 configuration.containsInConf(server.getId())
-                        || configuration.containsInOldConf(server.getId());
+                        || (!listens && configuration.containsInOldConf(server.getId()));
         if (present == RaftPeerRole.LISTENER && votes) {
             return RaftPeerRole.FOLLOWER;
         }
-        if (present == RaftPeerRole.FOLLOWER
-                && !votes
-                && configuration.containsInConf(server.getId(), RaftPeerRole.LISTENER)) {
+        if (present == RaftPeerRole.FOLLOWER && listens) {
             return RaftPeerRole.LISTENER;
         }
         return present;

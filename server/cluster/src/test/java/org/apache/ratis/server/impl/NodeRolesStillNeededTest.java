@@ -1,5 +1,6 @@
 package org.apache.ratis.server.impl;
 
+import static java.util.Map.entry;
 import static org.apache.ratis.server.impl.PlainRatis.listener;
 import static org.apache.ratis.server.impl.PlainRatis.voter;
 import static org.assertj.core.api.Assertions.assertThat;
@@ -128,6 +129,20 @@ class NodeRolesStillNeededTest {
                 .isFalse();
 
         assertThat(RatisInternals.vote(b, candidacy()).getServerReply().getSuccess()).isTrue();
+    }
+
+    @Test
+    void aVoterThatIsBecomingAListenerWouldStandForElection() throws Exception {
+        RaftServerImpl b = ratis.start("b", voter("a"), voter("b"));
+        b.appendEntries(
+                append(LISTENS.toBuilder().addAllOldPeers(VOTES.getPeersList()).build(), false));
+
+        assertThat(b.getInfo().getCurrentRole())
+                .as(
+                        "Ratis makes a voter a listener with the first half of the change itself: RatisInternals.configuredRole need not do it")
+                .isEqualTo(RaftPeerRole.FOLLOWER);
+        RatisInternals.takeConfiguredRole(b);
+        assertThat(b.getInfo().getCurrentRole()).isEqualTo(RaftPeerRole.LISTENER);
     }
 
     private static boolean grants(RaftServerProtocol node, RequestVoteRequestProto request)

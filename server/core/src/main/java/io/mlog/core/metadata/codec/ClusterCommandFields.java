@@ -5,13 +5,14 @@ import io.mlog.core.metadata.command.MetadataCommand.ElectLeaders;
 import io.mlog.core.metadata.command.MetadataCommand.Election;
 import io.mlog.core.metadata.command.MetadataCommand.IsrChange;
 import io.mlog.core.metadata.command.MetadataCommand.LogReport;
-import io.mlog.core.metadata.command.MetadataCommand.ReassignPartitions;
 import io.mlog.core.metadata.command.MetadataCommand.Reassignment;
 import io.mlog.core.metadata.command.MetadataCommand.RegisterBroker;
 import io.mlog.core.metadata.command.MetadataCommand.ReportLogs;
 import io.mlog.core.metadata.command.MetadataCommand.UnfenceBroker;
 import io.mlog.core.replication.IsrMember;
 import io.mlog.core.replication.IsrProposal;
+import io.mlog.model.TopicPartition;
+import java.util.List;
 
 /**
  * The fields of commands about brokers and replicas, behind {@link CommandCodec}'s format and
@@ -122,8 +123,7 @@ final class ClusterCommandFields {
                     case LONGEST_LOG -> Election.LONGEST_LOG;
                     default -> throw in.damaged("an unknown election type " + kind);
                 };
-        return new ElectLeaders(
-                election, in.takeList(LEAST_PARTITION_BYTES, in::takePartition), in.takeInt());
+        return new ElectLeaders(election, takePartitions(in), in.takeInt());
     }
 
     static void put(ReportLogs c, FieldWriter out) {
@@ -157,22 +157,24 @@ final class ClusterCommandFields {
                                         in.takeLong())));
     }
 
-    static void put(ReassignPartitions c, FieldWriter out) {
+    static void putReassignments(List<Reassignment> reassignments, FieldWriter out) {
         out.putList(
-                c.reassignments(),
+                reassignments,
                 reassignment -> {
                     out.putPartition(reassignment.partition());
                     out.putList(reassignment.replicas(), out::putInt);
                 });
     }
 
-    static ReassignPartitions takeReassignments(FieldReader in) {
-        return new ReassignPartitions(
-                in.takeList(
-                        LEAST_REASSIGNMENT_BYTES,
-                        () ->
-                                new Reassignment(
-                                        in.takePartition(),
-                                        in.takeList(Integer.BYTES, in::takeInt))));
+    static List<Reassignment> takeReassignments(FieldReader in) {
+        return in.takeList(
+                LEAST_REASSIGNMENT_BYTES,
+                () ->
+                        new Reassignment(
+                                in.takePartition(), in.takeList(Integer.BYTES, in::takeInt)));
+    }
+
+    static List<TopicPartition> takePartitions(FieldReader in) {
+        return in.takeList(LEAST_PARTITION_BYTES, in::takePartition);
     }
 }

@@ -11,15 +11,20 @@ import io.mlog.core.metadata.command.MetadataCommand.CreateTopic;
 import io.mlog.core.metadata.command.MetadataCommand.DeleteTopic;
 import io.mlog.core.metadata.command.MetadataCommand.ElectLeaders;
 import io.mlog.core.metadata.command.MetadataCommand.FenceBroker;
+import io.mlog.core.metadata.command.MetadataCommand.MarkLeaving;
+import io.mlog.core.metadata.command.MetadataCommand.MovePartitions;
 import io.mlog.core.metadata.command.MetadataCommand.RaiseLevel;
 import io.mlog.core.metadata.command.MetadataCommand.ReassignPartitions;
 import io.mlog.core.metadata.command.MetadataCommand.RegisterBroker;
 import io.mlog.core.metadata.command.MetadataCommand.ReplaceTopicConfigs;
 import io.mlog.core.metadata.command.MetadataCommand.ReportLogs;
+import io.mlog.core.metadata.command.MetadataCommand.ResizePartitions;
 import io.mlog.core.metadata.command.MetadataCommand.Retired;
+import io.mlog.core.metadata.command.MetadataCommand.SetBalanceProgress;
 import io.mlog.core.metadata.command.MetadataCommand.SetConfigs;
 import io.mlog.core.metadata.command.MetadataCommand.SetTopicConfigs;
 import io.mlog.core.metadata.command.MetadataCommand.UnfenceBroker;
+import io.mlog.core.metadata.command.MetadataCommand.UnpinPartitions;
 import io.mlog.core.metadata.command.MetadataCommand.UnregisterBroker;
 import io.mlog.core.metadata.image.ConfigEdit;
 import io.mlog.core.metadata.image.MetadataFormatException;
@@ -72,6 +77,11 @@ public final class CommandCodec {
     private static final int REPORT_LOGS = 21;
     private static final int SET_CONFIGS = 22;
     private static final int CHANGE_ACCESS = 23;
+    private static final int RESIZE_PARTITIONS = 24;
+    private static final int MOVE_PARTITIONS = 25;
+    private static final int UNPIN_PARTITIONS = 26;
+    private static final int MARK_LEAVING = 27;
+    private static final int SET_BALANCE_PROGRESS = 28;
 
     private static final int PUT = 0;
     private static final int RESET = 1;
@@ -176,7 +186,28 @@ public final class CommandCodec {
             }
             case ReassignPartitions c -> {
                 out.putByte(REASSIGN_PARTITIONS);
-                ClusterCommandFields.put(c, out);
+                ClusterCommandFields.putReassignments(c.reassignments(), out);
+            }
+            case ResizePartitions c -> {
+                out.putByte(RESIZE_PARTITIONS);
+                ClusterCommandFields.putReassignments(c.reassignments(), out);
+            }
+            case MovePartitions c -> {
+                out.putByte(MOVE_PARTITIONS);
+                BalanceFields.put(c, out);
+            }
+            case UnpinPartitions c -> {
+                out.putByte(UNPIN_PARTITIONS);
+                out.putList(c.partitions(), out::putPartition);
+            }
+            case MarkLeaving c -> {
+                out.putByte(MARK_LEAVING);
+                out.putInt(c.brokerId());
+                out.putByte(c.leaving() ? 1 : 0);
+            }
+            case SetBalanceProgress c -> {
+                out.putByte(SET_BALANCE_PROGRESS);
+                BalanceFields.put(c.progress(), out);
             }
         }
         return out.bytes();
@@ -238,7 +269,16 @@ public final class CommandCodec {
                     case CHANGE_PARTITIONS -> ClusterCommandFields.takeIsrChanges(in);
                     case ELECT_LEADERS -> ClusterCommandFields.takeElection(in);
                     case REPORT_LOGS -> ClusterCommandFields.takeLogReports(in);
-                    case REASSIGN_PARTITIONS -> ClusterCommandFields.takeReassignments(in);
+                    case REASSIGN_PARTITIONS ->
+                            new ReassignPartitions(ClusterCommandFields.takeReassignments(in));
+                    case RESIZE_PARTITIONS ->
+                            new ResizePartitions(ClusterCommandFields.takeReassignments(in));
+                    case MOVE_PARTITIONS -> BalanceFields.takeMoves(in);
+                    case UNPIN_PARTITIONS ->
+                            new UnpinPartitions(ClusterCommandFields.takePartitions(in));
+                    case MARK_LEAVING -> new MarkLeaving(in.takeInt(), in.takeFlag());
+                    case SET_BALANCE_PROGRESS ->
+                            new SetBalanceProgress(BalanceFields.takeProgress(in));
                     default ->
                             throw new MetadataFormatException(
                                     "metadata command number %d is unknown to this version of mlog: run the version that wrote it or a newer one"

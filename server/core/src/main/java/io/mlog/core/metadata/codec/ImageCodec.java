@@ -1,6 +1,9 @@
 package io.mlog.core.metadata.codec;
 
 import io.mlog.core.access.AccessImage;
+import io.mlog.core.metadata.image.AssignmentOrigin;
+import io.mlog.core.metadata.image.BalanceGoal;
+import io.mlog.core.metadata.image.BalanceImage;
 import io.mlog.core.metadata.image.BrokerImage;
 import io.mlog.core.metadata.image.ConfigOwner;
 import io.mlog.core.metadata.image.MetadataFormatException;
@@ -29,12 +32,15 @@ import java.util.zip.CRC32C;
  * <tr><td>28</td><td>4</td><td>level</td></tr>
  * <tr><td>32</td><td></td><td>cluster id, next broker id (4), next producer id (8), brokers,
  * topics, the number of groups, 0, from level 6 on the configs of brokers and groups, and from
- * level 8 on {@link AccessFields users, ACLs and quotas}; see
+ * level 8 on {@link AccessFields users, ACLs and quotas}, and from level 9 on the {@link BalanceFields
+ * state of the balancer}; see
  * {@link FieldWriter}</td></tr>
  * </table>
  *
  * A partition ends with a byte that says what follows: 1 its lost directory, 2 the eligible
- * replicas and the reported logs, 3 both. Below level 3 it is 0 or 1.
+ * replicas and the reported logs, 3 both. Below level 3 it is 0 or 1. From level 9 on, 4 is added
+ * for a pinned partition and 8 if the goal of a move follows, and a broker ends with a byte that
+ * says whether it is leaving.
  *
  * <p>Earlier builds kept the offsets that groups had committed here; they are read and dropped.
  */
@@ -55,6 +61,8 @@ public final class ImageCodec {
     private static final int LOST_DIRECTORY = 1;
 
     private static final int CANDIDATES = 2;
+    private static final int PINNED = 4;
+    private static final int MOVING = 8;
 
     private ImageCodec() {}
 
@@ -121,7 +129,7 @@ public final class ImageCodec {
         out.putText(image.clusterId());
         out.putInt(image.nextBrokerId());
         out.putLong(image.nextProducerId());
-        out.putMap(image.brokers(), (id, broker) -> put(broker, out));
+        out.putMap(image.brokers(), (id, broker) -> put(broker, image.level(), out));
         out.putMap(image.topicsByName(), (name, topic) -> put(topic, out));
         out.putInt(NO_GROUPS);
         if (image.level() >= MetadataLevel.CONFIGS_OF_OTHERS) {
@@ -135,6 +143,10 @@ public final class ImageCodec {
         if (image.level() >= MetadataLevel.SECURITY) {
             AccessFields.put(image.access().asEdits(), out);
         }
+        if (image.level() >= MetadataLevel.BALANCING) {
+            out.putByte(image.balance().sinceBootstrap() ? 1 : 0);
+            BalanceFields.put(image.balance().progress(), out);
+        }
         return out.bytes();
     }
 
@@ -145,7 +157,7 @@ public final class ImageCodec {
         String clusterId = in.takeText();
         int nextBrokerId = in.takeInt();
         long nextProducerId = in.takeLong();
-        List<BrokerImage> brokers = in.takeList(LEAST_BROKER_BYTES, () -> takeBroker(in));
+        List<BrokerImage> brokers = in.takeList(LEAST_BROKER_BYTES, () -> takeBroker(level, in));
         List<TopicImage> topics = in.takeList(LEAST_TOPIC_BYTES, () -> takeTopic(in));
         skipGroups(in);
         Map<ConfigOwner, Map<String, String>> configs =
@@ -159,6 +171,10 @@ public final class ImageCodec {
                 level >= MetadataLevel.SECURITY
                         ? AccessImage.EMPTY.with(AccessFields.take(in))
                         : AccessImage.EMPTY;
+        BalanceImage balance =
+                level >= MetadataLevel.BALANCING
+                        ? new BalanceImage(in.takeFlag(), BalanceFields.takeProgress(in))
+                        : BalanceImage.EMPTY;
         in.end();
         return new MetadataImage(
                 appliedIndex,
@@ -171,7 +187,8 @@ public final class ImageCodec {
                 nextBrokerId,
                 nextProducerId,
                 configs,
-                access);
+                access,
+                balance);
     }
 
     /** A group has a name, and by partition an offset and the time of its commit. */
@@ -186,7 +203,7 @@ public final class ImageCodec {
                                 () -> List.of(in.takeLong(), in.takeLong())));
     }
 
-    private static void put(BrokerImage broker, FieldWriter out) {
+    private static void put(BrokerImage broker, int level, FieldWriter out) {
         out.putInt(broker.id());
         out.putText(broker.nodeId());
         out.putText(broker.directoryId());
@@ -198,9 +215,12 @@ public final class ImageCodec {
         out.putText(broker.version());
         out.putByte(broker.fenced() ? 1 : 0);
         out.putByte(broker.shuttingDown() ? 1 : 0);
+        if (level >= MetadataLevel.BALANCING) {
+            out.putByte(broker.leaving() ? 1 : 0);
+        }
     }
 
-    private static BrokerImage takeBroker(FieldReader in) {
+    private static BrokerImage takeBroker(int level, FieldReader in) {
         return new BrokerImage(
                 in.takeInt(),
                 in.takeText(),
@@ -212,7 +232,8 @@ public final class ImageCodec {
                 in.takeOptional(in::takeText),
                 in.takeText(),
                 in.takeFlag(),
-                in.takeFlag());
+                in.takeFlag(),
+                level >= MetadataLevel.BALANCING && in.takeFlag());
     }
 
     static void put(TopicImage topic, FieldWriter out) {
@@ -244,13 +265,21 @@ public final class ImageCodec {
         out.putList(partition.removingReplicas(), out::putInt);
         boolean candidates = !partition.eligible().isEmpty() || !partition.logs().isEmpty();
         String lost = partition.lostDirectory();
-        out.putByte((lost == null ? 0 : LOST_DIRECTORY) | (candidates ? CANDIDATES : 0));
+        BalanceGoal goal = partition.origin().movingFor();
+        out.putByte(
+                (lost == null ? 0 : LOST_DIRECTORY)
+                        | (candidates ? CANDIDATES : 0)
+                        | (partition.origin().pinned() ? PINNED : 0)
+                        | (goal == null ? 0 : MOVING));
         if (lost != null) {
             out.putText(lost);
         }
         if (candidates) {
             out.putList(partition.eligible(), out::putInt);
             out.putList(partition.logs(), log -> put(log, out));
+        }
+        if (goal != null) {
+            BalanceFields.put(goal, out);
         }
     }
 
@@ -271,7 +300,7 @@ public final class ImageCodec {
         List<Integer> adding = takeBrokers(in);
         List<Integer> removing = takeBrokers(in);
         int more = in.takeByte();
-        if ((more & ~(LOST_DIRECTORY | CANDIDATES)) != 0) {
+        if ((more & ~(LOST_DIRECTORY | CANDIDATES | PINNED | MOVING)) != 0) {
             throw in.damaged("a partition with unknown fields " + more);
         }
         boolean candidates = (more & CANDIDATES) != 0;
@@ -286,7 +315,10 @@ public final class ImageCodec {
                 removing,
                 (more & LOST_DIRECTORY) != 0 ? in.takeText() : null,
                 candidates ? takeBrokers(in) : List.of(),
-                candidates ? in.takeList(LOG_BYTES, () -> takeLog(in)) : List.of());
+                candidates ? in.takeList(LOG_BYTES, () -> takeLog(in)) : List.of(),
+                new AssignmentOrigin(
+                        (more & PINNED) != 0,
+                        (more & MOVING) != 0 ? BalanceFields.takeGoal(in) : null));
     }
 
     private static List<Integer> takeBrokers(FieldReader in) {

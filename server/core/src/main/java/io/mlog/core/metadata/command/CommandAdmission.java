@@ -26,6 +26,8 @@ public interface CommandAdmission {
                 || command instanceof MetadataCommand.DeleteTopic
                 || command instanceof MetadataCommand.CreatePartitions
                 || command instanceof MetadataCommand.ReassignPartitions
+                || command instanceof MetadataCommand.ResizePartitions
+                || command instanceof MetadataCommand.MovePartitions
                 || command instanceof MetadataCommand.SetTopicConfigs
                 || command instanceof MetadataCommand.ReplaceTopicConfigs
                 || command instanceof MetadataCommand.SetConfigs

@@ -1,6 +1,8 @@
 package io.mlog.core.metadata.command;
 
 import io.mlog.core.access.AccessEdit;
+import io.mlog.core.metadata.image.BalanceGoal;
+import io.mlog.core.metadata.image.BalanceProgress;
 import io.mlog.core.metadata.image.ConfigEdit;
 import io.mlog.core.metadata.image.ConfigOwner;
 import io.mlog.core.metadata.image.MetadataLevel;
@@ -206,7 +208,8 @@ public sealed interface MetadataCommand {
 
     /**
      * Moves partitions to other brokers: the new replicas join, and once they are in sync the old
-     * ones go. The answer is {@link CommandResult.Outcome.PartitionResults} in this order.
+     * ones go. The answer is {@link CommandResult.Outcome.PartitionResults} in this order. From
+     * {@link MetadataLevel} 9 on, this pins the partitions.
      *
      * @param reassignments 1 to {@link io.mlog.core.metadata.image.MetadataLimits#CHANGES_AT_ONCE},
      *     each of another partition
@@ -228,6 +231,62 @@ public sealed interface MetadataCommand {
             replicas = List.copyOf(replicas);
         }
     }
+
+    /**
+     * As {@link ReassignPartitions}, for replicas that the cluster chose: it pins nothing. From
+     * {@link MetadataLevel} 9 on.
+     */
+    record ResizePartitions(List<Reassignment> reassignments) implements MetadataCommand {
+        public ResizePartitions {
+            reassignments = List.copyOf(reassignments);
+        }
+    }
+
+    /**
+     * Starts or cancels moves of the balancer. Each is a compare-and-set, so it cannot overwrite a
+     * later change by an operator. The answer is {@link CommandResult.Outcome.PartitionResults} in
+     * this order. From {@link MetadataLevel} 9 on.
+     */
+    record MovePartitions(List<PartitionMove> moves) implements MetadataCommand {
+        public MovePartitions {
+            moves = List.copyOf(moves);
+        }
+    }
+
+    /**
+     * One move of the balancer.
+     *
+     * @param partitionEpoch the epoch on which the move was decided
+     * @param replicas as many as the partition has; empty to cancel the balancer's move
+     */
+    record PartitionMove(
+            TopicIdPartition partition,
+            int partitionEpoch,
+            List<Integer> replicas,
+            BalanceGoal goal) {
+        public PartitionMove {
+            replicas = List.copyOf(replicas);
+        }
+    }
+
+    /**
+     * Lets the balancer move partitions that an operator assigned explicitly. The answer is {@link
+     * CommandResult.Outcome.PartitionResults} in this order. From {@link MetadataLevel} 9 on.
+     */
+    record UnpinPartitions(List<TopicPartition> partitions) implements MetadataCommand {
+        public UnpinPartitions {
+            partitions = List.copyOf(partitions);
+        }
+    }
+
+    /**
+     * Begins or cancels the decommissioning of a broker. The balancer moves the replicas off a
+     * leaving broker. From {@link MetadataLevel} 9 on.
+     */
+    record MarkLeaving(int brokerId, boolean leaving) implements MetadataCommand {}
+
+    /** Records the work that the balancer has begun. From {@link MetadataLevel} 9 on. */
+    record SetBalanceProgress(BalanceProgress progress) implements MetadataCommand {}
 
     /**
      * Creates a topic.

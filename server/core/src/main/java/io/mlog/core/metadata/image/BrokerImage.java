@@ -18,6 +18,7 @@ import org.jspecify.annotations.Nullable;
  * @param version of mlog that registered
  * @param fenced registered, but may not lead, and is in an ISR only as its last member
  * @param shuttingDown this boot is stopping: it gets no leadership and no new replica
+ * @param leaving the broker is being decommissioned; the mark survives its restarts
  */
 public record BrokerImage(
         int id,
@@ -30,13 +31,56 @@ public record BrokerImage(
         @Nullable String rack,
         String version,
         boolean fenced,
-        boolean shuttingDown) {
+        boolean shuttingDown,
+        boolean leaving) {
+
+    /** A broker that is not being decommissioned. */
+    public BrokerImage(
+            int id,
+            String nodeId,
+            String directoryId,
+            long bootEpoch,
+            @Nullable HostPort clientAddress,
+            HostPort rpcAddress,
+            HostPort raftAddress,
+            @Nullable String rack,
+            String version,
+            boolean fenced,
+            boolean shuttingDown) {
+        this(
+                id,
+                nodeId,
+                directoryId,
+                bootEpoch,
+                clientAddress,
+                rpcAddress,
+                raftAddress,
+                rack,
+                version,
+                fenced,
+                shuttingDown,
+                false);
+    }
+
     /** Whether the broker may be given leaderships and replicas. */
     public boolean active() {
         return !fenced && !shuttingDown;
     }
 
+    /** The broker's rack. A broker without a rack counts as a rack of its own. */
+    public String failureDomain() {
+        return rack == null ? "/" + id : rack;
+    }
+
+    public BrokerImage withLeaving(boolean nowLeaving) {
+        return in(fenced, shuttingDown, nowLeaving);
+    }
+
     public BrokerImage in(boolean nowFenced, boolean nowShuttingDown) {
+        return in(nowFenced, nowShuttingDown, leaving);
+    }
+
+    private BrokerImage in(boolean nowFenced, boolean nowShuttingDown, boolean nowLeaving) {
         return new BrokerImage(
                 id,
                 nodeId,
@@ -48,6 +92,7 @@ public record BrokerImage(
                 rack,
                 version,
                 nowFenced,
-                nowShuttingDown);
+                nowShuttingDown,
+                nowLeaving);
     }
 }

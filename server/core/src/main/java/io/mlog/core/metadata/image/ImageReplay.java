@@ -37,6 +37,7 @@ public final class ImageReplay {
     private int nextBrokerId;
     private long nextProducerId;
     private AccessImage access;
+    private BalanceImage balance;
     private final CopyOnWriteMap<ConfigOwner, Map<String, String>> configs;
     private final Map<String, TopicDraft> drafts = new HashMap<>();
 
@@ -50,6 +51,7 @@ public final class ImageReplay {
         nextBrokerId = before.nextBrokerId();
         nextProducerId = before.nextProducerId();
         access = before.access();
+        balance = before.balance();
         configs = new CopyOnWriteMap<>(before.configs());
     }
 
@@ -67,6 +69,7 @@ public final class ImageReplay {
             case ClusterCreated created -> {
                 clusterId = created.clusterId();
                 level = created.level();
+                balance = new BalanceImage(level >= MetadataLevel.BALANCING, BalanceProgress.NONE);
             }
             case LevelRaised raised -> level = raised.level();
             case BrokerRegistered registered -> {
@@ -77,6 +80,14 @@ public final class ImageReplay {
                     brokers.put(
                             change.brokerId(),
                             broker(change.brokerId()).in(change.fenced(), change.shuttingDown()));
+            case MetadataRecord.LeavingChange change ->
+                    brokers.put(
+                            change.brokerId(),
+                            broker(change.brokerId()).withLeaving(change.leaving()));
+            case MetadataRecord.OriginChange change ->
+                    draft(change.partition().topic()).origin(change);
+            case MetadataRecord.BalanceProgressed progressed ->
+                    balance = new BalanceImage(balance.sinceBootstrap(), progressed.progress());
             case BrokerUnregistered gone -> {
                 brokers.remove(gone.brokerId());
                 configs.remove(ConfigOwner.broker(gone.brokerId()));
@@ -120,7 +131,8 @@ public final class ImageReplay {
                 nextBrokerId,
                 nextProducerId,
                 configs.map(),
-                access);
+                access,
+                balance);
     }
 
     private BrokerImage broker(int id) {
@@ -181,7 +193,8 @@ public final class ImageReplay {
                             old.removingReplicas(),
                             old.lostDirectory(),
                             old.eligible(),
-                            old.logs()));
+                            old.logs(),
+                            old.origin()));
         }
 
         void update(IsrUpdate update) {
@@ -200,7 +213,8 @@ public final class ImageReplay {
                             old.removingReplicas(),
                             update.lostDirectory(),
                             old.eligible(),
-                            old.logs()));
+                            old.logs(),
+                            old.origin()));
         }
 
         void candidates(CandidatesChange change) {
@@ -219,7 +233,8 @@ public final class ImageReplay {
                             old.removingReplicas(),
                             old.lostDirectory(),
                             change.eligible(),
-                            change.logs()));
+                            change.logs(),
+                            old.origin()));
         }
 
         void move(ReplicasChange change) {
@@ -238,7 +253,15 @@ public final class ImageReplay {
                             change.removing(),
                             old.lostDirectory(),
                             old.eligible(),
-                            old.logs()));
+                            old.logs(),
+                            old.origin()));
+        }
+
+        void origin(MetadataRecord.OriginChange change) {
+            int index = change.partition().partition();
+            partitions.set(
+                    index,
+                    partitions.get(index).withOrigin(change.origin(), change.partitionEpoch()));
         }
 
         void configure(ConfigChanged change) {

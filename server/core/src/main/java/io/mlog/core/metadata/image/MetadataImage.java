@@ -35,7 +35,8 @@ public record MetadataImage(
         int nextBrokerId,
         long nextProducerId,
         Map<ConfigOwner, Map<String, String>> configs,
-        AccessImage access) {
+        AccessImage access,
+        BalanceImage balance) {
     /** Nothing applied yet. Broker ids start at 1. */
     public static final MetadataImage EMPTY =
             new MetadataImage(
@@ -46,6 +47,34 @@ public record MetadataImage(
         topicNames = Map.copyOf(topicNames);
         brokers = Map.copyOf(brokers);
         configs = Map.copyOf(configs);
+    }
+
+    /** An image without any state of the balancer. */
+    public MetadataImage(
+            long appliedIndex,
+            long commandCount,
+            int level,
+            String clusterId,
+            Map<String, TopicImage> topicsByName,
+            Map<TopicId, String> topicNames,
+            Map<Integer, BrokerImage> brokers,
+            int nextBrokerId,
+            long nextProducerId,
+            Map<ConfigOwner, Map<String, String>> configs,
+            AccessImage access) {
+        this(
+                appliedIndex,
+                commandCount,
+                level,
+                clusterId,
+                topicsByName,
+                topicNames,
+                brokers,
+                nextBrokerId,
+                nextProducerId,
+                configs,
+                access,
+                BalanceImage.EMPTY);
     }
 
     /** The configs that were set for this owner. */
@@ -113,6 +142,7 @@ public record MetadataImage(
                 nextBrokerId,
                 nextProducerId,
                 configs,
-                access);
+                access,
+                balance);
     }
 }

@@ -21,6 +21,8 @@ import java.util.regex.Pattern;
  * <tr><td>6</td><td>brokers and groups have configs</td></tr>
  * <tr><td>7</td><td>every broker knows transactions</td></tr>
  * <tr><td>8</td><td>users, ACLs and quotas; every broker can seal its Raft connections</td></tr>
+ * <tr><td>9</td><td>the balancer: pinned assignments, automatic moves and leaving brokers; new
+ * topics are placed evenly per topic</td></tr>
  * </table>
  *
  * <p>A broker registers with the newest level it knows as build metadata of its version: {@code
@@ -29,7 +31,7 @@ import java.util.regex.Pattern;
  */
 public final class MetadataLevel {
     /** The newest level that this build knows; a cluster founded by this build begins with it. */
-    public static final int NEWEST = 8;
+    public static final int NEWEST = 9;
 
     /** From this level on replicas report their logs while a partition has no leader. */
     public static final int LONGEST_LOG_LEADS = 3;
@@ -55,6 +57,9 @@ public final class MetadataLevel {
 
     /** From this level on the metadata keeps users, ACLs and quotas. */
     public static final int SECURITY = 8;
+
+    /** From this level on the metadata keeps the state of the balancer. */
+    public static final int BALANCING = 9;
 
     /** The level that builds know whose version does not name one. */
     private static final int UNTOLD = 2;

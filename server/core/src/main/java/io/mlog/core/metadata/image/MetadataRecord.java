@@ -34,6 +34,16 @@ public sealed interface MetadataRecord {
     record BrokerStateChange(int brokerId, boolean fenced, boolean shuttingDown)
             implements MetadataRecord {}
 
+    /** The decommissioning of a broker began or was cancelled. */
+    record LeavingChange(int brokerId, boolean leaving) implements MetadataRecord {}
+
+    /** A partition was pinned or unpinned, or a move of the balancer began or ended. */
+    record OriginChange(TopicPartition partition, AssignmentOrigin origin, int partitionEpoch)
+            implements MetadataRecord {}
+
+    /** The balancer began or finished a part of its work. */
+    record BalanceProgressed(BalanceProgress progress) implements MetadataRecord {}
+
     /** A broker is forgotten. */
     record BrokerUnregistered(int brokerId) implements MetadataRecord {}
 

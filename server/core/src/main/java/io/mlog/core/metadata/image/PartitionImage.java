@@ -46,7 +46,8 @@ public record PartitionImage(
         List<Integer> removingReplicas,
         @Nullable String lostDirectory,
         List<Integer> eligible,
-        List<ReplicaLog> logs) {
+        List<ReplicaLog> logs,
+        AssignmentOrigin origin) {
     /** In place of a broker id: the partition has no leader. */
     public static final int NO_LEADER = -1;
 
@@ -81,7 +82,8 @@ public record PartitionImage(
                 removingReplicas,
                 lostDirectory,
                 List.of(),
-                List.of());
+                List.of(),
+                AssignmentOrigin.CLUSTER);
     }
 
     /** A partition that is not being reassigned and has no lost directory. */
@@ -102,6 +104,29 @@ public record PartitionImage(
                 List.of(),
                 List.of(),
                 null);
+    }
+
+    public PartitionImage withOrigin(AssignmentOrigin other, int newPartitionEpoch) {
+        return new PartitionImage(
+                partition,
+                replicas,
+                isr,
+                leader,
+                leaderEpoch,
+                newPartitionEpoch,
+                addingReplicas,
+                removingReplicas,
+                lostDirectory,
+                eligible,
+                logs,
+                other);
+    }
+
+    /** The replicas after the reassignment in progress. */
+    public List<Integer> targetReplicas() {
+        return removingReplicas.isEmpty()
+                ? replicas
+                : replicas.stream().filter(broker -> !removingReplicas.contains(broker)).toList();
     }
 
     /** Whether it has a leader. */

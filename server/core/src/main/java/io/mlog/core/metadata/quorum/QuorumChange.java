@@ -51,6 +51,14 @@ public sealed interface QuorumChange {
         }
     }
 
+    /** Makes a voter other than the leader a listener, and lets a listener vote in its place. */
+    record Swap(PeerId voter, PeerId listener) implements QuorumChange {
+        @Override
+        public Optional<String> misfit(QuorumView present) {
+            return new Replace(voter, listener).misfit(present);
+        }
+    }
+
     private static Optional<String> unlessLeader(PeerId peer, QuorumView present) {
         return unless(
                 !present.leadership().leader().equals(Optional.of(peer)),

@@ -3,6 +3,8 @@ package io.mlog.core.metadata.quorum;
 import io.mlog.model.HostPort;
 import io.mlog.model.PeerId;
 import io.mlog.model.Plural;
+import java.util.ArrayList;
+import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -27,6 +29,9 @@ import java.util.function.Predicate;
  * <tr><td>odd number of voters, two listeners have caught up</td><td>both are promoted in one
  * change</td></tr>
  * <tr><td>even number of voters, one listener has caught up</td><td>it is promoted</td></tr>
+ * <tr><td>a voter has been offline for long</td><td>it swaps roles with a listener</td></tr>
+ * <tr><td>a listener would spread the voters better over the racks</td><td>it swaps roles with a
+ * voter</td></tr>
  * </table>
  *
  * <p>An even number of voters survives no more failures than the odd one below it and more often
@@ -47,6 +52,7 @@ public final class VoterPlan {
     private final QuorumView view;
     private final Set<PeerId> belonging;
     private final Map<PeerId, HostPort> present;
+    private final VoterPreferences preferences;
 
     /** The next step, with its reason for the log. */
     public sealed interface Step {
@@ -60,7 +66,12 @@ public final class VoterPlan {
         record HandOver(PeerId to, String why) implements Step {}
     }
 
-    private VoterPlan(QuorumView view, Set<PeerId> belonging, Map<PeerId, HostPort> present) {
+    private VoterPlan(
+            QuorumView view,
+            Set<PeerId> belonging,
+            Map<PeerId, HostPort> present,
+            VoterPreferences preferences) {
+        this.preferences = preferences;
         this.view = view;
         this.belonging = new TreeSet<>(belonging);
         this.present = new TreeMap<>(present);
@@ -74,12 +85,19 @@ public final class VoterPlan {
      * @param present the peers whose processes run, with their Raft addresses
      */
     public static Optional<Step> next(
-            QuorumView view, Set<PeerId> belonging, Map<PeerId, HostPort> present) {
+            QuorumView view,
+            Set<PeerId> belonging,
+            Map<PeerId, HostPort> present,
+            VoterPreferences preferences) {
         if (!view.leadership().leading() || !view.stable()) {
             return Optional.empty();
         }
-        VoterPlan plan = new VoterPlan(view, belonging, present);
-        return plan.takeOut().or(plan::add).or(plan::promote);
+        VoterPlan plan = new VoterPlan(view, belonging, present, preferences);
+        return plan.takeOut()
+                .or(plan::add)
+                .or(plan::promote)
+                .or(plan::replaceOffline)
+                .or(plan::spread);
     }
 
     private Optional<Step> takeOut() {
@@ -120,7 +138,7 @@ public final class VoterPlan {
                     .findFirst()
                     .map(voter -> new Step.HandOver(voter.id(), why));
         }
-        Optional<PeerId> heir = spares().stream().findFirst();
+        Optional<PeerId> heir = heirOf(member.id());
         if (heir.isPresent()) {
             return change(new QuorumChange.Replace(member.id(), heir.get()), why);
         }
@@ -146,12 +164,84 @@ public final class VoterPlan {
         List<PeerId> spares = spares();
         return voters + wanted <= MOST_VOTERS && spares.size() >= wanted
                 ? change(
-                        new QuorumChange.Promote(Set.copyOf(spares.subList(0, wanted))),
+                        new QuorumChange.Promote(toPromote(wanted)),
                         "the quorum has %s and %s"
                                 .formatted(
                                         Plural.of(voters, "voter"),
                                         Plural.of(spares.size(), "caught-up listener")))
                 : Optional.empty();
+    }
+
+    private Set<PeerId> toPromote(int count) {
+        List<PeerId> voters = new ArrayList<>(voterIds());
+        int before = voters.size();
+        while (voters.size() < before + count) {
+            voters.add(bestSpare(voters).orElseThrow());
+        }
+        return Set.copyOf(voters.subList(before, voters.size()));
+    }
+
+    /** The voter becomes a listener and is not removed, so it can return as a broker. */
+    private Optional<Step> replaceOffline() {
+        return view.voters().stream()
+                .filter(voter -> preferences.swaps() && !isLeader(voter))
+                .filter(voter ->
+                        voter.silentMs().orElse(0)
+                                >= Math.max(preferences.offlineMs(), MOST_SILENCE_MS + 1))
+                .flatMap(voter ->
+                        heirOf(voter.id()).stream()
+                                .map(heir ->
+                                        swap(
+                                                voter.id(),
+                                                heir,
+                                                voter.id() + " has been offline for long")))
+                .findFirst();
+    }
+
+    /** Only while every voter responds. Each swap lowers the number of pairs that share a rack. */
+    private Optional<Step> spread() {
+        if (!preferences.swaps() || !view.voters().stream().allMatch(VoterPlan::isLive)) {
+            return Optional.empty();
+        }
+        for (QuorumMember voter : view.voters()) {
+            List<PeerId> others = votersWithout(voter.id());
+            Optional<PeerId> heir =
+                    bestSpare(others)
+                            .filter(spare ->
+                                    preferences.neighbors(spare, others)
+                                            < preferences.neighbors(voter.id(), others));
+            if (heir.isPresent() && !isLeader(voter)) {
+                return Optional.of(
+                        swap(
+                                voter.id(),
+                                heir.get(),
+                                voter.id() + " shares its rack with other voters"));
+            }
+        }
+        return Optional.empty();
+    }
+
+    private static Step swap(PeerId voter, PeerId listener, String why) {
+        return new Step.Change(new QuorumChange.Swap(voter, listener), why);
+    }
+
+    private Optional<PeerId> heirOf(PeerId voter) {
+        return bestSpare(votersWithout(voter));
+    }
+
+    /** The spare in the rack with the fewest of these voters. */
+    private Optional<PeerId> bestSpare(List<PeerId> voters) {
+        return spares().stream()
+                .filter(spare -> !voters.contains(spare))
+                .min(Comparator.comparingInt(spare -> preferences.neighbors(spare, voters)));
+    }
+
+    private List<PeerId> voterIds() {
+        return view.voters().stream().map(QuorumMember::id).toList();
+    }
+
+    private List<PeerId> votersWithout(PeerId voter) {
+        return voterIds().stream().filter(other -> !other.equals(voter)).toList();
     }
 
     /** Listeners that could vote, except those that are to replace a voter of their own node. */

@@ -1,17 +1,13 @@
-package io.mlog.broker.life;
+package io.mlog.core.metadata.image;
 
-import io.mlog.core.metadata.image.BrokerImage;
-import io.mlog.core.metadata.image.MetadataImage;
-import io.mlog.core.metadata.image.PartitionImage;
-import io.mlog.core.metadata.image.TopicImage;
 import org.jspecify.annotations.Nullable;
 
 /** Finds partitions that are not led by their preferred replica. */
-final class PreferredLeaders {
+public final class PreferredLeaders {
     private PreferredLeaders() {}
 
     /** Whether any partition's first replica could lead it, and another one does. */
-    static boolean anyCanReturn(MetadataImage image) {
+    public static boolean anyCanReturn(MetadataImage image) {
         for (TopicImage topic : image.topicsByName().values()) {
             for (PartitionImage partition : topic.partitions()) {
                 int preferred = partition.replicas().getFirst();

@@ -1,0 +1,43 @@
+package io.mlog.protocol;
+
+import java.util.List;
+
+/** Returns the disk use of the broker that receives the request. The controller plans with it. */
+public final class DescribeDisk {
+    /** The maximum number of replicas in a response. */
+    public static final int MAX_REPLICAS = 10_000;
+
+    private DescribeDisk() {}
+
+    /**
+     * The request.
+     *
+     * @param replicas whether to list the sizes of replicas
+     */
+    public record Request(@OmitDefault boolean replicas) implements RpcRequest<Response> {
+        @Override
+        public Class<Response> responseType() {
+            return Response.class;
+        }
+    }
+
+    /**
+     * The disk that holds the data directory.
+     *
+     * @param totalBytes its size, without the blocks that are reserved for root
+     * @param usedBytes including files of other programs
+     * @param replicaRoom how many more replicas fit into the broker's memory budget
+     * @param replicas the replicas that are not empty, up to {@link #MAX_REPLICAS}: those of
+     *     reassignments in progress, then the largest
+     */
+    public record Response(
+            long totalBytes, long usedBytes, int replicaRoom, @Default List<Replica> replicas)
+            implements RpcResponse {
+        public Response {
+            replicas = List.copyOf(replicas);
+        }
+    }
+
+    /** The size of one replica's log. */
+    public record Replica(String topicId, int partition, long bytes) {}
+}

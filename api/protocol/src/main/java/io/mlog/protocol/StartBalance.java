@@ -1,0 +1,25 @@
+package io.mlog.protocol;
+
+/**
+ * Makes the controller carry out the balancer's plan now. A broker that is not the controller
+ * responds with NOT_CONTROLLER and the controller's address.
+ */
+public final class StartBalance {
+    private StartBalance() {}
+
+    /** The request; it has no fields. */
+    public record Request() implements RpcRequest<Response> {
+        @Override
+        public Class<Response> responseType() {
+            return Response.class;
+        }
+    }
+
+    /**
+     * The moves continue after the response.
+     *
+     * @param moves the number of running and planned moves
+     * @param bytes the bytes that they have to copy
+     */
+    public record Response(int moves, long bytes) implements RpcResponse {}
+}

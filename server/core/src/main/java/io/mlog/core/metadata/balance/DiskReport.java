@@ -1,0 +1,28 @@
+package io.mlog.core.metadata.balance;
+
+import io.mlog.model.TopicIdPartition;
+import java.util.Map;
+
+/**
+ * What one broker reported about its disk.
+ *
+ * @param totalBytes the used and the usable bytes, so that the percentage is the one that df shows
+ * @param usedBytes including files of other programs
+ * @param replicaRoom how many more replicas fit into the broker's memory budget
+ * @param replicaBytes the sizes of its replicas; a replica that is not listed counts as empty
+ */
+public record DiskReport(
+        long totalBytes,
+        long usedBytes,
+        int replicaRoom,
+        Map<TopicIdPartition, Long> replicaBytes) {
+
+    /** The bytes in use when the disk is filled to {@code percent}. */
+    long bytesAt(int percent) {
+        return (long) (totalBytes * (percent / 100.0));
+    }
+
+    long bytesOf(TopicIdPartition partition) {
+        return replicaBytes.getOrDefault(partition, 0L);
+    }
+}

@@ -1,0 +1,64 @@
+package io.mlog.core.metadata.codec;
+
+import io.mlog.core.metadata.command.MetadataCommand.MovePartitions;
+import io.mlog.core.metadata.command.MetadataCommand.PartitionMove;
+import io.mlog.core.metadata.image.BalanceGoal;
+import io.mlog.core.metadata.image.BalanceProgress;
+import java.util.List;
+
+/** The fields of the balancer's state and commands, from metadata version 9 on. */
+final class BalanceFields {
+    private static final int LEAST_MOVE_BYTES = 2 * Long.BYTES + 3 * Integer.BYTES + 1;
+
+    private BalanceFields() {}
+
+    static void put(BalanceProgress progress, FieldWriter out) {
+        out.putByte(progress.requested() ? 1 : 0);
+        out.putByte(progress.replicas() ? 1 : 0);
+        out.putByte(progress.leaders() ? 1 : 0);
+        out.putList(progress.disks(), out::putInt);
+    }
+
+    static BalanceProgress takeProgress(FieldReader in) {
+        return new BalanceProgress(
+                in.takeFlag(),
+                in.takeFlag(),
+                in.takeFlag(),
+                in.takeList(Integer.BYTES, in::takeInt));
+    }
+
+    static void put(MovePartitions command, FieldWriter out) {
+        out.putList(
+                command.moves(),
+                move -> {
+                    out.putPartitionId(move.partition());
+                    out.putInt(move.partitionEpoch());
+                    out.putList(move.replicas(), out::putInt);
+                    put(move.goal(), out);
+                });
+    }
+
+    static MovePartitions takeMoves(FieldReader in) {
+        return new MovePartitions(
+                in.takeList(
+                        LEAST_MOVE_BYTES,
+                        () ->
+                                new PartitionMove(
+                                        in.takePartitionId(),
+                                        in.takeInt(),
+                                        in.takeList(Integer.BYTES, in::takeInt),
+                                        takeGoal(in))));
+    }
+
+    static void put(BalanceGoal goal, FieldWriter out) {
+        out.putByte(List.of(BalanceGoal.values()).indexOf(goal));
+    }
+
+    static BalanceGoal takeGoal(FieldReader in) {
+        int number = in.takeByte();
+        if (number < 0 || number >= BalanceGoal.values().length) {
+            throw in.damaged("an unknown balancing goal " + number);
+        }
+        return BalanceGoal.values()[number];
+    }
+}

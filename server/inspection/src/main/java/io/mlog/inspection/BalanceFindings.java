@@ -1,0 +1,71 @@
+package io.mlog.inspection;
+
+import io.mlog.core.metadata.balance.BalanceStatus;
+import io.mlog.core.metadata.balance.Blocker;
+import io.mlog.core.metadata.balance.Move;
+import io.mlog.core.metadata.image.BalanceGoal;
+import io.mlog.model.Plural;
+import io.mlog.protocol.Finding;
+import io.mlog.services.text.ByteSize;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+
+/** The balancer's status as findings about the cluster. */
+public final class BalanceFindings {
+    private static final String PREFIX = "BALANCE_";
+
+    private BalanceFindings() {}
+
+    /** One finding for each reason why a goal is not reached. */
+    public static List<Finding> blockers(BalanceStatus status, String clusterId) {
+        return status.blockers().stream()
+                .map(blocker ->
+                        new Finding(
+                                blocker.cause().weight() == Blocker.Weight.SERIOUS
+                                        ? Finding.WARNING
+                                        : Finding.NOTE,
+                                PREFIX + blocker.cause(),
+                                "cluster",
+                                clusterId,
+                                blocker.partitions(),
+                                blocker.sentence()))
+                .toList();
+    }
+
+    /** The plan, if there is one, and the blockers. */
+    static List<Finding> all(BalanceStatus status, String clusterId) {
+        List<Finding> findings = new ArrayList<>();
+        int moves = status.running().size() + status.planned().size();
+        if (moves > 0) {
+            String reasons =
+                    Stream.concat(status.running().stream(), status.planned().stream())
+                            .map(Move::goal)
+                            .distinct()
+                            .sorted()
+                            .map(BalanceGoal::reason)
+                            .collect(Collectors.joining(", "));
+            findings.add(
+                    new Finding(
+                            Finding.NOTE,
+                            PREFIX + "PLAN",
+                            "cluster",
+                            clusterId,
+                            moves,
+                            "The balancer %s %s, with %s to copy (%s): run mlog cluster balance for the plan."
+                                    .formatted(
+                                            status.state() == BalanceStatus.State.MOVING
+                                                    ? "is moving"
+                                                    : "would move",
+                                            Plural.of(moves, "partition"),
+                                            ByteSize.of(status.remainingBytes()),
+                                            reasons)));
+        }
+        // An offline broker has a finding of its own.
+        blockers(status, clusterId).stream()
+                .filter(each -> !each.cause().equals(PREFIX + Blocker.Cause.BROKER_OFFLINE))
+                .forEach(findings::add);
+        return findings;
+    }
+}

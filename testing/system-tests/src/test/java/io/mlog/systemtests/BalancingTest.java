@@ -1,0 +1,381 @@
+package io.mlog.systemtests;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.tuple;
+
+import io.mlog.client.AdminClient;
+import io.mlog.fixtures.Await;
+import io.mlog.protocol.DescribeBalance;
+import io.mlog.protocol.DescribeCluster;
+import io.mlog.protocol.DescribeTopic;
+import io.mlog.protocol.Finding;
+import io.mlog.protocol.LeaveCluster;
+import io.mlog.systemtests.harness.ClusterProcesses;
+import io.mlog.systemtests.harness.ClusterView;
+import io.mlog.systemtests.harness.Commands;
+import io.mlog.systemtests.harness.KafkaClients;
+import io.mlog.systemtests.harness.KafkaSink;
+import io.mlog.systemtests.harness.Launch;
+import io.mlog.systemtests.harness.NumberWriter;
+import io.mlog.systemtests.harness.Ran;
+import io.mlog.systemtests.harness.SmallDisk;
+import java.io.IOException;
+import java.io.OutputStream;
+import java.nio.file.FileStore;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.atomic.AtomicInteger;
+import java.util.function.IntFunction;
+import java.util.function.Predicate;
+import java.util.stream.IntStream;
+import org.apache.kafka.clients.producer.KafkaProducer;
+import org.apache.kafka.clients.producer.ProducerRecord;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.io.TempDir;
+
+/** The balancer with real brokers, driven and watched as an operator would. */
+@Timeout(400)
+class BalancingTest {
+    private static final Duration LIMIT = Duration.ofSeconds(120);
+    private static final int MB = 1_000_000;
+
+    @TempDir private Path folder;
+    private ClusterProcesses cluster;
+    private AdminClient admin;
+
+    @AfterEach
+    void endCluster() {
+        admin.close();
+        cluster.close();
+    }
+
+    @Test
+    void aFourthBrokerGetsItsShareUnderLoadAndLeavesAgain() throws Exception {
+        start(folders(3), node -> "rack-" + node, "balance=advise");
+        admin.createTopic("orders", 12, 3, Map.of());
+        try (NumberWriter writer =
+                new NumberWriter("kafka", new KafkaSink(cluster.addresses(), "orders"), 500)) {
+            writer.awaitAcknowledged(LIMIT, 100);
+            cluster.join(folder);
+
+            assertThat(run("cluster", "balance").ok().out())
+                    .contains(
+                            "0 -> 9",
+                            "0 -> 3",
+                            "even out replicas",
+                            "nothing moves until you add --apply");
+            assertThat(run("why", "cluster").ok().out()).contains("The balancer would move");
+            assertThat(metric("mlog_balance_planned_moves")).isGreaterThanOrEqualTo(9);
+
+            assertThat(run("cluster", "balance", "--apply", "--wait", "100").ok().out())
+                    .contains("The cluster is balanced");
+            assertThat(admin.describeCluster().nodes())
+                    .extracting(DescribeCluster.Node::replicas, DescribeCluster.Node::leads)
+                    .containsOnly(tuple(9, 3));
+
+            assertThat(run("cluster", "leave", "node-2", "--timeout", "100").ok().out())
+                    .contains("node-2 has left the cluster");
+            writer.awaitAcknowledged(LIMIT, writer.acknowledgedCount() + 100);
+            writer.finish();
+            writer.checkAgainst(KafkaClients.readAll(cluster.node(1).address(), "orders"));
+        }
+        assertThat(replicas()).containsExactly(12, 12, 12);
+    }
+
+    @Test
+    @Tag("slow")
+    void movesKeepTheRateLimitAndContinueUnderANewController() throws Exception {
+        start(
+                folders(3),
+                node -> "rack-" + node,
+                "balance-settle-ms=1000",
+                "reassignment-bytes-per-second=" + 2 * MB);
+        admin.createTopic("orders", 24, 3, Map.of());
+        fill("orders", 24, 2 * MB);
+
+        long began = System.nanoTime();
+        cluster.join(folder);
+        awaitPlan("some replicas have moved", plan -> plan.brokers().getLast().replicas() >= 4);
+        int controller = new ClusterView(cluster).raftLeader(1).orElseThrow();
+        cluster.node(controller).kill9();
+        cluster.startAgain(List.of(controller));
+        awaitPlan(
+                "the cluster is balanced",
+                plan -> {
+                    assertThat(plan.running()).isLessThanOrEqualTo(4);
+                    // The bucket starts full, and each leader's fetch may overdraw it once.
+                    double allowedBytes = 2 * MB * ((System.nanoTime() - began) / 1e9 + 4);
+                    assertThat(2.0 * MB * plan.brokers().getLast().replicas())
+                            .isLessThan(allowedBytes);
+                    return plan.state().equals("balanced");
+                });
+
+        assertThat(replicas()).containsOnly(18);
+        assertThat(IntStream.range(0, 24))
+                .allSatisfy(partition -> assertThat(count("orders", partition)).isEqualTo(20));
+    }
+
+    @Test
+    @Tag("slow")
+    void aRollingRestartMovesNothingAndADeadVoterIsReplacedAndReturns() throws Exception {
+        start(folders(4), node -> "rack-" + node, "balance-settle-ms=0");
+        admin.createTopic("orders", 8, 3, Map.of());
+        fill("orders", 8, MB);
+        List<List<String>> before = assignments("orders");
+        for (int node = 1; node <= 4; node++) {
+            cluster.node(node).stop();
+            awaitPlan(
+                    "the broker is missed",
+                    plan -> causes(plan).contains("BALANCE_BROKER_OFFLINE"));
+            cluster.startAgain(List.of(node));
+            new ClusterView(cluster).awaitAllInSync(LIMIT, node, "orders");
+            awaitPlan("the cluster is balanced", plan -> plan.state().equals("balanced"));
+            assertThat(assignments("orders")).isEqualTo(before);
+        }
+
+        configure("balance-offline-ms=5000");
+        String dead = voters().getFirst();
+        cluster.node(number(dead)).kill9();
+        Await.until(
+                LIMIT,
+                dead + " is replaced",
+                () -> replicas().get(number(dead) - 1) == 0 && !voters().contains(dead));
+        assertThat(voters()).hasSize(3);
+        assertThat(assignments("orders")).allSatisfy(replicas -> assertThat(replicas).hasSize(3));
+
+        cluster.startAgain(List.of(number(dead)));
+        Await.until(
+                LIMIT, dead + " has its share again", () -> replicas().equals(List.of(6, 6, 6, 6)));
+        assertThat(IntStream.range(0, 8))
+                .allSatisfy(partition -> assertThat(count("orders", partition)).isEqualTo(10));
+    }
+
+    @Test
+    @Tag("slow")
+    void aLostRackRaisesAnAlertAndLeavingBrokersKeepThreeRacks() throws Exception {
+        IntFunction<String> rack = node -> "zone-" + (node + 1) / 2;
+        start(folders(6), rack, "balance-settle-ms=0", "balance-offline-ms=10000");
+        admin.createTopic("orders", 24, 3, Map.of());
+        List<List<String>> before = assignments("orders");
+
+        cluster.node(5).kill9();
+        cluster.node(6).kill9();
+        awaitPlan("the outage is reported", plan -> plan.state().equals("blocked"));
+        Await.until(
+                LIMIT,
+                "both brokers have been offline for long",
+                () ->
+                        admin.describeQuorum().members().stream()
+                                        .filter(member -> member.silentMs().orElse(0) > 15_000)
+                                        .count()
+                                == 2);
+        assertThat(run("why", "cluster").ok().out())
+                .contains("Every broker in rack zone-3 is offline");
+        assertThat(metric("mlog_balance_blocked{cause=\"outage\"}")).isOne();
+        assertThat(run("cluster", "balance", "--apply", "--wait", "10").exit()).isOne();
+        assertThat(assignments("orders")).isEqualTo(before);
+
+        configure("balance-offline-ms=900000");
+        cluster.startAgain(List.of(5));
+        run("cluster", "leave", "node-6", "--timeout", "100").ok();
+        run("cluster", "leave", "node-1", "--timeout", "100").ok();
+
+        assertThat(assignments("orders"))
+                .allSatisfy(replicas ->
+                        assertThat(
+                                        replicas.stream()
+                                                .map(node -> rack.apply(number(node)))
+                                                .distinct())
+                                .hasSize(3));
+    }
+
+    @Test
+    @Tag("slow")
+    void aVoterMovesToARackThatHasNone() throws Exception {
+        start(folders(3), node -> "zone-" + (node + 1) / 2);
+
+        cluster.join(folder);
+
+        Await.until(LIMIT, "the new rack has a voter", () -> voters().contains("node-4"));
+        assertThat(voters()).hasSize(3).contains("node-3");
+        admin.createTopic("orders", 4, 3, Map.of());
+        assertThat(admin.describeCluster().nodes())
+                .hasSize(4)
+                .allMatch(node -> node.state().equals("up"));
+    }
+
+    @Test
+    @Tag("slow")
+    void pinnedPartitionsStayUntilTheyAreUnpinnedAndADecommissioningCanBeCancelled()
+            throws Exception {
+        start(folders(3), node -> "rack-" + node, "balance-settle-ms=0");
+        admin.createTopic("orders", 6, 1, Map.of());
+        run("topic", "reassign", "orders", "--to", "node-1", "--wait", "60").ok();
+        assertThat(run("cluster", "balance", "--apply", "--wait", "60").ok().out())
+                .contains("Topics with pinned partitions: orders", "--unpin");
+        assertThat(replicas()).containsExactly(6, 0, 0);
+
+        run("topic", "reassign", "orders", "--unpin").ok();
+        Await.until(
+                LIMIT, "all brokers share the topic", () -> replicas().equals(List.of(2, 2, 2)));
+
+        assertThat(admin.leave("node-3", false).phase()).isEqualTo(LeaveCluster.Phase.MOVING);
+        awaitPlan(
+                "the broker is drained without further requests",
+                plan -> causes(plan).contains("BALANCE_DRAINED"));
+        assertThat(replicas()).containsExactly(3, 3, 0);
+
+        assertThat(run("cluster", "leave", "node-3", "--cancel").ok().out())
+                .contains("node-3 stays in the cluster");
+        Await.until(
+                LIMIT, "the broker has its share again", () -> replicas().equals(List.of(2, 2, 2)));
+    }
+
+    @Test
+    @Tag("slow")
+    void aDiskAt85PercentFallsTo70UnlessAllDisksAreFull() throws Exception {
+        try (SmallDisk one = SmallDisk.mountOrSkip(folder.resolve("disk1"), 1000L * MB);
+                SmallDisk two = SmallDisk.mountOrSkip(folder.resolve("disk2"), 1000L * MB);
+                SmallDisk three = SmallDisk.mountOrSkip(folder.resolve("disk3"), 1000L * MB)) {
+            List<Path> disks = List.of(one.root(), two.root(), three.root());
+            try {
+                start(
+                        disks.stream().map(disk -> disk.resolve("data")).toList(),
+                        node -> "rack-" + node,
+                        "balance=off",
+                        "balance-disk-percent=80");
+                admin.createTopic("orders", 30, 1, Map.of());
+                fill("orders", 30, 20 * MB);
+                for (Path disk : disks) {
+                    fillTo85Percent(disk);
+                }
+                awaitPlan(
+                        "the disks are measured",
+                        plan -> plan.brokers().stream().allMatch(each -> percent(each) > 84));
+                configure("balance=on");
+
+                awaitPlan("the full disks are reported", plan -> plan.state().equals("blocked"));
+                assertThat(run("why", "cluster").ok().out())
+                        .contains("The disk use of node-1, node-2, node-3 is above 80 %");
+                assertThat(replicas()).containsOnly(10);
+
+                Files.delete(two.root().resolve("other"));
+                Files.delete(three.root().resolve("other"));
+                awaitPlan(
+                        "the first disk is relieved",
+                        plan ->
+                                percent(plan.brokers().getFirst()) <= 70
+                                        && plan.running() + plan.planned() == 0);
+                assertThat(replicas().getFirst())
+                        .as("no more replicas moved than were needed")
+                        .isEqualTo(2);
+            } finally {
+                cluster.close();
+            }
+        }
+    }
+
+    private static void fillTo85Percent(Path disk) throws IOException {
+        FileStore store = Files.getFileStore(disk);
+        try (OutputStream out = Files.newOutputStream(disk.resolve("other"))) {
+            while (store.getUsableSpace() > 0.15 * store.getTotalSpace()) {
+                out.write(new byte[MB]);
+            }
+        }
+    }
+
+    private static double percent(DescribeBalance.Broker broker) {
+        return 100.0 * broker.usedBytes().orElse(1) / broker.diskBytes().orElse(1);
+    }
+
+    private List<Path> folders(int count) {
+        return IntStream.rangeClosed(1, count)
+                .mapToObj(node -> folder.resolve("node" + node))
+                .toList();
+    }
+
+    /** The machine's own disk may be full, so the limit for disks is lifted. */
+    private void start(List<Path> dataDirs, IntFunction<String> rack, String... settings)
+            throws Exception {
+        cluster = ClusterProcesses.in(dataDirs, _ -> "127.0.0.1", rack);
+        admin = AdminClient.connect(cluster.addresses());
+        cluster.startWithObservers();
+        configure("balance-disk-percent=100");
+        for (String setting : settings) {
+            configure(setting);
+        }
+    }
+
+    private void configure(String setting) throws Exception {
+        run("config", "--set", setting).ok();
+    }
+
+    private void fill(String topic, int partitions, int bytesEach) {
+        try (KafkaProducer<byte[], byte[]> producer =
+                KafkaClients.producer(cluster.addresses(), Map.of())) {
+            for (int record = 0; record < partitions * (bytesEach / 100_000); record++) {
+                producer.send(
+                        new ProducerRecord<>(topic, record % partitions, null, new byte[100_000]));
+            }
+        }
+    }
+
+    private int count(String topic, int partition) {
+        AtomicInteger records = new AtomicInteger();
+        KafkaClients.readAll(cluster.addresses(), topic, partition, _ -> records.incrementAndGet());
+        return records.get();
+    }
+
+    private void awaitPlan(String what, Predicate<DescribeBalance.Response> holds) {
+        Await.until(LIMIT, what, () -> holds.test(admin.describeBalance()));
+    }
+
+    private static List<String> causes(DescribeBalance.Response plan) {
+        return plan.blockers().stream().map(Finding::cause).toList();
+    }
+
+    private List<Integer> replicas() {
+        return admin.describeCluster().nodes().stream()
+                .sorted(Comparator.comparing(DescribeCluster.Node::id))
+                .map(DescribeCluster.Node::replicas)
+                .toList();
+    }
+
+    private List<List<String>> assignments(String topic) {
+        return admin.describeTopic(topic).partitions().stream()
+                .map(DescribeTopic.Partition::replicas)
+                .toList();
+    }
+
+    private List<String> voters() {
+        return admin.describeCluster().raft().voters();
+    }
+
+    private static int number(String node) {
+        return Integer.parseInt(node.substring("node-".length()));
+    }
+
+    /** The controller's value. */
+    private double metric(String name) throws Exception {
+        String page =
+                cluster.node(number(admin.findRaftLeader().raftLeaderNodeId()))
+                        .http("/metrics")
+                        .body();
+        return page.lines()
+                .filter(line -> line.startsWith(name + " "))
+                .mapToDouble(line -> Double.parseDouble(line.substring(name.length())))
+                .findFirst()
+                .orElseThrow();
+    }
+
+    private Ran run(String... words) throws Exception {
+        return Commands.run(LIMIT, Launch.bin("mlog", words).with("--addrs", cluster.addresses()));
+    }
+}
