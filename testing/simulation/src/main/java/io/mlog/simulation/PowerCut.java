@@ -2,7 +2,6 @@ package io.mlog.simulation;
 
 import io.mlog.core.metadata.image.PartitionImage;
 import io.mlog.storage.memory.MemoryFileStore.Crash;
-import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Set;
@@ -85,6 +84,6 @@ final class PowerCut {
             whole.removeIf(id -> machines.broker(id).safeOffset(partition) < end);
             whole.removeIf(id -> !machines.broker(id).knowsLastEpoch(partition));
         }
-        return new ArrayList<>(whole.stream().sorted().toList());
+        return whole.stream().sorted().toList();
     }
 }

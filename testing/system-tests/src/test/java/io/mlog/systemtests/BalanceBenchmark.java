@@ -1,5 +1,6 @@
 package io.mlog.systemtests;
 
+import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.mlog.client.AdminClient;
@@ -33,6 +34,7 @@ import java.util.Objects;
 import java.util.Random;
 import java.util.Set;
 import java.util.TreeMap;
+import java.util.UUID;
 import java.util.function.Consumer;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
@@ -80,7 +82,7 @@ class BalanceBenchmark {
             apply.accept(
                     new MetadataCommand.CreateTopic(
                             "topic-" + topic,
-                            new TopicId(1, topic),
+                            TopicId.of(UUID.nameUUIDFromBytes(("topic-" + topic).getBytes(UTF_8))),
                             10_000 / topics,
                             3,
                             List.of(),

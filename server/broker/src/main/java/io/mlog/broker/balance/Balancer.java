@@ -83,7 +83,6 @@ public final class Balancer implements QuorumListener, AutoCloseable {
         boolean pending;
 
         Set<Blocker> logged = Set.of();
-        String lastRejection = "";
 
         Term(long number, BalanceSchedule schedule) {
             this.number = number;
@@ -261,17 +260,13 @@ public final class Balancer implements QuorumListener, AutoCloseable {
                         }
                         return;
                     }
-                    current.schedule.invalidate();
-                    String why =
-                            result instanceof CommandResult.Refused refused
-                                    ? refused.message()
-                                    : String.valueOf(failure);
-                    if (!why.equals(current.lastRejection)) {
-                        current.lastRejection = why;
-                        LOG.warn(
-                                "a command of the balancer failed and will be planned again: {}",
-                                why);
+                    if (result instanceof CommandResult.Refused refused) {
+                        current.schedule.rejected(refused.message());
+                        return;
                     }
+                    current.schedule.invalidate();
+                    String why = String.valueOf(failure);
+                    LOG.info("a command of the balancer failed and will be planned again: {}", why);
                     fail(
                             current.answering,
                             new MlogException(

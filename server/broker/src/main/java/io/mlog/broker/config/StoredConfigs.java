@@ -96,7 +96,8 @@ public final class StoredConfigs implements ConfigService {
         if (image.level() < MetadataLevel.CONFIGS_OF_OTHERS && onlyTakesAway(command)) {
             return CompletableFuture.completedFuture(null);
         }
-        if (validateOnly) {
+        // An older broker could not read the command, so it is rejected without entering the log.
+        if (validateOnly || image.level() < MetadataLevel.CONFIGS_OF_OTHERS) {
             return CompletableFuture.completedFuture(
                             MetadataMachine.preview(image, command, log.admission()))
                     .thenAccept(StoredConfigs::done);

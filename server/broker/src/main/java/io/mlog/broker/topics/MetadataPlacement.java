@@ -1,6 +1,7 @@
 package io.mlog.broker.topics;
 
 import io.mlog.core.metadata.BrokerRemovalPlan;
+import io.mlog.core.metadata.MetadataMachine;
 import io.mlog.core.metadata.balance.ReplicaMoves;
 import io.mlog.core.metadata.command.CommandResult;
 import io.mlog.core.metadata.command.CommandResult.PartitionResult;
@@ -9,6 +10,7 @@ import io.mlog.core.metadata.command.MetadataCommand.Election;
 import io.mlog.core.metadata.command.MetadataCommand.Reassignment;
 import io.mlog.core.metadata.command.MetadataLog;
 import io.mlog.core.metadata.image.BrokerImage;
+import io.mlog.core.metadata.image.MetadataImage;
 import io.mlog.core.metadata.image.MetadataLevel;
 import io.mlog.core.metadata.image.MetadataLimits;
 import io.mlog.core.metadata.image.TopicImage;
@@ -76,7 +78,15 @@ public final class MetadataPlacement implements PlacementService {
 
     @Override
     public CompletableFuture<List<PartitionResult>> unpin(List<TopicPartition> partitions) {
-        return results(new MetadataCommand.UnpinPartitions(partitions));
+        MetadataCommand command = new MetadataCommand.UnpinPartitions(partitions);
+        MetadataImage image = log.image();
+        // An older broker could not read the command, so it is rejected without entering the log.
+        if (image.level() < MetadataLevel.BALANCING
+                && MetadataMachine.preview(image, command)
+                        instanceof CommandResult.Refused refused) {
+            return CompletableFuture.failedFuture(refused.toException());
+        }
+        return results(command);
     }
 
     /** Reassigns to brokers that the cluster chose. Before the balancer's version, nothing pins. */

@@ -7,6 +7,7 @@ import io.mlog.core.metadata.image.BrokerImage;
 import io.mlog.core.metadata.image.MetadataImage;
 import io.mlog.model.ErrorCode;
 import io.mlog.model.InternalTopics;
+import io.mlog.model.TopicPartition;
 import io.mlog.services.MemoryBudget;
 import io.mlog.services.MemoryKind;
 import io.mlog.services.RegisteredBudgets;
@@ -54,11 +55,36 @@ public final class PartitionAdmission implements CommandAdmission {
             long segments = broker.id() == self ? segmentBytes.getAsLong() : 0;
             long needed = next.bytesOn(broker.id());
             boolean inReserve = onlyConfigs && next.configBytes() <= share / CONFIG_RESERVE_DIVISOR;
-            if (needed > old.bytesOn(broker.id()) && needed + segments > share && !inReserve) {
+            if (isReceiver(command, before, broker)
+                    && needed > old.bytesOn(broker.id())
+                    && needed + segments > share
+                    && !inReserve) {
                 return Optional.of(rejection(command, broker, needed + segments, share));
             }
         }
         return Optional.empty();
+    }
+
+    /**
+     * A move of the balancer adds a little to the partition's other brokers until it ends. That
+     * must not keep replicas on a broker whose share is full. Other commands are checked on all
+     * brokers.
+     */
+    private static boolean isReceiver(
+            MetadataCommand command, MetadataImage before, BrokerImage broker) {
+        return !(command instanceof MetadataCommand.MovePartitions moves)
+                || moves.moves().stream()
+                        .filter(move -> move.replicas().contains(broker.id()))
+                        .anyMatch(move ->
+                                before.topic(move.partition().topicId())
+                                        .flatMap(topic ->
+                                                before.partition(
+                                                        new TopicPartition(
+                                                                topic.name(),
+                                                                move.partition().partition())))
+                                        .filter(partition ->
+                                                !partition.replicas().contains(broker.id()))
+                                        .isPresent());
     }
 
     private static boolean isInternal(MetadataCommand command) {

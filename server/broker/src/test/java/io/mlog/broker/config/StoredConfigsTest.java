@@ -59,6 +59,16 @@ class StoredConfigsTest {
         assertThat(submitted).isEmpty();
     }
 
+    @Test
+    void aChangeNeverEntersALogThatOlderBrokersRead() {
+        StoredConfigs configs = configs(MetadataLevel.CONFIGS_OF_OTHERS - 1);
+        ConfigChange change = new ConfigChange("retention-ms", Operation.SET, "1000");
+
+        assertThat(configs.change(ConfigOwner.ALL_BROKERS, List.of(change), false, false))
+                .isCompletedExceptionally();
+        assertThat(submitted).isEmpty();
+    }
+
     private static void reset(
             StoredConfigs configs, ConfigOwner owner, String name, boolean validateOnly) {
         ConfigChange change = new ConfigChange(name, Operation.DELETE, null);

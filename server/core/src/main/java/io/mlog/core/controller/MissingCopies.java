@@ -22,7 +22,8 @@ import java.util.Set;
  *
  * <p>A partition gets its replicas once the partition and the number of brokers in service have not
  * changed for {@value #PATIENCE_MS} ms. So a node that is being removed gets no replicas, and
- * partitions that an operator moves, or has just moved, are left alone. One thread.
+ * partitions that an operator moves, or has just moved, are left alone, as are pinned ones. One
+ * thread.
  */
 public final class MissingCopies {
     static final int MOST_AT_ONCE = 4;
@@ -59,7 +60,9 @@ public final class MissingCopies {
             for (PartitionImage partition : topic.partitions()) {
                 if (partition.isReassigning()) {
                     mostNow--;
-                } else if (partition.hasLeader() && isBetter(topic, partition, wanted)) {
+                } else if (partition.hasLeader()
+                        && !partition.origin().pinned()
+                        && isBetter(topic, partition, wanted)) {
                     TopicPartition name = new TopicPartition(topic.name(), partition.partition());
                     next.put(name, lack(name, partition.partitionEpoch(), brokers, nowMs));
                 }

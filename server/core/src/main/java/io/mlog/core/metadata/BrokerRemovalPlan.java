@@ -21,10 +21,10 @@ import java.util.List;
  * <tr><td>the node is not registered</td><td>{@link Step.Gone}</td></tr>
  * <tr><td>no other broker is in service, or the only in-sync copy of a partition is on this one and
  * out of reach</td><td>refused</td></tr>
- * <tr><td>it is not marked as leaving</td><td>{@link Step.Mark}: the balancer moves its replicas to
- * other brokers, which copy them while this one still serves</td></tr>
  * <tr><td>no other broker can take a replica, or the metadata version has no balancer yet</td>
  * <td>{@link Step.Move}</td></tr>
+ * <tr><td>it is not marked as leaving</td><td>{@link Step.Mark}: the balancer moves its replicas to
+ * other brokers, which copy them while this one still serves</td></tr>
  * <tr><td>some moves are not finished</td><td>{@link Step.Await}</td></tr>
  * <tr><td>it may still be given new ones</td><td>{@link Step.Shutdown}</td></tr>
  * <tr><td>it is not fenced</td><td>{@link Step.Fence}</td></tr>
@@ -87,10 +87,10 @@ public final class BrokerRemovalPlan {
         checkNothingIsLost(image, broker);
         List<Reassignment> moves = moves(image, broker, fewerReplicas);
         if (image.level() >= MetadataLevel.BALANCING) {
-            if (!broker.leaving()) {
+            moves = moves.stream().filter(move -> shrinks(image, move)).toList();
+            if (moves.isEmpty() && !broker.leaving()) {
                 return new Step.Mark(broker.id());
             }
-            moves = moves.stream().filter(move -> shrinks(image, move)).toList();
         }
         if (!moves.isEmpty()) {
             return new Step.Move(moves.stream().limit(MOVES_AT_ONCE).toList());
@@ -115,7 +115,7 @@ public final class BrokerRemovalPlan {
         if (alone) {
             throw new MlogException(
                     ErrorCode.INVALID_REQUEST,
-                    "node %s cannot be decommissioned: no other broker is online"
+                    "node %s cannot be decommissioned: no other broker is online and staying in the cluster"
                             .formatted(broker.nodeId()));
         }
     }

@@ -129,7 +129,7 @@ class MissingCopiesTest {
         List<Reassignment> first = settled(0);
         assertThat(first).hasSize(MissingCopies.MOST_AT_ONCE);
 
-        apply(new ReassignPartitions(first));
+        apply(new MetadataCommand.ResizePartitions(first));
 
         assertThat(copies.due(cluster.image(), 2 * WAIT)).isEmpty();
         assertThat(copies.due(cluster.image(), 4 * WAIT)).isEmpty();
@@ -140,7 +140,7 @@ class MissingCopiesTest {
         create(OFFSETS, 1);
         join(2);
         join(3);
-        apply(new ReassignPartitions(List.of(wish(0, 2))));
+        apply(new MetadataCommand.ResizePartitions(List.of(wish(0, 2))));
 
         assertThat(settled(0)).isEmpty();
     }
@@ -152,10 +152,21 @@ class MissingCopiesTest {
         join(2);
         join(3);
         assertThat(copies.due(cluster.image(), 0)).isEmpty();
-        apply(new ReassignPartitions(List.of(wish(0, 2, 1))));
-        apply(new ReassignPartitions(List.of(wish(0, 1))));
+        apply(new MetadataCommand.ResizePartitions(List.of(wish(0, 2, 1))));
+        apply(new MetadataCommand.ResizePartitions(List.of(wish(0, 1))));
 
         assertThat(settled(WAIT)).containsExactly(wish(0, 1, 2, 3));
+    }
+
+    @Test
+    void aPinnedPartitionKeepsItsReplicas() {
+        create(OFFSETS, 1);
+        join(2);
+        join(3);
+
+        apply(new ReassignPartitions(List.of(wish(0, 1))));
+
+        assertThat(settled(0)).isEmpty();
     }
 
     @Test

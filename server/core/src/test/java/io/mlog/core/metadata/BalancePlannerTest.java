@@ -20,6 +20,7 @@ import java.util.Collections;
 import java.util.EnumSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Random;
 import java.util.Set;
 import java.util.TreeSet;
@@ -180,7 +181,8 @@ class BalancePlannerTest {
                                 .as("the disk of broker %d in seed %d", broker, seed)
                                 .isLessThanOrEqualTo(
                                         Math.max(
-                                                before.get(broker).usedBytes(),
+                                                Objects.requireNonNull(before.get(broker))
+                                                        .usedBytes(),
                                                 drains
                                                         ? BalancedCluster.DISK_BYTES
                                                         : LIMIT_BYTES)));

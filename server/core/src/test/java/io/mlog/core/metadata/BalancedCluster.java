@@ -24,6 +24,7 @@ import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.function.Function;
@@ -58,6 +59,7 @@ final class BalancedCluster {
     ToLongFunction<TopicIdPartition> sizes = _ -> 100;
     BalanceMode mode = BalanceMode.AUTO;
     boolean mixedVersions;
+    boolean watched;
     int copiedReplicas;
     int mostIncoming;
     int fullSurveys;
@@ -78,7 +80,8 @@ final class BalancedCluster {
     }
 
     void add(String racks) {
-        for (char rack : racks.toCharArray()) {
+        for (int i = 0; i < racks.length(); i++) {
+            char rack = racks.charAt(i);
             commands.start(
                     Commands.broker(
                             "node-" + image().nextBrokerId(),
@@ -119,7 +122,7 @@ final class BalancedCluster {
         for (long end = nowMs + ms; nowMs < end; nowMs += STEP_MS) {
             catchUp();
             observe();
-            Survey survey = schedule.surveyDue(false, nowMs);
+            Survey survey = schedule.surveyDue(watched, nowMs);
             if (survey != Survey.NONE) {
                 fullSurveys += survey == Survey.DISKS_AND_REPLICAS ? 1 : 0;
                 schedule.plan(survey, reports(), nowMs);
@@ -204,7 +207,11 @@ final class BalancedCluster {
         for (TopicImage topic : image().topicsInOrder()) {
             for (PartitionImage partition : topic.partitions()) {
                 TopicIdPartition id = new TopicIdPartition(topic.id(), partition.partition());
-                partition.isr().forEach(broker -> held.get(broker).put(id, sizes.applyAsLong(id)));
+                partition
+                        .isr()
+                        .forEach(broker ->
+                                Objects.requireNonNull(held.get(broker))
+                                        .put(id, sizes.applyAsLong(id)));
             }
         }
         Map<Integer, DiskReport> reports = new HashMap<>();
@@ -221,7 +228,11 @@ final class BalancedCluster {
     }
 
     double diskPercent(int broker) {
-        return 100.0 * reports().get(broker).usedBytes() / DISK_BYTES;
+        return 100.0 * usedBytes(broker) / DISK_BYTES;
+    }
+
+    long usedBytes(int broker) {
+        return Objects.requireNonNull(reports().get(broker)).usedBytes();
     }
 
     List<PartitionImage> partitions() {

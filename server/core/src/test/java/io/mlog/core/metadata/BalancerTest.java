@@ -311,7 +311,8 @@ class BalancerTest {
 
         cluster.run(HOUR_MS);
 
-        assertThat(cluster.replicas().get(4) == 0).isEqualTo(replaced);
+        assertThat(cluster.partitions().stream().noneMatch(each -> each.replicas().contains(4)))
+                .isEqualTo(replaced);
         assertThat(cluster.blockers()).isEqualTo(replaced ? List.of() : List.of(Cause.OUTAGE));
     }
 
@@ -360,6 +361,63 @@ class BalancerTest {
 
         assertThat(cluster.replicas()).containsEntry(4, 3);
         assertThat(cluster.blockers()).containsExactly(Cause.NO_ROOM);
+    }
+
+    @Test
+    void movesWhoseOnlySourceHasFailedDoNotHoldUpTheRepair() {
+        BalancedCluster cluster = BalancedCluster.of("-").withTopic("single", 16, 1);
+        cluster.add("--");
+        cluster.withTopic("t", 8, 3);
+        cluster.add("-");
+        cluster.stuck.add(4);
+        cluster.sizes = id -> id.topicId().equals(cluster.commands.topic("t").id()) ? 1000 : 1;
+        cluster.apply();
+        cluster.run(5000);
+
+        cluster.commands.fence(1);
+        cluster.stuck.clear();
+        cluster.run(HOUR_MS);
+
+        assertThat(cluster.commands.topic("t").partitions())
+                .allSatisfy(each -> assertThat(each.isr()).containsExactlyInAnyOrder(2, 3, 4));
+        assertThat(cluster.status().state()).isEqualTo(State.BLOCKED);
+        assertThat(cluster.blockers()).contains(Cause.NO_LEADER);
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"silent", "restarting", "full"})
+    void aDrainDoesNotGiveUpARackBecauseItsOtherBrokerIsBrieflyUnfit(String trouble) {
+        BalancedCluster cluster = BalancedCluster.of("aabbcc").withTopic("t", 24, 3);
+        cluster.mode = BalanceMode.OFF;
+        switch (trouble) {
+            case "silent" -> cluster.silent.add(2);
+            case "restarting" -> cluster.commands.fence(2);
+            default -> cluster.foreignBytes.put(2, 850_000L);
+        }
+        cluster.submit(new MarkLeaving(1, true));
+        cluster.run(MINUTE_MS);
+
+        cluster.silent.clear();
+        cluster.commands.unfence(2);
+        cluster.run(2 * MINUTE_MS);
+
+        assertThat(cluster.replicas()).containsEntry(1, 0).containsEntry(2, 24);
+    }
+
+    @Test
+    void aRequestedReliefEndsAtTheTargetThoughAnOperatorKeepsAskingForThePlan() {
+        BalancedCluster cluster = BalancedCluster.of("--").withTopic("t", 80, 1);
+        cluster.mode = BalanceMode.ADVISE;
+        cluster.sizes = _ -> 5000;
+        cluster.foreignBytes.put(1, 650_000L);
+        cluster.watched = true;
+        cluster.apply();
+
+        do {
+            cluster.run(1000);
+        } while (cluster.status().state() == State.MOVING);
+
+        assertThat(cluster.diskPercent(1)).isEqualTo(70.0);
     }
 
     // ---- operators' assignments
@@ -415,7 +473,7 @@ class BalancerTest {
         BalancedCluster cluster = BalancedCluster.of("----").withTopic("t", 80, 2);
         cluster.sizes = id -> 5000 + 100L * id.partition();
         cluster.run(10 * MINUTE_MS);
-        cluster.foreignBytes.put(1, 850_000 - cluster.reports().get(1).usedBytes());
+        cluster.foreignBytes.put(1, 850_000 - cluster.usedBytes(1));
 
         cluster.run(33_000);
         cluster.failOver();

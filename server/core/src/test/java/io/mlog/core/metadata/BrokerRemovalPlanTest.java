@@ -100,8 +100,19 @@ class BrokerRemovalPlanTest {
                 .hasMessageContaining(
                         "add a broker, lower the topic's replication factor first, or use --fewer-replicas");
         carryOut(cluster, BrokerRemovalPlan.next(cluster.image(), NODE, true));
-        carryOut(cluster, BrokerRemovalPlan.next(cluster.image(), NODE, true));
         assertThat(cluster.shown("t", 0)).isEqualTo("2,3 isr 2,3 leader 2 epochs 1/1");
+    }
+
+    @Test
+    void aRestartOfTheReceiverDuringTheDrainNeitherEndsItNorCostsAReplica() {
+        Commands cluster = Commands.clusterOf(4).withTopic(1, 2, 3);
+        carryOut(cluster, next(cluster));
+
+        cluster.fence(4);
+
+        assertThat(next(cluster)).isEqualTo(new Step.Await(1));
+        assertThat(BrokerRemovalPlan.next(cluster.image(), NODE, true))
+                .isEqualTo(new Step.Await(1));
     }
 
     @Test

@@ -93,7 +93,7 @@ final class RandomClusterCommands {
                 image.partition(wish.partition()).map(PartitionImage::partitionEpoch).orElse(0)
                         + (rarely() ? 1 : 0),
                 wish.replicas(),
-                BalanceGoal.values()[random.nextInt(BalanceGoal.values().length)]);
+                List.of(BalanceGoal.values()).get(random.nextInt(BalanceGoal.values().length)));
     }
 
     private BeginShutdown shutdown(MetadataImage image) {

@@ -46,7 +46,7 @@ final class BalanceText {
         return switch (plan.state()) {
             case "moving" ->
                     moves == 0
-                            ? "Balancing: electing the preferred leaders."
+                            ? "Balancing: finishing."
                             : "Balancing: %s, %d in progress.".formatted(work, plan.running());
             case "waiting" ->
                     moves == 0 ? "The balancer is waiting." : "Waiting to start: " + work + ".";

@@ -5,13 +5,18 @@ import io.mlog.cli.terminal.Names;
 import io.mlog.cli.terminal.OutputOption;
 import io.mlog.cli.terminal.Printable;
 import io.mlog.client.AdminClient;
+import io.mlog.model.MlogException;
 import io.mlog.model.Plural;
+import io.mlog.protocol.Finding;
 import io.mlog.protocol.LeaveCluster;
 import java.io.PrintWriter;
+import java.util.HashSet;
 import java.util.Locale;
 import java.util.Optional;
+import java.util.Set;
 import java.util.concurrent.Callable;
 import java.util.concurrent.TimeUnit;
+import java.util.stream.Stream;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Model.CommandSpec;
@@ -38,6 +43,7 @@ import picocli.CommandLine.Spec;
         })
 final class LeaveCommand implements Callable<Integer> {
     private static final long ASK_AGAIN_MS = 500;
+    private static final int POLLS_PER_DIAGNOSIS = 20;
 
     @Spec private CommandSpec spec = CommandSpec.create();
     @Mixin private BrokerOptions connect = new BrokerOptions();
@@ -85,6 +91,8 @@ final class LeaveCommand implements Callable<Integer> {
                                         "the node id is missing: give it as an argument or with --node"));
         long deadline = System.nanoTime() + TimeUnit.SECONDS.toNanos(timeoutSeconds);
         String told = "";
+        int unchanged = 0;
+        Set<String> blockers = new HashSet<>();
         try (AdminClient admin = AdminClient.connect(connect.connection())) {
             if (cancel) {
                 boolean cancelled = admin.cancelLeave(node);
@@ -107,6 +115,7 @@ final class LeaveCommand implements Callable<Integer> {
                 String now = Printable.of(text(progress, known));
                 if (!now.equals(told)) {
                     told = now;
+                    unchanged = 0;
                     output.tell(
                             now,
                             "node",
@@ -119,6 +128,11 @@ final class LeaveCommand implements Callable<Integer> {
                 if (progress.phase() == LeaveCluster.Phase.LEFT) {
                     return 0;
                 }
+                if (++unchanged % POLLS_PER_DIAGNOSIS == 0) {
+                    blockers(admin)
+                            .filter(blockers::add)
+                            .forEach(line -> say(spec.commandLine().getErr(), Printable.of(line)));
+                }
                 if (System.nanoTime() - deadline > 0) {
                     say(
                             spec.commandLine().getErr(),
@@ -128,6 +142,17 @@ final class LeaveCommand implements Callable<Integer> {
                 }
                 TimeUnit.MILLISECONDS.sleep(ASK_AGAIN_MS);
             }
+        }
+    }
+
+    /**
+     * Empty if the controller is of an earlier release, or the user may not describe the cluster.
+     */
+    private static Stream<String> blockers(AdminClient admin) {
+        try {
+            return admin.describeBalance().blockers().stream().map(Finding::sentence);
+        } catch (MlogException unavailable) {
+            return Stream.empty();
         }
     }
 

@@ -20,7 +20,7 @@ function summary({ state, mode, running, planned, bytes: left }) {
   const work = `${plural(running + planned, 'move')}, ${bytes(left)} to copy`;
   return {
     balanced: `The cluster is balanced (balance=${mode}).`,
-    moving: running + planned ? `Balancing: ${work}, ${number(running)} in progress.` : 'Balancing: electing the preferred leaders.',
+    moving: running + planned ? `Balancing: ${work}, ${number(running)} in progress.` : 'Balancing: finishing.',
     waiting: planned ? `Waiting to start: ${work}.` : 'The balancer is waiting.',
     advised: `Planned: ${work}. With balance=advise, nothing moves until you run mlog cluster balance --apply.`,
     blocked: 'The balancer cannot reach every goal.',

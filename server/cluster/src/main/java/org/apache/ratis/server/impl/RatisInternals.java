@@ -106,8 +106,7 @@ public final class RatisInternals {
         RaftPeerRole present = server.getInfo().getCurrentRole();
         RaftConfigurationImpl configuration = server.getRaftConf();
         // Ratis shuts down a candidate that is not a voter of the new configuration. So a voter
-        // that
-        // is becoming a listener takes that role at once; it still answers candidates.
+        // that is becoming a listener takes that role at once. It still responds to candidates.
         boolean listens = configuration.containsInConf(server.getId(), RaftPeerRole.LISTENER);
         boolean votes =
                 configuration.containsInConf(server.getId())

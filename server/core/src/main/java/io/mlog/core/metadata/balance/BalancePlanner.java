@@ -11,6 +11,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.function.Predicate;
+import java.util.function.ToIntFunction;
 
 /**
  * Plans the moves that bring a cluster to its {@link BalanceGoal goals}, in the order of their
@@ -108,12 +109,9 @@ public final class BalancePlanner {
             int leaderless = 0;
             int unplaced = 0;
             for (PlannedPartition partition : layout.partitions) {
-                if (!partition.has(source)) {
-                    continue;
-                }
                 if (!partition.image.hasLeader()) {
-                    leaderless++;
-                } else if (!moveOff(partition, source, goal)) {
+                    leaderless += partition.image.replicas().contains(source.id()) ? 1 : 0;
+                } else if (partition.has(source) && !moveOff(partition, source, goal)) {
                     unplaced++;
                 }
             }
@@ -125,7 +123,7 @@ public final class BalancePlanner {
                                 .formatted(
                                         Plural.of(leaderless, "partition"), source.image.nodeId()));
             }
-            if (unplaced > 0 && !blockers.containsKey(Cause.NO_REPORT)) {
+            if (unplaced > 0) {
                 block(
                         Cause.NO_RECEIVER,
                         unplaced,
@@ -135,20 +133,56 @@ public final class BalancePlanner {
         }
     }
 
-    /** An operator has asked for a drain, so it may pass the disk limit if it has to. */
+    /**
+     * An operator has asked for a drain, so it may pass the disk limit if it has to.
+     *
+     * @return false if no broker can take the replica, and none is expected back
+     */
     private boolean moveOff(PlannedPartition partition, PlannedBroker source, BalanceGoal goal) {
+        ToIntFunction<Optional<PlannedBroker>> crowding =
+                broker ->
+                        broker.map(each -> partition.inRackOf(each, source))
+                                .orElse(Integer.MAX_VALUE);
         Optional<PlannedBroker> receiver =
                 layout.receiver(partition, source, to -> fits(to, partition));
-        if (receiver.isEmpty() && goal == BalanceGoal.DRAIN) {
-            receiver =
+        if (goal == BalanceGoal.DRAIN) {
+            Optional<PlannedBroker> fuller =
                     layout.receiver(
                             partition, source, to -> to.hasRoom(partition.bytes, WHOLE_DISK));
+            receiver =
+                    crowding.applyAsInt(fuller) < crowding.applyAsInt(receiver) ? fuller : receiver;
+        }
+        int chosen = crowding.applyAsInt(receiver);
+        for (PlannedBroker better : layout.brokers) {
+            if (isExpectedBack(better)
+                    && !partition.has(better)
+                    && partition.inRackOf(better, source) < chosen) {
+                awaits(better);
+                return true;
+            }
         }
         receiver.ifPresent(to -> {
             partition.move(source, to);
             partition.changedFor(goal);
         });
         return receiver.isPresent();
+    }
+
+    private boolean isExpectedBack(PlannedBroker broker) {
+        return !broker.image.leaving()
+                && !absences.isLost(broker)
+                && (broker.report == null || !broker.image.active());
+    }
+
+    /** An online broker that did not report has a blocker already. */
+    private void awaits(PlannedBroker broker) {
+        if (!broker.image.active() && !blockers.containsKey(Cause.BROKER_OFFLINE)) {
+            block(
+                    Cause.BROKER_OFFLINE,
+                    0,
+                    "Some replicas should move to %s, which is offline. They go elsewhere when it has been offline for balance-offline-ms."
+                            .formatted(broker.image.nodeId()));
+        }
     }
 
     private boolean fits(PlannedBroker broker, PlannedPartition partition) {

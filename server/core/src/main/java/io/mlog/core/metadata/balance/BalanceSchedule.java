@@ -200,7 +200,10 @@ public final class BalanceSchedule {
         boolean elects =
                 !image.balance().progress().equals(BalanceProgress.NONE)
                         && PreferredLeaders.anyCanReturn(image);
-        moving = copies || elects;
+        // While freed bytes may be counted twice, a disk can seem relieved before it is.
+        boolean measures =
+                !image.balance().progress().disks().isEmpty() && !running.freedBytes().isEmpty();
+        moving = copies || elects || measures;
         progress =
                 onRequest || mode() == BalanceMode.ON
                         ? nextProgress(onRequest)
@@ -235,13 +238,13 @@ public final class BalanceSchedule {
 
     /** Work that has begun stays recorded until nothing runs and nothing is waited for. */
     private BalanceProgress nextProgress(boolean onRequest) {
-        if (!moving && !plan.has(Weight.TEMPORARY) && running.freedBytes().isEmpty()) {
+        if (!moving && !plan.has(Weight.TEMPORARY)) {
             return BalanceProgress.NONE;
         }
         BalanceProgress begun = image.balance().progress();
         BalanceProgress added = carriesOut ? plan.progress() : BalanceProgress.NONE;
         return new BalanceProgress(
-                onRequest && (moving || plan.has(Weight.TEMPORARY)),
+                onRequest,
                 begun.replicas() || added.replicas(),
                 begun.leaders() || added.leaders(),
                 Stream.concat(begun.disks().stream(), added.disks().stream()).toList());
@@ -298,6 +301,19 @@ public final class BalanceSchedule {
     /** Nothing more is submitted before the next plan, for example after a failed command. */
     public void invalidate() {
         outdated = true;
+    }
+
+    /** The last command was not admitted, so the plan waits for the next regular one. */
+    public void rejected(String reason) {
+        plan =
+                plan.with(
+                        new Blocker(
+                                Cause.NO_ROOM,
+                                0,
+                                "The controller rejected the balancer's moves: " + reason));
+        progress = image.balance().progress();
+        carriesOut = false;
+        moving = !running.isEmpty();
     }
 
     /** Whether the metadata version has the balancer. */

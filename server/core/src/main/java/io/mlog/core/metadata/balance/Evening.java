@@ -157,7 +157,7 @@ final class Evening {
                             List<Shift> longer = new ArrayList<>(chain);
                             longer.add(new Shift(partition, from, to));
                             if (improves(source, to)) {
-                                return longer;
+                                return List.copyOf(longer);
                             }
                             reached[to.index] = true;
                             chains.add(longer);

@@ -82,7 +82,8 @@ public final class ReplicaMoves {
 
     /**
      * Every partition that has a replica on {@code broker} and is not losing it already, without
-     * that replica. Another broker takes its position in the order of the replicas.
+     * that replica. Another broker takes its position in the order of the replicas. Once the broker
+     * is marked as leaving, a partition that only an offline broker could take is left out.
      *
      * @param fewerReplicas whether a partition may have fewer replicas than before when no other
      *     broker can take one
@@ -99,6 +100,8 @@ public final class ReplicaMoves {
             Optional<PlannedBroker> heir = layout.receiver(partition, source, _ -> true);
             if (heir.isPresent()) {
                 partition.move(source, heir.get());
+            } else if (source.image.leaving() && hasOfflineReceiver(partition)) {
+                continue;
             } else if (fewerReplicas && partition.replicas.size() > 1) {
                 partition.remove(source);
             } else {
@@ -113,6 +116,14 @@ public final class ReplicaMoves {
             wishes.add(wish(partition));
         }
         return wishes;
+    }
+
+    /**
+     * A drain takes long, and a restart of another broker must neither end it nor cost a replica.
+     */
+    private boolean hasOfflineReceiver(PlannedPartition partition) {
+        return layout.brokers.stream()
+                .anyMatch(each -> !each.image.leaving() && !partition.has(each));
     }
 
     private static Reassignment wish(PlannedPartition partition) {

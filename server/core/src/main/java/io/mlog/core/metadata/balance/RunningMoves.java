@@ -35,7 +35,9 @@ final class RunningMoves {
         for (TopicImage topic : image.topicsByName().values()) {
             for (PartitionImage partition : topic.partitions()) {
                 BalanceGoal goal = partition.origin().movingFor();
-                if (goal != null) {
+                // Without a leader a move copies nothing and cannot be cancelled, so it holds no
+                // slot.
+                if (goal != null && partition.hasLeader()) {
                     Move move = moveOf(topic, partition, goal);
                     Running known = running.remove(move.id());
                     present.put(

@@ -10,6 +10,16 @@ import java.util.List;
 final class BalanceFields {
     private static final int LEAST_MOVE_BYTES = 2 * Long.BYTES + 3 * Integer.BYTES + 1;
 
+    /** The position in this list is the goal's number. */
+    private static final List<BalanceGoal> GOALS =
+            List.of(
+                    BalanceGoal.REPLACE_OFFLINE,
+                    BalanceGoal.DRAIN,
+                    BalanceGoal.RACKS,
+                    BalanceGoal.DISK,
+                    BalanceGoal.REPLICAS,
+                    BalanceGoal.LEADERS);
+
     private BalanceFields() {}
 
     static void put(BalanceProgress progress, FieldWriter out) {
@@ -51,14 +61,14 @@ final class BalanceFields {
     }
 
     static void put(BalanceGoal goal, FieldWriter out) {
-        out.putByte(List.of(BalanceGoal.values()).indexOf(goal));
+        out.putByte(GOALS.indexOf(goal));
     }
 
     static BalanceGoal takeGoal(FieldReader in) {
         int number = in.takeByte();
-        if (number < 0 || number >= BalanceGoal.values().length) {
+        if (number < 0 || number >= GOALS.size()) {
             throw in.damaged("an unknown balancing goal " + number);
         }
-        return BalanceGoal.values()[number];
+        return GOALS.get(number);
     }
 }

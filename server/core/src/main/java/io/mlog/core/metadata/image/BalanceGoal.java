@@ -1,8 +1,6 @@
 package io.mlog.core.metadata.image;
 
-/**
- * The goals of the balancer, the most important first. The order is part of the metadata format.
- */
+/** The goals of the balancer, the most important first. */
 public enum BalanceGoal {
     REPLACE_OFFLINE("replace an offline broker"),
     DRAIN("drain a leaving broker"),

@@ -194,7 +194,11 @@ public final class VoterPlan {
                                         swap(
                                                 voter.id(),
                                                 heir,
-                                                voter.id() + " has been offline for long")))
+                                                "%s has been offline for %d s"
+                                                        .formatted(
+                                                                voter.id(),
+                                                                voter.silentMs().orElse(0)
+                                                                        / 1000))))
                 .findFirst();
     }
 
