@@ -42,8 +42,9 @@ import org.junit.jupiter.api.io.TempDir;
 
 /** The balancer with real brokers, driven and watched as an operator would. */
 @Timeout(400)
+@SuppressWarnings("NullAway.Init") // Every test begins by starting its own kind of cluster.
 class BalancingTest {
-    private static final Duration LIMIT = Duration.ofSeconds(120);
+    private static final Duration LIMIT = Duration.ofMinutes(2);
     private static final int MB = 1_000_000;
 
     @TempDir private Path folder;
