@@ -1,6 +1,6 @@
 #!/bin/sh
 # Measures the balancer: the time to plan, the latency of a producer while a fourth broker gets its share, and the idle
-# CPU. Prints a Markdown table. Takes about 20 minutes and 10 GB of disk space.
+# CPU. Prints a Markdown table. Takes about 20 minutes and 6 GB of disk space.
 # usage: testing/benchmarks/balance.sh
 set -e
 root=$(CDPATH= cd -- "$(dirname -- "$0")/../.." && pwd)

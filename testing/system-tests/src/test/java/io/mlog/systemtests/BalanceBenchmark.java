@@ -17,14 +17,17 @@ import io.mlog.fixtures.Await;
 import io.mlog.model.HostPort;
 import io.mlog.model.TopicId;
 import io.mlog.model.TopicIdPartition;
-import io.mlog.services.text.ByteSize;
 import io.mlog.systemtests.harness.Child;
 import io.mlog.systemtests.harness.ClusterProcesses;
 import io.mlog.systemtests.harness.Commands;
 import io.mlog.systemtests.harness.KafkaClients;
 import io.mlog.systemtests.harness.Launch;
 import java.io.IOException;
+import java.nio.ByteBuffer;
+import java.nio.channels.FileChannel;
+import java.nio.file.Files;
 import java.nio.file.Path;
+import java.nio.file.StandardOpenOption;
 import java.time.Duration;
 import java.util.Arrays;
 import java.util.HashMap;
@@ -35,10 +38,13 @@ import java.util.Random;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.UUID;
+import java.util.concurrent.Callable;
+import java.util.concurrent.locks.LockSupport;
 import java.util.function.Consumer;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.stream.IntStream;
+import java.util.stream.Stream;
 import org.apache.kafka.clients.producer.KafkaProducer;
 import org.apache.kafka.clients.producer.ProducerRecord;
 import org.junit.jupiter.api.RepeatedTest;
@@ -57,6 +63,7 @@ class BalanceBenchmark {
     private static final Duration LIMIT = Duration.ofMinutes(5);
     private static final Duration IDLE = Duration.ofSeconds(60);
     private static final int ROUNDS = 3;
+    private static final int MEASURED_SECONDS = 18;
     private static final int PLANS = 21;
     private static final Pattern P99 =
             Pattern.compile("\"acknowledgementLatency\".*?\"p99Ms\":([0-9.E]+)");
@@ -161,26 +168,43 @@ class BalanceBenchmark {
             admin.createTopic("live", 16, 3, Map.of());
             try (KafkaProducer<byte[], byte[]> producer =
                     KafkaClients.producer(cluster.addresses(), Map.of())) {
-                for (int record = 0; record < 20_000; record++) {
+                for (int record = 0; record < 12_000; record++) {
                     producer.send(
                             new ProducerRecord<>("history", record % 24, null, new byte[100_000]));
                 }
             }
             cluster.join(folder);
-            double idleMs = p99Ms(cluster, "60s", () -> {});
-
-            long[] bytes = new long[1];
-            double movingMs = p99Ms(cluster, "20s", () -> bytes[0] = admin.startBalance().bytes());
+            mlog(cluster, "bench", "-r", "3", "--rate=2000", "--duration=40s"); // for the compilers
+            double idleMs = p99Ms(cluster, () -> null);
+            double controlMs = p99Ms(cluster, this::writeAtTheThrottlesRate);
+            double movingMs = p99Ms(cluster, admin::startBalance);
             mlog(cluster, "cluster", "balance", "--wait", "200");
 
             System.out.printf(
-                    "| Producer's p99 while %s move to a fourth broker, 1,000 records/s | %.1f ms, idle %.1f ms, ratio %.2f |%n",
-                    ByteSize.of(bytes[0]), movingMs, idleMs, movingMs / idleMs);
+                    "| Producer's p99 at 200 records/s: idle, beside another program that writes 50 MB/s, while moving | %.1f, %.1f, %.1f ms |%n",
+                    idleMs, controlMs, movingMs);
         }
     }
 
+    /**
+     * The control: all brokers share one disk here, so the copied bytes alone delay every fsync.
+     */
+    private Path writeAtTheThrottlesRate() throws IOException {
+        Path file = folder.resolve("control");
+        try (FileChannel out =
+                FileChannel.open(file, StandardOpenOption.CREATE, StandardOpenOption.WRITE)) {
+            long began = System.nanoTime();
+            for (int megabytes = 1; megabytes <= 50 * MEASURED_SECONDS; megabytes++) {
+                out.write(ByteBuffer.allocate(1_000_000));
+                out.force(false);
+                LockSupport.parkNanos(began + megabytes * 20_000_000L - System.nanoTime());
+            }
+        }
+        return file;
+    }
+
     /** {@code mlog bench} fails if an acknowledged record is lost, duplicated or out of order. */
-    private static double p99Ms(ClusterProcesses cluster, String warmUp, Runnable whenMeasuring)
+    private static double p99Ms(ClusterProcesses cluster, Callable<?> whenMeasuring)
             throws Exception {
         Launch launch =
                 Launch.bin(
@@ -189,9 +213,9 @@ class BalanceBenchmark {
                         "live",
                         "-b",
                         cluster.addresses(),
-                        "--rate=1000",
-                        "--warmup=" + warmUp,
-                        "--duration=35s",
+                        "--rate=200",
+                        "--warmup=8s",
+                        "--duration=" + MEASURED_SECONDS + "s",
                         "--output=json");
         try (Child bench = Child.start(launch)) {
             Await.until(
@@ -200,7 +224,7 @@ class BalanceBenchmark {
                     () ->
                             bench.out().text().contains("\"phase\":\"measure\"}")
                                     || !bench.isAlive());
-            whenMeasuring.run();
+            whenMeasuring.call();
             assertThat(bench.awaitExit(LIMIT)).as(bench.output()).isZero();
             Matcher p99 = P99.matcher(bench.out().text());
             assertThat(p99.find()).as(bench.output()).isTrue();
@@ -215,6 +239,11 @@ class BalanceBenchmark {
             ManyPartitionsTest.create(cluster);
             ManyPartitionsTest.awaitInSync(cluster);
             Thread.sleep(IDLE); // for the compiler and the first checkpoints
+            double threadBefore = balancerSeconds(cluster);
+            Thread.sleep(IDLE.multipliedBy(2)); // the measured interval
+            System.out.printf(
+                    "| Idle CPU of the balancer's thread | %.0f ms in %d s |%n",
+                    1000 * (balancerSeconds(cluster) - threadBefore), 2 * IDLE.toSeconds());
             Map<String, Double> seconds = new TreeMap<>();
             for (String mode : List.of("on", "off", "off", "on")) {
                 mlog(cluster, "config", "--set", "balance=" + mode);
@@ -228,6 +257,25 @@ class BalanceBenchmark {
                             "| Idle CPU of three brokers with 1,000 partitions, balance=%s | %.2f s in %d s |%n",
                             mode, used, 2 * IDLE.toSeconds()));
         }
+    }
+
+    private static double balancerSeconds(ClusterProcesses cluster) throws IOException {
+        long nanos = 0;
+        for (int node = 1; node <= cluster.size(); node++) {
+            try (Stream<Path> threads =
+                    Files.list(
+                            Path.of("/proc/" + cluster.node(node).pid().orElseThrow() + "/task"))) {
+                for (Path thread : threads.toList()) {
+                    if (Files.readString(thread.resolve("comm")).startsWith("mlog-balancer")) {
+                        nanos +=
+                                Long.parseLong(
+                                        Files.readString(thread.resolve("schedstat"))
+                                                .replaceFirst("(?s) .*", ""));
+                    }
+                }
+            }
+        }
+        return nanos / 1e9;
     }
 
     private static double cpuSeconds(ClusterProcesses cluster) throws IOException {

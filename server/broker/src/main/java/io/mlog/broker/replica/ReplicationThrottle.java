@@ -19,6 +19,9 @@ public final class ReplicationThrottle {
     /** A higher rate takes effect after this time at the latest. */
     private static final long LONGEST_DELAY_MS = 1000;
 
+    private static final long SMALL_FETCH_BYTES = 256 << 10;
+    private static final long FETCHES_PER_SECOND = 200;
+
     private static final long NANOS_PER_SECOND = TimeUnit.SECONDS.toNanos(1);
 
     private volatile long bytesPerSecond; // changed while holding this
@@ -94,11 +97,17 @@ public final class ReplicationThrottle {
         }
     }
 
-    /** Most bytes to request. */
+    /**
+     * Most bytes to request. Replicas in the ISR share the connection and the flush with these
+     * fetches, so small ones delay their acknowledgements less.
+     */
     int mostBytes(TopicIdPartition partition, int otherwise) {
         long rate = bytesPerSecond;
         return rate != UNLIMITED && throttled.contains(partition)
-                ? (int) Math.min(otherwise, rate)
+                ? (int)
+                        Math.min(
+                                Math.min(otherwise, rate),
+                                Math.max(SMALL_FETCH_BYTES, rate / FETCHES_PER_SECOND))
                 : otherwise;
     }
 
