@@ -3,8 +3,14 @@ package io.mlog.broker.replica;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.mlog.broker.config.BrokerConfig;
+import io.mlog.broker.config.ReplicationConfig;
+import io.mlog.core.metadata.image.AssignmentOrigin;
+import io.mlog.core.metadata.image.BalanceGoal;
+import io.mlog.core.metadata.image.PartitionImage;
 import io.mlog.model.TopicId;
 import io.mlog.model.TopicIdPartition;
+import java.util.List;
 import java.util.Random;
 import java.util.Set;
 import java.util.concurrent.TimeUnit;
@@ -13,6 +19,9 @@ import org.junit.jupiter.api.Test;
 final class ReplicationThrottleTest {
     private static final TopicIdPartition MOVED = new TopicIdPartition(new TopicId(1, 2), 0);
     private static final TopicIdPartition OTHER = new TopicIdPartition(new TopicId(1, 2), 1);
+
+    private static final AssignmentOrigin BALANCER =
+            new AssignmentOrigin(false, BalanceGoal.REPLICAS);
 
     private long nowNanos = -77;
 
@@ -32,6 +41,42 @@ final class ReplicationThrottleTest {
         assertThat(throttle.delayMs(OTHER)).isZero();
         throttle.holdBack(Set.of());
         assertThat(throttle.delayMs(MOVED)).isZero();
+    }
+
+    @Test
+    void withoutTheSettingOnlyTheBalancersMovesAreLimitedTo50MegabytesASecond() {
+        ReplicationConfig unset = BrokerConfig.ofFlags().replication();
+        ReplicationThrottle throttle = throttle(unset.reassignmentBytesPerSecond());
+        throttle.onlyBalancer(unset.throttlesOnlyBalancer());
+
+        assertThat(unset.reassignmentBytesPerSecond()).isEqualTo(50_000_000);
+        assertThat(throttle.appliesTo(addingBroker2(List.of(1), BALANCER), 2)).isTrue();
+        assertThat(throttle.appliesTo(addingBroker2(List.of(1), AssignmentOrigin.OPERATOR), 2))
+                .isFalse();
+        assertThat(throttle.mostBytes(MOVED, 2 << 20)).isEqualTo(256 << 10);
+    }
+
+    @Test
+    void theSettingReplacesThatLimitForAllMovesUntilTheReplicaIsInSync() {
+        ReplicationConfig set =
+                BrokerConfig.ofFlags("--reassignment-bytes-per-second", "1000").replication();
+        ReplicationThrottle throttle = throttle(set.reassignmentBytesPerSecond());
+        throttle.onlyBalancer(set.throttlesOnlyBalancer());
+
+        assertThat(set.reassignmentBytesPerSecond()).isEqualTo(1000);
+        assertThat(throttle.appliesTo(addingBroker2(List.of(1), AssignmentOrigin.OPERATOR), 2))
+                .isTrue();
+        assertThat(throttle.appliesTo(addingBroker2(List.of(1, 2), BALANCER), 2)).isFalse();
+        assertThat(
+                        BrokerConfig.ofFlags("--reassignment-bytes-per-second", "0")
+                                .replication()
+                                .reassignmentBytesPerSecond())
+                .isZero();
+    }
+
+    private static PartitionImage addingBroker2(List<Integer> isr, AssignmentOrigin origin) {
+        return new PartitionImage(0, List.of(1, 2), isr, 1, 0, 0, List.of(2), List.of(), null)
+                .withOrigin(origin, 0);
     }
 
     @Test
