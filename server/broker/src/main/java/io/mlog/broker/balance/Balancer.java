@@ -199,7 +199,7 @@ public final class Balancer implements QuorumListener, AutoCloseable {
                 survey(current, survey);
             } else {
                 current.schedule
-                        .nextCommand()
+                        .nextCommand(timer.nowMs())
                         .ifPresentOrElse(
                                 command -> submit(current, command), () -> publish(current));
             }
@@ -207,7 +207,7 @@ public final class Balancer implements QuorumListener, AutoCloseable {
         if (!ticking && (hasWork() || !current.asking.isEmpty())) {
             ticking = true;
             schedule(
-                    policy.get().planMs() / STEPS_PER_PLAN,
+                    current.schedule.nextStepMs(),
                     () -> {
                         ticking = false;
                         step();

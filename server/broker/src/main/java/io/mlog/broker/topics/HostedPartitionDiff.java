@@ -2,7 +2,6 @@ package io.mlog.broker.topics;
 
 import io.mlog.core.metadata.image.ImageDelta;
 import io.mlog.core.metadata.image.MetadataImage;
-import io.mlog.core.metadata.image.PartitionImage;
 import io.mlog.core.metadata.image.TopicImage;
 import io.mlog.core.metadata.image.TopicSettings;
 import io.mlog.core.replication.PartitionView;
@@ -12,8 +11,11 @@ import io.mlog.partitions.Partition;
 import io.mlog.partitions.UnopenedReplica;
 import io.mlog.storage.file.FileFailure;
 import java.io.IOException;
+import java.util.ArrayList;
 import java.util.BitSet;
 import java.util.Comparator;
+import java.util.LinkedHashMap;
+import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
 import org.slf4j.Logger;
@@ -53,22 +55,31 @@ final class HostedPartitionDiff {
         this.reports = reports;
     }
 
-    /** Acts on {@code image}, which is not older than the last. */
+    /**
+     * Acts on {@code image}, which is not older than the last. Partitions that stay get their roles
+     * first: their producers must not wait while other logs are deleted or created on the disk.
+     */
     void act(MetadataImage image) {
         ImageDelta delta = ImageDelta.between(acted, image, brokerId);
         InSyncNews.tell(acted, delta, brokerId);
+        List<Partition> removed = new ArrayList<>();
         for (ImageDelta.Gone gone : delta.gone()) {
             hosted.forget(gone.name());
             Partition present = hosted.find(gone.name());
             if (present != null && present.topicId().equals(gone.topicId())) {
-                delete(present);
+                hosted.remove(present);
+                removed.add(present);
             }
         }
         Map<String, String> present = store.topicDefaults();
         boolean configured = !present.equals(defaults);
         Map<TopicImage, BitSet> changed =
                 changed(delta, image, configured || !delta.brokers().isEmpty());
-        changed.forEach((topic, partitions) -> change(image, topic, partitions, configured));
+        Map<TopicImage, BitSet> absent = new LinkedHashMap<>();
+        changed.forEach((topic, partitions) ->
+                absent.put(topic, change(image, topic, partitions, configured)));
+        removed.forEach(this::delete);
+        absent.forEach((topic, partitions) -> open(image, topic, partitions));
         defaults = present;
         acted = image;
     }
@@ -104,33 +115,50 @@ final class HostedPartitionDiff {
     }
 
     /**
-     * Changes these partitions.
+     * Changes those of these partitions that are hosted.
      *
      * @param otherDefaults whether this broker's values for what the topic does not set are others
+     * @return the partitions that are not hosted yet
      */
-    private void change(
+    private BitSet change(
             MetadataImage image, TopicImage topic, BitSet partitions, boolean otherDefaults) {
         TopicSettings settings = store.settings(topic);
         TopicImage before = acted.topic(topic.id()).orElse(null);
         boolean configured =
                 otherDefaults || before == null || !before.configs().equals(topic.configs());
+        BitSet absent = new BitSet();
         for (int index : partitions.stream().toArray()) {
-            TopicPartition name = new TopicPartition(topic.name(), index);
-            PartitionImage partition = topic.partitions().get(index);
-            PartitionView view = views.of(image, topic, partition);
-            Partition present = hosted.find(name);
+            Partition present = hosted.find(new TopicPartition(topic.name(), index));
             if (present == null) {
-                open(topic, name, settings, view);
-            } else {
-                if (configured) {
-                    store.update(present, settings);
-                }
-                present.apply(view);
+                absent.set(index);
+                continue;
             }
-            // Reported as unusable, an intact log would lose the election to a shorter one.
-            if (!store.awaitsSpace(name)) {
-                reports.look(image, topic, partition, hosted.find(name));
+            if (configured) {
+                store.update(present, settings);
             }
+            present.apply(views.of(image, topic, topic.partitions().get(index)));
+            report(image, topic, index);
+        }
+        return absent;
+    }
+
+    private void open(MetadataImage image, TopicImage topic, BitSet partitions) {
+        if (partitions.isEmpty()) {
+            return;
+        }
+        TopicSettings settings = store.settings(topic);
+        for (int index : partitions.stream().toArray()) {
+            PartitionView view = views.of(image, topic, topic.partitions().get(index));
+            open(topic, new TopicPartition(topic.name(), index), settings, view);
+            report(image, topic, index);
+        }
+    }
+
+    private void report(MetadataImage image, TopicImage topic, int index) {
+        TopicPartition name = new TopicPartition(topic.name(), index);
+        // Reported as unusable, an intact log would lose the election to a shorter one.
+        if (!store.awaitsSpace(name)) {
+            reports.look(image, topic, topic.partitions().get(index), hosted.find(name));
         }
     }
 
@@ -151,7 +179,6 @@ final class HostedPartitionDiff {
     }
 
     private void delete(Partition partition) {
-        hosted.remove(partition);
         try {
             store.delete(partition);
         } catch (IOException failure) {

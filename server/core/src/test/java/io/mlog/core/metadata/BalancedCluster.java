@@ -38,8 +38,6 @@ final class BalancedCluster {
     static final long MINUTE_MS = 60_000;
     static final long DISK_BYTES = 1_000_000;
 
-    private static final long STEP_MS = 1000;
-
     final Commands commands;
 
     /** Every move that was started. */
@@ -119,7 +117,7 @@ final class BalancedCluster {
     }
 
     void run(long ms) {
-        for (long end = nowMs + ms; nowMs < end; nowMs += STEP_MS) {
+        for (long end = nowMs + ms; nowMs < end; nowMs += schedule.nextStepMs()) {
             catchUp();
             observe();
             Survey survey = schedule.surveyDue(watched, nowMs);
@@ -127,9 +125,9 @@ final class BalancedCluster {
                 fullSurveys += survey == Survey.DISKS_AND_REPLICAS ? 1 : 0;
                 schedule.plan(survey, reports(), nowMs);
             }
-            for (var next = schedule.nextCommand();
+            for (var next = schedule.nextCommand(nowMs);
                     next.isPresent();
-                    next = schedule.nextCommand()) {
+                    next = schedule.nextCommand(nowMs)) {
                 submit(next.get());
                 observe();
             }

@@ -54,9 +54,33 @@ class BalancerTest {
         int brokers = before.length() + added.length();
         int necessary = (56 * 3 + 10 * 2) / brokers * added.length();
         assertThat(cluster.copiedReplicas).isBetween(necessary, necessary * 11 / 10);
-        assertThat(cluster.mostIncoming).isEqualTo(BalanceSchedule.INCOMING_AT_ONCE);
+
         assertThat(cluster.status().state()).isEqualTo(State.BALANCED);
         assertThat(cluster.image().balance().progress()).isEqualTo(BalanceProgress.NONE);
+    }
+
+    @Test
+    void movesThatEvenOutStartOneAfterAnotherUpToTheLimit() {
+        BalancedCluster cluster = withTopics("---");
+        cluster.add("-");
+        cluster.stuck.add(4);
+        cluster.apply();
+
+        cluster.run(500);
+        assertThat(cluster.started).hasSize(2);
+
+        cluster.run(MINUTE_MS);
+        assertThat(cluster.mostIncoming).isEqualTo(BalanceSchedule.INCOMING_AT_ONCE);
+    }
+
+    @Test
+    void urgentMovesStartTogether() {
+        BalancedCluster cluster = withTopics("----");
+        cluster.commands.done(new MarkLeaving(4, true));
+
+        cluster.run(1);
+
+        assertThat(cluster.mostIncoming).isEqualTo(BalanceSchedule.INCOMING_AT_ONCE);
     }
 
     @Test

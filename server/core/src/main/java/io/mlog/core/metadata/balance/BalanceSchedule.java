@@ -14,6 +14,7 @@ import io.mlog.core.metadata.image.PreferredLeaders;
 import io.mlog.model.ErrorCode;
 import io.mlog.model.MlogException;
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -36,6 +37,7 @@ public final class BalanceSchedule {
     private static final int MOVES_PER_COMMAND = 1000;
     private static final int IDLE_PLAN_INTERVALS = 3;
     private static final int PLANS_PER_INTERVAL = 10;
+    private static final int STARTS_PER_INTERVAL = 40;
     private static final Set<BalanceGoal> ALL = Set.of(BalanceGoal.values());
     private static final Set<BalanceGoal> URGENT =
             Set.of(BalanceGoal.REPLACE_OFFLINE, BalanceGoal.DRAIN, BalanceGoal.DISK);
@@ -45,6 +47,10 @@ public final class BalanceSchedule {
     private final RunningMoves running = new RunningMoves();
     private final List<Move> queue = new ArrayList<>();
     private final List<Move> cancels = new ArrayList<>();
+
+    /** By broker, when it may begin to receive another replica for a goal that is not urgent. */
+    private final Map<Integer, Long> nextStartMs = new HashMap<>();
+
     private MetadataImage image;
     private Phase phase;
     private BalancePlan plan = BalancePlan.EMPTY;
@@ -251,7 +257,7 @@ public final class BalanceSchedule {
     }
 
     /** The command to submit now. Its moves leave the plan; the next plan repeats any that fail. */
-    public Optional<MetadataCommand> nextCommand() {
+    public Optional<MetadataCommand> nextCommand(long nowMs) {
         if (outdated || !isSupported()) {
             return Optional.empty();
         }
@@ -262,7 +268,7 @@ public final class BalanceSchedule {
         cancels.forEach(move -> moves.add(command(move, List.of())));
         cancels.clear();
         if (carriesOut && moves.isEmpty()) {
-            startable().forEach(move -> moves.add(command(move, move.to())));
+            startable(nowMs).forEach(move -> moves.add(command(move, move.to())));
         }
         return moves.isEmpty()
                 ? Optional.empty()
@@ -272,7 +278,7 @@ public final class BalanceSchedule {
     /**
      * Leaders are reordered last, because every copy that is still planned may change them again.
      */
-    private List<Move> startable() {
+    private List<Move> startable(long nowMs) {
         boolean copying =
                 !running.isEmpty()
                         || (!queue.isEmpty() && queue.getFirst().goal() != BalanceGoal.LEADERS);
@@ -288,10 +294,31 @@ public final class BalanceSchedule {
                     .anyMatch(to -> incoming.getOrDefault(to, 0) >= INCOMING_AT_ONCE)) {
                 return false;
             }
+            if (!URGENT.contains(move.goal())
+                    && receivers.stream()
+                            .anyMatch(to -> nowMs < nextStartMs.getOrDefault(to, nowMs))) {
+                return false;
+            }
+            receivers.forEach(to -> nextStartMs.put(to, nowMs + paceMs()));
             receivers.forEach(to -> incoming.merge(to, 1, Integer::sum));
             return chosen.add(move);
         });
         return chosen;
+    }
+
+    /**
+     * The start and the end of a move make every broker apply and fsync metadata. In a burst of
+     * small moves, that work delays producers more than the copying does.
+     */
+    private long paceMs() {
+        return phase.policy.planMs() / STARTS_PER_INTERVAL;
+    }
+
+    /** The time after which the caller should repeat its steps, even if nothing has changed. */
+    public long nextStepMs() {
+        return carriesOut && !queue.isEmpty()
+                ? paceMs()
+                : phase.policy.planMs() / PLANS_PER_INTERVAL;
     }
 
     private static PartitionMove command(Move move, List<Integer> replicas) {
