@@ -32,6 +32,8 @@
     <module>api/protocol</module>
     <module>server/kafka</module>
     <module>server/inspection</module>
+    <module>server/formats</module>
+    <module>server/schemas</module>
     <module>server/rpc</module>
     <module>server/cluster</module>
     <module>api/client</module>
@@ -72,6 +74,10 @@
     <yammer.version>2.2.0</yammer.version>
     <hash4j.version>0.22.0</hash4j.version>
     <re2j.version>1.8</re2j.version>
+    <avro.version>1.12.2</avro.version>
+    <wire.version>7.2.2</wire.version>
+    <protobuf.version>4.36.2</protobuf.version>
+    <networknt.version>2.0.8</networknt.version>
     <jose4j.version>0.9.7</jose4j.version>
     <pcollections.version>4.0.2</pcollections.version>
     <!-- The version of Kafka's tools, Streams and Connect that the tests and benchmarks use. -->
@@ -232,6 +238,8 @@
       <dependency><groupId>io.mlog</groupId><artifactId>mlog-metrics</artifactId><version>${project.version}</version></dependency>
       <dependency><groupId>io.mlog</groupId><artifactId>mlog-partitions</artifactId><version>${project.version}</version></dependency>
       <dependency><groupId>io.mlog</groupId><artifactId>mlog-inspection</artifactId><version>${project.version}</version></dependency>
+      <dependency><groupId>io.mlog</groupId><artifactId>mlog-formats</artifactId><version>${project.version}</version></dependency>
+      <dependency><groupId>io.mlog</groupId><artifactId>mlog-schemas</artifactId><version>${project.version}</version></dependency>
       <dependency><groupId>io.mlog</groupId><artifactId>mlog-rpc</artifactId><version>${project.version}</version></dependency>
       <dependency><groupId>io.mlog</groupId><artifactId>mlog-fixtures</artifactId><version>${project.version}</version></dependency>
       <dependency><groupId>io.mlog</groupId><artifactId>mlog-broker</artifactId><version>${project.version}</version></dependency>

@@ -379,6 +379,11 @@ public final class AdminClient implements AutoCloseable {
         return new Inspector(caller);
     }
 
+    /** Returns access to the schema registry, and to decoding and encoding records. */
+    public Schemas schemas() {
+        return new Schemas(caller);
+    }
+
     /**
      * Sets a group's committed offsets, up to {@value SetOffsets#MAX_OFFSETS} per request, and
      * returns the previous offsets. Use {@link SeekPlan} to look up offsets by time or position.

@@ -15,6 +15,8 @@ import java.util.function.Predicate;
  *     an array matches if any element does
  * @param sinceMs the earliest timestamp, inclusive
  * @param beforeMs the latest timestamp, exclusive
+ * @param decode whether keys and values that have a schema are compared as JSON, and are also
+ *     returned decoded; only a broker can apply this
  */
 public record RecordFilter(
         Optional<Bytes> key,
@@ -22,7 +24,8 @@ public record RecordFilter(
         Optional<String> header,
         Optional<String> field,
         OptionalLong sinceMs,
-        OptionalLong beforeMs) {
+        OptionalLong beforeMs,
+        @OmitDefault boolean decode) {
     public RecordFilter {
         checkText("contains", contains);
         checkText("header", header);
@@ -32,6 +35,17 @@ public record RecordFilter(
         Range.check(
                 sinceMs.orElse(0) <= beforeMs.orElse(Long.MAX_VALUE),
                 "the time 'since' is later than the time 'before': swap them");
+    }
+
+    /** Creates a filter that compares the stored bytes. */
+    public RecordFilter(
+            Optional<Bytes> key,
+            Optional<String> contains,
+            Optional<String> header,
+            Optional<String> field,
+            OptionalLong sinceMs,
+            OptionalLong beforeMs) {
+        this(key, contains, header, field, sinceMs, beforeMs, false);
     }
 
     /** Finds every record. */
@@ -50,6 +64,11 @@ public record RecordFilter(
     public static RecordFilter ofKey(Bytes key) {
         return new RecordFilter(
                 Optional.of(key), ALL.contains, ALL.header, ALL.field, ALL.sinceMs, ALL.beforeMs);
+    }
+
+    /** Returns the same conditions for decoded records. */
+    public RecordFilter decoding() {
+        return new RecordFilter(key, contains, header, field, sinceMs, beforeMs, true);
     }
 
     /**

@@ -102,6 +102,18 @@ public final class Search {
      *
      * @param keyBytes length of the whole key
      * @param valueBytes length of the whole value
+     * @param decoded present if the filter decodes and the record has a schema ID; with {@code
+     *     cutBytes}, its JSON is truncated to that many characters
      */
-    public record Match(int partition, FetchedRecord record, int keyBytes, int valueBytes) {}
+    public record Match(
+            int partition,
+            FetchedRecord record,
+            int keyBytes,
+            int valueBytes,
+            @RejectNull Optional<DecodedRecord> decoded) {
+        /** Creates a match that is not decoded. */
+        public Match(int partition, FetchedRecord record, int keyBytes, int valueBytes) {
+            this(partition, record, keyBytes, valueBytes, Optional.empty());
+        }
+    }
 }

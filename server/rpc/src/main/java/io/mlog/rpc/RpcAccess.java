@@ -24,9 +24,11 @@ import io.mlog.protocol.AlterTopic;
 import io.mlog.protocol.AlterUser;
 import io.mlog.protocol.Authenticate;
 import io.mlog.protocol.AwaitMetadata;
+import io.mlog.protocol.CallSchemaRegistry;
 import io.mlog.protocol.CancelLeave;
 import io.mlog.protocol.CommitOffset;
 import io.mlog.protocol.CreateTopic;
+import io.mlog.protocol.DecodeRecords;
 import io.mlog.protocol.DeleteGroup;
 import io.mlog.protocol.DeleteRecords;
 import io.mlog.protocol.DeleteTopic;
@@ -42,6 +44,7 @@ import io.mlog.protocol.DescribeTopic;
 import io.mlog.protocol.DescribeTransaction;
 import io.mlog.protocol.DescribeVolume;
 import io.mlog.protocol.ElectLeaders;
+import io.mlog.protocol.EncodeValues;
 import io.mlog.protocol.Fetch;
 import io.mlog.protocol.FetchBatch;
 import io.mlog.protocol.FetchOffset;
@@ -97,6 +100,8 @@ final class RpcAccess {
             case ProduceBatch.Request r -> caller.require(WRITE, TOPIC, r.topic());
             case FetchBatch.Request r -> caller.require(READ, TOPIC, r.topic());
             case Search.Request r -> caller.require(READ, TOPIC, r.topic());
+            case DecodeRecords.Request r -> caller.require(READ, TOPIC, r.topic());
+            case EncodeValues.Request r -> caller.require(WRITE, TOPIC, r.topic());
             case DescribeVolume.Request r -> caller.require(DESCRIBE, TOPIC, r.topic());
             case SetOffsets.Request r -> {
                 caller.require(READ, GROUP, r.group());
@@ -180,6 +185,8 @@ final class RpcAccess {
                     ListGroups.Request _,
                     ListTransactions.Request _,
                     DescribeCluster.Request _ -> {}
+            // The registry checks each subject.
+            case CallSchemaRegistry.Request _ -> {}
             // What any client needs to begin.
             case Authenticate.Request _, FindRaftLeader.Request _ -> {}
         }

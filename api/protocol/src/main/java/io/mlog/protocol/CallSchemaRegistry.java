@@ -1,0 +1,34 @@
+package io.mlog.protocol;
+
+import java.util.Optional;
+
+/**
+ * One request of the schema registry's REST API, for clients that authenticate over the JSON RPC.
+ * Brokers also use it to forward changes to the leader of the registry's topic.
+ */
+public final class CallSchemaRegistry {
+    private CallSchemaRegistry() {}
+
+    /**
+     * The request.
+     *
+     * @param method GET, POST, PUT or DELETE
+     * @param uri the percent-encoded path and query, such as {@code /subjects/a%2Fb/versions}
+     * @param body JSON, or empty
+     * @param onBehalfOf set only by a broker that forwards a change
+     */
+    public record Request(
+            @Default("\"GET\"") String method,
+            String uri,
+            @Default("\"\"") String body,
+            @RejectNull Optional<Authenticate.OnBehalfOf> onBehalfOf)
+            implements RpcRequest<Response> {
+        @Override
+        public Class<Response> responseType() {
+            return Response.class;
+        }
+    }
+
+    /** The HTTP status and the JSON body, also of an error. */
+    public record Response(int status, String body) implements RpcResponse {}
+}

@@ -1,0 +1,77 @@
+package io.mlog.formats;
+
+import java.nio.ByteBuffer;
+import java.util.List;
+import java.util.Optional;
+
+/**
+ * A valid schema with everything that it references. Immutable and thread-safe. No input makes a
+ * method overflow the stack, allocate without a bound or run for long.
+ *
+ * <p>Methods that read a record take two buffers. {@code indexes} holds the message indexes of
+ * Protobuf, which are read first; other formats ignore it. If the indexes precede the payload, both
+ * are the same object. The methods may change the buffers' positions, but not their bytes. A buffer
+ * may be direct or read-only.
+ */
+public interface ParsedSchema {
+    /** The text that the registry stores and serves. Parsing it gives an equal schema. */
+    String canonical();
+
+    /** The text that is stored with {@code normalize=true}. */
+    String normalized();
+
+    /** Equal for two texts that get the same ID. */
+    default String identity() {
+        return canonical();
+    }
+
+    /**
+     * Indented text for people, with one declaration per line, so that versions compare by line.
+     */
+    String pretty();
+
+    /** The text for {@code format=serialized}, if the format has one. */
+    default Optional<String> serialized() {
+        return Optional.empty();
+    }
+
+    /** An upper estimate of the heap that this object keeps. */
+    long heapBytes();
+
+    /**
+     * Why a consumer with this schema could not read what a producer wrote with {@code writer},
+     * which has the same format. Empty if it can; at most {@link Limits#PROBLEMS} entries.
+     *
+     * @param readerIsNew whether this schema is the proposed one; the fixes are changes to that one
+     */
+    List<Incompatibility> problemsReading(ParsedSchema writer, boolean readerIsNew);
+
+    /** Why {@link #validate} cannot decide for this schema, such as an unsupported pattern. */
+    default Optional<String> validationObstacle() {
+        return Optional.empty();
+    }
+
+    /**
+     * Checks a whole payload. It runs on network threads, in time linear in the payload's size.
+     *
+     * @throws InvalidValueException if the payload does not match
+     */
+    void validate(ByteBuffer indexes, ByteBuffer payload);
+
+    /**
+     * Returns a payload as compact JSON in UTF-8, on one line.
+     *
+     * @throws InvalidValueException if it cannot be read, or the JSON would exceed {@code maxBytes}
+     */
+    byte[] toJson(ByteBuffer indexes, ByteBuffer payload, int maxBytes);
+
+    /**
+     * Encodes a JSON document, such as a result of {@link #toJson}. The result begins with the
+     * message indexes of Protobuf.
+     *
+     * @param message the name of a Protobuf message; empty for the first one
+     * @throws InvalidValueException if the document does not match, or the result would exceed
+     *     {@code maxBytes}
+     */
+    byte[] fromJson(byte[] json, Optional<String> message, int maxBytes);
+}

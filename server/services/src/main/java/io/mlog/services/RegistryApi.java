@@ -1,0 +1,39 @@
+package io.mlog.services;
+
+import java.util.Set;
+import java.util.concurrent.CompletableFuture;
+
+/** The schema registry's REST API, without HTTP. Any thread; never blocks. */
+public interface RegistryApi {
+    /** The content type of every response. */
+    String CONTENT_TYPE = "application/vnd.schemaregistry.v1+json";
+
+    /** The first path segments of the registry's routes. */
+    Set<String> ROOTS =
+            Set.of(
+                    "subjects",
+                    "schemas",
+                    "config",
+                    "mode",
+                    "compatibility",
+                    "contexts",
+                    "associations");
+
+    /** The largest body of a request. */
+    int MAX_BODY_BYTES = 4 << 20;
+
+    /**
+     * A request of an authenticated client. The registry checks its permissions.
+     *
+     * @param uri the percent-encoded path and query
+     * @param body JSON, or empty
+     * @param host the client's IP address
+     */
+    record Request(String method, String uri, String body, Caller caller, String host) {}
+
+    /** An HTTP status and a JSON body. Errors are {@code {"error_code":N,"message":"…"}}. */
+    record Response(int status, String body) {}
+
+    /** Completes normally, also with an error. */
+    CompletableFuture<Response> call(Request request);
+}
