@@ -31,6 +31,7 @@ import io.mlog.broker.net.FileDescriptors;
 import io.mlog.broker.net.PeerSecurity;
 import io.mlog.broker.net.Sockets;
 import io.mlog.broker.replica.Replication;
+import io.mlog.broker.schemas.LazyRegistry;
 import io.mlog.broker.security.Security;
 import io.mlog.broker.security.StoredAccess;
 import io.mlog.broker.threads.BrokerThreads;
@@ -69,6 +70,7 @@ import io.mlog.services.GroupService;
 import io.mlog.services.MemoryBudget;
 import io.mlog.services.RegisteredBudgets;
 import io.mlog.services.Services;
+import io.mlog.services.ValueValidation;
 import io.mlog.storage.DataDirectory;
 import io.mlog.storage.file.FileCache;
 import io.mlog.storage.file.FileStore;
@@ -78,6 +80,7 @@ import java.time.Clock;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
 import java.util.concurrent.ExecutorService;
 import java.util.function.Consumer;
@@ -115,6 +118,9 @@ final class BrokerStart {
     private final Clock clock = Clock.systemUTC();
     private final SecureRandom random = new SecureRandom();
     private final HostedPartitions hosted = new HostedPartitions();
+
+    /** The registry needs the topic service, which is created after the partitions. */
+    private final CompletableFuture<ValueValidation> validation = new CompletableFuture<>();
 
     /**
      * The environment of a broker's start.
@@ -294,6 +300,8 @@ final class BrokerStart {
         ScheduledTimer timer = closing.begun(new ScheduledTimer("mlog-timer", fatal));
         metrics.add(new LogMetrics(hosted, flushes));
         metrics.add(new ReplicaMetrics(hosted));
+        LocalRecords records = new LocalRecords(hosted, timer, scans, clock, given.memory());
+        var _ = validation.thenAccept(records::validateBy);
         return new FeatureContext(
                 live,
                 member.registration().identity().asIsrMember(),
@@ -301,8 +309,7 @@ final class BrokerStart {
                 member.registration().quorum(),
                 directory,
                 hosted,
-                new FencingRecordService(
-                        new LocalRecords(hosted, timer, scans, clock, given.memory())),
+                new FencingRecordService(records),
                 flusher,
                 flushes,
                 timer,
@@ -449,6 +456,9 @@ final class BrokerStart {
         GroupService groupService =
                 groups.service(self, topics, clientTopics, log::barrier, broker.timer());
         metrics.add(new GroupLagMetrics(groups::coordinates, groupService, hosted, scans, clock));
+        LazyRegistry registry =
+                closing.begun(new LazyRegistry(broker, topics, groupService, given.security()));
+        validation.complete(registry);
         Services services =
                 new Services(
                         broker.records(),
@@ -481,7 +491,8 @@ final class BrokerStart {
                                 reconciler::actedOn,
                                 new BrokerConfigs(self, live, given.ports().bound()),
                                 groups::configTable),
-                        access);
+                        access,
+                        registry);
         return new RunningBroker(
                 closing, config.network(), services, scans, given.memory(), registration.founded());
     }

@@ -4,6 +4,7 @@ import io.mlog.model.ErrorCode;
 import io.mlog.model.MlogException;
 import io.mlog.model.TopicPartition;
 import io.mlog.protocol.Bytes;
+import io.mlog.protocol.DecodedRecord;
 import io.mlog.protocol.FetchedRecord;
 import io.mlog.protocol.RecordHeader;
 import io.mlog.protocol.Refusal;
@@ -19,6 +20,7 @@ import java.util.Iterator;
 import java.util.List;
 import java.util.Optional;
 import java.util.OptionalLong;
+import java.util.function.Function;
 import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
@@ -42,6 +44,7 @@ final class BackwardScan {
     private final LedLogs logs;
     private final Search.Request request;
     private final Predicate<FetchedRecord> matcher;
+    private final Function<FetchedRecord, DecodedRecord> decoding;
     private final TopicPartition partition;
 
     /** All matches from {@link #searchedFrom} up to {@link #to}, by offset. */
@@ -58,11 +61,13 @@ final class BackwardScan {
             LedLogs logs,
             Search.Request request,
             Predicate<FetchedRecord> matcher,
+            Function<FetchedRecord, DecodedRecord> decoding,
             Search.Span span,
             PartitionStatus log) {
         this.logs = logs;
         this.request = request;
         this.matcher = matcher;
+        this.decoding = decoding;
         this.partition = log.partition();
         this.from = span.from();
         this.to = span.to();
@@ -184,11 +189,12 @@ final class BackwardScan {
 
     static long weight(Search.Match match) {
         return FetchedRecords.sizeBytes(match.record())
+                + match.decoded().map(RecordConversion::sizeBytes).orElse(0L)
                 + OBJECT_BYTES * (1L + match.record().headers().size());
     }
 
     /** A copy, which does not keep the bytes of its batch alive. */
-    private Search.Match match(FetchedRecord record) {
+    private Search.Match match(FetchedRecord record, DecodedRecord decoded) {
         List<RecordHeader> headers =
                 request.cutBytes().isPresent()
                         ? List.of()
@@ -204,7 +210,12 @@ final class BackwardScan {
                         copy(record.value()),
                         headers),
                 FetchedRecords.length(record.key()),
-                FetchedRecords.length(record.value()));
+                FetchedRecords.length(record.value()),
+                Optional.of(decoded)
+                        .filter(each -> !each.equals(DecodedRecord.NONE))
+                        .map(each ->
+                                RecordConversion.cut(
+                                        each, request.cutBytes().orElse(Integer.MAX_VALUE))));
     }
 
     private @Nullable Bytes copy(@Nullable Bytes bytes) {
@@ -258,10 +269,18 @@ final class BackwardScan {
             if (firstMs.isEmpty()) {
                 firstMs = OptionalLong.of(record.timestampMs());
             }
-            if (!matcher.test(record)) {
+            DecodedRecord decoded = decoding.apply(record);
+            boolean plain = decoded.equals(DecodedRecord.NONE);
+            if (!plain) {
+                // A few stored bytes may decode to megabytes.
+                long decodedBytes = RecordConversion.sizeBytes(decoded);
+                readBytes += decodedBytes;
+                pace.passed(decodedBytes);
+            }
+            if (!matcher.test(plain ? record : decoded.applyTo(record))) {
                 return;
             }
-            matches.addLast(match(record));
+            matches.addLast(match(record, decoded));
             matchBytes += weight(matches.getLast());
             while (matches.size() > request.maxCount()
                     || (matchBytes > MAX_MATCH_BYTES && matches.size() > 1)) {

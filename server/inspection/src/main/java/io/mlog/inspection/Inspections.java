@@ -6,16 +6,22 @@ import io.mlog.core.metadata.image.PartitionImage;
 import io.mlog.core.metadata.image.TopicImage;
 import io.mlog.model.ErrorCode;
 import io.mlog.model.MlogException;
+import io.mlog.protocol.DecodeRecords;
+import io.mlog.protocol.DecodedRecord;
 import io.mlog.protocol.DescribeBalance;
 import io.mlog.protocol.DescribeDisk;
 import io.mlog.protocol.DescribeLag;
 import io.mlog.protocol.DescribeLoad;
 import io.mlog.protocol.DescribeVolume;
+import io.mlog.protocol.EncodeValues;
+import io.mlog.protocol.FetchedRecord;
 import io.mlog.protocol.ListFindings;
 import io.mlog.protocol.Search;
 import io.mlog.services.Caller;
 import io.mlog.services.LogSummary;
 import io.mlog.services.MemoryBudget;
+import io.mlog.services.MemoryKind;
+import io.mlog.services.SchemaService;
 import io.mlog.services.Services;
 import java.time.InstantSource;
 import java.util.ArrayList;
@@ -26,6 +32,8 @@ import java.util.concurrent.Executor;
 import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.ThreadPoolExecutor;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicLong;
+import java.util.function.Function;
 import java.util.function.Supplier;
 
 /**
@@ -39,13 +47,19 @@ import java.util.function.Supplier;
 public final class Inspections {
     private static final int MAX_WAITING_SEARCHES = 8;
     private static final int MAX_WAITING_LOOKUPS = 64;
+    private static final int MAX_WAITING_CONVERSIONS = 256;
+
+    /** The heap of a record in a request, beyond its bytes. */
+    private static final int RECORD_BYTES = 200;
 
     private final Services services;
     private final InstantSource clock;
     private final LedLogs logs;
     private final MemoryBudget memory;
+    private final AtomicLong convertingBytes = new AtomicLong();
     private final Executor searches = thread("mlog-search", MAX_WAITING_SEARCHES);
     private final Executor lookups = thread("mlog-lookup", MAX_WAITING_LOOKUPS);
+    private final Executor conversions = thread("mlog-convert", MAX_WAITING_CONVERSIONS);
     private final Executor sums = thread("mlog-sums", MAX_WAITING_LOOKUPS);
 
     /** Starts no thread yet. */
@@ -57,8 +71,67 @@ public final class Inspections {
     }
 
     /** Runs one step of a record search. */
-    public CompletableFuture<Search.Response> search(Search.Request request) {
-        return on(searches, () -> new SearchStep(logs, request, memory).run());
+    public CompletableFuture<Search.Response> search(Search.Request request, Caller caller) {
+        return on(
+                searches,
+                () -> {
+                    Function<FetchedRecord, DecodedRecord> decoding = _ -> DecodedRecord.NONE;
+                    if (request.filter().decode()) {
+                        SchemaService.Decoder decoder =
+                                services.schemas().decoder(request.topic(), caller);
+                        decoding = record -> RecordConversion.decode(record, decoder);
+                    }
+                    return new SearchStep(logs, request, decoding, memory).run();
+                });
+    }
+
+    /** Decodes records with their schemas. */
+    public CompletableFuture<DecodeRecords.Response> decode(
+            DecodeRecords.Request request, Caller caller) {
+        return converting(
+                request.records().stream()
+                        .mapToLong(each ->
+                                FetchedRecords.sizeBytes(each)
+                                        + RECORD_BYTES * (1L + each.headers().size()))
+                        .sum(),
+                () ->
+                        RecordConversion.decode(
+                                request, services.schemas().decoder(request.topic(), caller)));
+    }
+
+    /** Encodes JSON documents with a schema. */
+    public CompletableFuture<EncodeValues.Response> encode(
+            EncodeValues.Request request, Caller caller) {
+        return converting(
+                request.values().stream().mapToLong(each -> each.length() + RECORD_BYTES).sum(),
+                () ->
+                        RecordConversion.encode(
+                                request,
+                                services.schemas()
+                                        .encoder(
+                                                request.topic(),
+                                                request.schemaId(),
+                                                request.message(),
+                                                caller)));
+    }
+
+    /** Counts a request while it waits. One is admitted however large it is. */
+    private <T> CompletableFuture<T> converting(long bytes, Supplier<T> work) {
+        if (convertingBytes.get() > 0
+                && memory.usedBytes(MemoryKind.WAITING_REQUESTS) + bytes
+                        > memory.shareBytes(MemoryKind.WAITING_REQUESTS)) {
+            throw new MlogException(
+                    ErrorCode.REQUEST_TIMED_OUT,
+                    "too many records are waiting to be decoded or encoded on this broker; retry later");
+        }
+        CompletableFuture<T> result = on(conversions, work);
+        count(bytes);
+        return result.whenComplete((_, _) -> count(-bytes));
+    }
+
+    private void count(long bytes) {
+        convertingBytes.addAndGet(bytes);
+        memory.add(MemoryKind.WAITING_REQUESTS, bytes);
     }
 
     /** Looks up the offsets at the requested times. */

@@ -1,6 +1,7 @@
 package io.mlog.inspection;
 
 import io.mlog.core.metadata.image.TopicImage;
+import io.mlog.protocol.DecodedRecord;
 import io.mlog.protocol.FetchedRecord;
 import io.mlog.protocol.Search;
 import io.mlog.services.MemoryBudget;
@@ -11,6 +12,7 @@ import java.util.OptionalLong;
 import java.util.PriorityQueue;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.LockSupport;
+import java.util.function.Function;
 import java.util.function.Predicate;
 
 /**
@@ -27,11 +29,17 @@ final class SearchStep {
     private final LedLogs logs;
     private final BatchWalker walker;
     private final Search.Request request;
+    private final Function<FetchedRecord, DecodedRecord> decoding;
     private final List<BackwardScan> scans = new ArrayList<>();
     private final SearchPace pace = new SearchPace(System::nanoTime, LockSupport::parkNanos);
     private long heldBytes;
 
-    SearchStep(LedLogs logs, Search.Request request, MemoryBudget memory) {
+    SearchStep(
+            LedLogs logs,
+            Search.Request request,
+            Function<FetchedRecord, DecodedRecord> decoding,
+            MemoryBudget memory) {
+        this.decoding = decoding;
         this.logs = logs;
         this.walker = new BatchWalker(logs, memory);
         this.request = request;
@@ -84,8 +92,9 @@ final class SearchStep {
                         : request.spans();
         for (Search.Span span : spans) {
             logs.status(topic, span.partition())
-                    .ifPresent(
-                            log -> scans.add(new BackwardScan(logs, request, matcher, span, log)));
+                    .ifPresent(log ->
+                            scans.add(
+                                    new BackwardScan(logs, request, matcher, decoding, span, log)));
         }
     }
 

@@ -19,6 +19,7 @@ import io.mlog.records.RecordsSlice;
 import io.mlog.services.BalanceService;
 import io.mlog.services.GroupRequest;
 import io.mlog.services.MemoryBudget;
+import io.mlog.services.SchemaService;
 import io.mlog.services.Services;
 import io.mlog.services.WaitingFetch;
 import java.io.IOException;
@@ -74,7 +75,8 @@ final class KafkaExchange {
                 transactions,
                 self,
                 configs,
-                new FakeSecurity());
+                new FakeSecurity(),
+                Unused.service(SchemaService.class));
     }
 
     private static ByteBuffer emptyResponse(GroupRequest request) {

@@ -1,5 +1,6 @@
 package io.mlog.partitions;
 
+import io.mlog.core.metadata.image.TopicSettings;
 import io.mlog.core.producer.SavedProducer;
 import io.mlog.model.Acks;
 import io.mlog.model.ErrorCode;
@@ -29,6 +30,7 @@ import io.mlog.services.ProduceCommand;
 import io.mlog.services.ProduceCommand.PartitionBatches;
 import io.mlog.services.RecordService;
 import io.mlog.services.Timer;
+import io.mlog.services.ValueValidation;
 import io.mlog.services.WaitingFetch;
 import io.mlog.services.WorkMemory;
 import java.io.IOException;
@@ -51,7 +53,7 @@ import org.jspecify.annotations.Nullable;
  */
 public final class LocalRecords implements RecordService {
     /** A produce request runs on an event loop, so it waits only briefly for memory. */
-    private static final long PRODUCE_WAIT_MS = 200;
+    static final long PRODUCE_WAIT_MS = 200;
 
     private static final long LOOKUP_WAIT_MS = 20_000;
 
@@ -61,6 +63,7 @@ public final class LocalRecords implements RecordService {
     private final Executor scans;
     private final InstantSource clock;
     private final HeldBatches held;
+    private volatile @Nullable ValidatedBatches validated;
 
     /**
      * Serves {@code partitions}.
@@ -79,6 +82,11 @@ public final class LocalRecords implements RecordService {
         this.timer = timer;
         this.scans = scans;
         this.clock = clock;
+    }
+
+    /** Sets what checks the records of topics with {@code schema.validation}. */
+    public void validateBy(ValueValidation validation) {
+        validated = new ValidatedBatches(validation, memory);
     }
 
     @Override
@@ -105,17 +113,73 @@ public final class LocalRecords implements RecordService {
             Optional<BadRecords> bad = check(part, partition.settings(), room);
             if (bad.isPresent()) {
                 operation.settle(index, PartitionProduced.refused(part.partition(), bad.get()));
-            } else {
+            } else if (partition.settings().topic().validation() == TopicSettings.Validation.OFF) {
                 ByteBuffer batches = compressed(part.batches(), partition.settings(), room);
                 append(command, part.partition(), batches, index, operation, partition);
+            } else {
+                validate(command, part, index, operation, partition, room);
             }
         } catch (MlogException refusal) {
-            // Every client sends a batch again after NOT_ENOUGH_REPLICAS, and knows it is not
-            // stored.
-            ErrorCode code =
-                    WorkMemory.isBusy(refusal) ? ErrorCode.NOT_ENOUGH_REPLICAS : refusal.code();
-            operation.refuse(index, part.partition(), code, refusal.reason());
+            refuse(refusal, part.partition(), index, operation);
         }
+    }
+
+    private static void refuse(
+            MlogException refusal,
+            TopicPartition partition,
+            int index,
+            ProduceOperation operation) {
+        // Every client sends a batch again after NOT_ENOUGH_REPLICAS, and knows it is not stored.
+        ErrorCode code =
+                WorkMemory.isBusy(refusal) ? ErrorCode.NOT_ENOUGH_REPLICAS : refusal.code();
+        operation.refuse(index, partition, code, refusal.reason());
+    }
+
+    private void validate(
+            ProduceCommand command,
+            PartitionBatches part,
+            int index,
+            ProduceOperation operation,
+            Partition partition,
+            Room room) {
+        ValidatedBatches gate = validated;
+        if (gate == null) {
+            throw new MlogException(
+                    ErrorCode.NOT_ENOUGH_REPLICAS,
+                    "the schema registry has not started yet; retry");
+        }
+        TopicPartition name = part.partition();
+        // A batch that waits must not keep the request's other batches.
+        ProduceCommand terms =
+                new ProduceCommand(
+                        command.acks(), command.timeoutMs(), List.of(), command.transaction());
+        gate.validate(
+                name,
+                partition.settings().topic().validation() == TopicSettings.Validation.FULL,
+                part.batches(),
+                room,
+                new ValidatedBatches.Next() {
+                    @Override
+                    public void valid(ByteBuffer batches, Room work) {
+                        append(
+                                terms,
+                                name,
+                                compressed(batches, partition.settings(), work),
+                                index,
+                                operation,
+                                partition);
+                    }
+
+                    @Override
+                    public void invalid(BadRecords bad) {
+                        operation.settle(index, PartitionProduced.refused(name, bad));
+                    }
+
+                    @Override
+                    public void failed(MlogException failure) {
+                        refuse(failure, name, index, operation);
+                    }
+                });
     }
 
     private Optional<BadRecords> check(

@@ -3,6 +3,7 @@ package io.mlog.partitions;
 import io.mlog.core.producer.TransactionGuards;
 import io.mlog.model.ErrorCode;
 import io.mlog.model.MlogException;
+import io.mlog.records.BatchCheck;
 import io.mlog.records.MarkerBatch;
 import io.mlog.records.RecordsSlice;
 import io.mlog.services.CoordinatorLog;
@@ -111,6 +112,40 @@ public final class PartitionWriter implements CoordinatorLog {
         }
         replica.runDeferred();
         return durable.thenApply(_ -> start);
+    }
+
+    /**
+     * Appends batches of this broker only if the log ends at {@code endOffset}. Completes when they
+     * are committed, or fails as a produce with acks=all does.
+     *
+     * @throws MlogException when nothing was appended; a retriable one if the log ends elsewhere
+     */
+    public CompletableFuture<Void> appendAt(long endOffset, ByteBuffer batches, long timeoutMs) {
+        BatchCheck.sizes(batches, replica.settings().limits(1));
+        CompletableFuture<Void> done = new CompletableFuture<>();
+        long now = replica.nowMs();
+        AppendOutcome outcome =
+                append(leader ->
+                        replica.log().logEndOffset() == endOffset
+                                ? leader.append(
+                                        batches,
+                                        Origin.PRODUCER,
+                                        CommitWaiter.completing(done),
+                                        timeoutMs,
+                                        now)
+                                : new AppendOutcome.Refused(
+                                        ErrorCode.OFFSET_NOT_AVAILABLE,
+                                        "%s has uncommitted or unread records after offset %d"
+                                                .formatted(replica.name(), endOffset)));
+        if (outcome instanceof AppendOutcome.Refused(ErrorCode error, String message)) {
+            if (error != ErrorCode.NOT_ENOUGH_REPLICAS_AFTER_APPEND) {
+                throw new MlogException(error, message);
+            }
+            done.completeExceptionally(new MlogException(error, message));
+        } else if (outcome instanceof AppendOutcome.Appended appended && appended.committed()) {
+            done.complete(null);
+        }
+        return done;
     }
 
     // ---- for transactions

@@ -112,6 +112,17 @@ final class Call {
         exchange.execute(() -> charge(QuotaKey.CONSUMER_BYTE_RATE, sizeBytes));
     }
 
+    /** As {@link #answerLarge}, or a retriable error while too many responses are unread. */
+    void answerIfRoom(RpcResponse response) {
+        if (hasRoomForLargeAnswer()) {
+            answerLarge(response);
+        } else {
+            refuse(
+                    ErrorCode.REQUEST_TIMED_OUT,
+                    "too many responses are waiting for clients to read them; retry later");
+        }
+    }
+
     boolean hasRoomForLargeAnswer() {
         return exchange.hasRoomForLargeReply();
     }
@@ -214,6 +225,11 @@ final class Call {
     /** The address at which this client reached the broker. */
     HostPort localAddress() {
         return exchange.localAddress();
+    }
+
+    /** The client's IP address. */
+    String host() {
+        return exchange.remoteAddress().host();
     }
 
     /** The listener through which this client came. */

@@ -1,9 +1,11 @@
 package io.mlog.rpc;
 
 import io.mlog.inspection.Inspections;
+import io.mlog.protocol.DecodeRecords;
 import io.mlog.protocol.DescribeLag;
 import io.mlog.protocol.DescribeLoad;
 import io.mlog.protocol.DescribeVolume;
+import io.mlog.protocol.EncodeValues;
 import io.mlog.protocol.ListFindings;
 import io.mlog.protocol.RpcResponse;
 import io.mlog.protocol.Search;
@@ -12,10 +14,24 @@ import java.util.concurrent.CompletableFuture;
 import java.util.function.BiConsumer;
 import java.util.function.BiFunction;
 
-/** Search, DescribeVolume, DescribeLag, DescribeLoad and ListFindings. */
+/**
+ * Search, DecodeRecords, EncodeValues, DescribeVolume, DescribeLag, DescribeLoad and ListFindings.
+ */
 record InspectionHandler(Inspections inspections) {
     void addTo(RequestHandlers requests) {
-        requests.on(Search.Request.class, answer((request, _) -> inspections.search(request)))
+        requests.on(Search.Request.class, answer(inspections::search))
+                .on(
+                        DecodeRecords.Request.class,
+                        (request, call) ->
+                                call.continueWhenDone(
+                                        inspections.decode(request, call.caller()),
+                                        call::answerIfRoom))
+                .on(
+                        EncodeValues.Request.class,
+                        (request, call) ->
+                                call.continueWhenDone(
+                                        inspections.encode(request, call.caller()),
+                                        call::answerIfRoom))
                 .on(
                         DescribeVolume.Request.class,
                         answer((request, _) -> inspections.volume(request)))

@@ -25,7 +25,7 @@ import java.util.List;
  * @param entries from the wanted offset on, as many as fit
  * @param nextOffset the offset for the next request, at least the requested one
  */
-record RecordsFound(List<FetchedRecord> entries, long nextOffset) {
+public record RecordsFound(List<FetchedRecord> entries, long nextOffset) {
     /** The heap of a found record beyond its bytes. */
     private static final int RECORD_BYTES = 120;
 
@@ -48,10 +48,10 @@ record RecordsFound(List<FetchedRecord> entries, long nextOffset) {
      *
      * @param maxBytes of keys, values and headers; one record is returned however large
      */
-    record Wanted(long offset, int maxCount, int maxBytes) {}
+    public record Wanted(long offset, int maxCount, int maxBytes) {}
 
     /** Reads the records. The caller keeps the slice and releases it. */
-    static final class Search {
+    public static final class Search {
         private final Gathering gathering;
         private final BatchIterator batches;
         private final AbortedBatches aborted;
@@ -59,7 +59,8 @@ record RecordsFound(List<FetchedRecord> entries, long nextOffset) {
         /** Whether the present batch is not processed yet. */
         private boolean pending;
 
-        Search(RecordsSlice slice, List<AbortedTransaction> aborted, Wanted wanted, Room room) {
+        public Search(
+                RecordsSlice slice, List<AbortedTransaction> aborted, Wanted wanted, Room room) {
             this.aborted = new AbortedBatches(aborted);
             gathering = new Gathering(wanted, room);
             batches =
@@ -80,7 +81,7 @@ record RecordsFound(List<FetchedRecord> entries, long nextOffset) {
          * @throws MlogException CORRUPT_MESSAGE when the first batch is damaged
          * @throws IOException when the disk cannot be read
          */
-        boolean goOn(boolean decompressing) throws IOException {
+        public boolean goOn(boolean decompressing) throws IOException {
             try {
                 while (gathering.wantsMore() && (pending || batches.next())) {
                     if (isHidden()) {
@@ -113,7 +114,7 @@ record RecordsFound(List<FetchedRecord> entries, long nextOffset) {
             return BatchHeader.codecId(batches.buffer(), batches.at()) != 0;
         }
 
-        RecordsFound found() {
+        public RecordsFound found() {
             return new RecordsFound(gathering.entries, gathering.nextOffset);
         }
     }

@@ -16,9 +16,12 @@ public enum MemoryKind {
             "consumer groups and their offsets",
             "delete unused groups with 'mlog group delete', set offsets-retention-minutes"),
     /** Sequence numbers of idempotent producers, in every partition that they wrote to. */
-    PRODUCERS(15, "producer state", "reuse producers instead of creating one for each task"),
+    PRODUCERS(13, "producer state", "reuse producers instead of creating one for each task"),
     /** Transactional ids and their open transactions. */
-    TRANSACTIONS(10, "transactional ids", "reuse transactional ids"),
+    TRANSACTIONS(6, "transactional ids", "reuse transactional ids"),
+
+    /** The schema registry's texts, and the schemas that it keeps parsed. */
+    SCHEMAS(6, "schemas", "permanently delete unused subjects with 'mlog schema delete'"),
     /** Fetch sessions of consumers. */
     FETCH_SESSIONS(3, "fetch sessions", "run fewer consumers"),
     /** Requests that wait for their response, and responses that wait for earlier ones. */

@@ -12,4 +12,5 @@ public record Services(
         TransactionService transactions,
         BrokerService broker,
         ConfigService configs,
-        SecurityService security) {}
+        SecurityService security,
+        SchemaService schemas) {}

@@ -23,7 +23,8 @@ public final class ChangeableSettings {
                     BalanceSettings.BALANCE,
                     BalanceSettings.OFFLINE_MS,
                     BalanceSettings.SETTLE_MS,
-                    BalanceSettings.DISK_PERCENT);
+                    BalanceSettings.DISK_PERCENT,
+                    SchemaSettings.SCHEMA_REGISTRY);
 
     private ChangeableSettings() {}
 

@@ -554,7 +554,7 @@ public final class Settings {
                     LOG_FORMAT);
 
     private static final List<Setting<?>> ALL =
-            Stream.of(GENERAL, BalanceSettings.ALL, SecuritySettings.ALL)
+            Stream.of(GENERAL, BalanceSettings.ALL, SchemaSettings.ALL, SecuritySettings.ALL)
                     .flatMap(List::stream)
                     .toList();
 

@@ -40,9 +40,16 @@ public final class PeerCalls {
 
     private final Semaphore free = new Semaphore(MOST);
     private final PeerSecurity security;
+    private final int maxResponseBytes;
 
     /** Calls from any thread. */
     public PeerCalls(PeerSecurity security) {
+        this(security, MAX_RESPONSE_BYTES);
+    }
+
+    /** For a caller that has only a few calls at a time, with large responses. */
+    public PeerCalls(PeerSecurity security, int maxResponseBytes) {
+        this.maxResponseBytes = maxResponseBytes;
         this.security = security;
     }
 
@@ -161,7 +168,7 @@ public final class PeerCalls {
                 NodeLogin.MECHANISM.saslName(), Bytes.of(token), Optional.empty());
     }
 
-    private static RpcResponse call(Socket socket, RpcRequest<?> request) throws IOException {
+    private RpcResponse call(Socket socket, RpcRequest<?> request) throws IOException {
         ByteArrayOutputStream payload = new ByteArrayOutputStream();
         RequestCodec.encode(ID, request, payload);
         byte[] frame =
@@ -171,7 +178,7 @@ public final class PeerCalls {
                         .array();
         socket.getOutputStream().write(frame);
         DataInputStream in = new DataInputStream(socket.getInputStream());
-        byte[] response = new byte[Frame.checkLength(in.readInt(), MAX_RESPONSE_BYTES)];
+        byte[] response = new byte[Frame.checkLength(in.readInt(), maxResponseBytes)];
         in.readFully(response);
         return ResponseCodec.decode(response).response();
     }

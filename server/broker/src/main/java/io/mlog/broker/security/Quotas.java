@@ -31,6 +31,22 @@ public final class Quotas {
         return new ConnectionThrottle(login);
     }
 
+    /** Counts work outside a connection, and returns the ms for which the principal is to pause. */
+    int charge(String principal, String clientId, QuotaKey key, long amount) {
+        Optional<Quota> quota =
+                principal.equals(Principals.NODE)
+                        ? Optional.empty()
+                        : Quota.of(access.get(), Principals.userOf(principal), clientId, key);
+        if (quota.isEmpty()) {
+            return 0;
+        }
+        synchronized (accounts) {
+            int pauseMs = accounts.charge(quota.get(), amount, nowMs.getAsLong());
+            pauses.add(pauseMs > 0 ? 1 : 0);
+            return pauseMs;
+        }
+    }
+
     long pauses() {
         return pauses.sum();
     }

@@ -8,6 +8,7 @@ import io.mlog.kafka.security.PrincipalMapping;
 import io.mlog.metrics.MetricSource;
 import io.mlog.metrics.Samples;
 import io.mlog.model.Principals;
+import io.mlog.model.QuotaKey;
 import io.mlog.services.Caller;
 import java.util.Map;
 import java.util.Optional;
@@ -125,6 +126,11 @@ public final class Security implements MetricSource, AutoCloseable {
     /** The login of a new connection. */
     public ConnectionLogin login(Peer peer) {
         return new ConnectionLogin(this, logins, peer, nowMs);
+    }
+
+    /** Counts time against {@code request_percentage}, and returns the ms to delay the response. */
+    public int chargeTime(Caller caller, String clientId, long nanos) {
+        return quotas.charge(caller.principal(), clientId, QuotaKey.REQUEST_PERCENTAGE, nanos);
     }
 
     /** The throttle of the connection with that login. */

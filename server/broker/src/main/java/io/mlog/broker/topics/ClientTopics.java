@@ -1,17 +1,21 @@
 package io.mlog.broker.topics;
 
 import io.mlog.core.metadata.image.MetadataImage;
+import io.mlog.core.metadata.image.MetadataLevel;
 import io.mlog.core.metadata.image.TopicConfigs;
 import io.mlog.core.metadata.image.TopicImage;
+import io.mlog.model.ErrorCode;
 import io.mlog.model.InternalTopics;
 import io.mlog.model.MlogException;
 import io.mlog.services.ConfigChange;
 import io.mlog.services.ConfigNames;
 import io.mlog.services.NewTopic;
 import io.mlog.services.TopicService;
-import java.util.Collection;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
+import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.BooleanSupplier;
 import java.util.function.Supplier;
@@ -64,7 +68,7 @@ public final class ClientTopics implements TopicService {
                 () ->
                         setting(
                                 topic.name(),
-                                topic.configs().keySet(),
+                                topic.configs(),
                                 validateOnly,
                                 () -> topics.create(topic, validateOnly)));
     }
@@ -103,11 +107,11 @@ public final class ClientTopics implements TopicService {
             String topic, List<ConfigChange> changes, boolean validateOnly) {
         boolean harmless =
                 changes.stream().noneMatch(change -> change.name().equals(CLEANUP_POLICY));
-        List<String> set =
-                changes.stream()
-                        .filter(change -> change.operation() != ConfigChange.Operation.DELETE)
-                        .map(ConfigChange::name)
-                        .toList();
+        Map<String, String> set = new LinkedHashMap<>();
+        changes.stream()
+                .filter(change -> change.operation() != ConfigChange.Operation.DELETE)
+                .forEach(change ->
+                        set.put(change.name(), Objects.requireNonNullElse(change.value(), "")));
         Supplier<CompletableFuture<TopicImage>> alter =
                 () ->
                         setting(
@@ -129,7 +133,7 @@ public final class ClientTopics implements TopicService {
                 () ->
                         setting(
                                 topic,
-                                configs.keySet(),
+                                configs,
                                 validateOnly,
                                 () -> topics.replaceConfigs(topic, configs, validateOnly)));
     }
@@ -140,17 +144,20 @@ public final class ClientTopics implements TopicService {
      */
     private CompletableFuture<TopicImage> setting(
             String topic,
-            Collection<String> names,
+            Map<String, String> configs,
             boolean validateOnly,
             Supplier<CompletableFuture<TopicImage>> change) {
         Map<String, String> present =
                 topics.metadata().topic(topic).map(TopicImage::configs).orElse(Map.of());
         List<String> unknown =
-                names.stream()
+                configs.keySet().stream()
                         .filter(name ->
                                 TopicConfigs.find(name).isEmpty() && !present.containsKey(name))
                         .toList();
         try {
+            Optional.ofNullable(configs.get(TopicConfigs.SCHEMA_VALIDATION))
+                    .filter(value -> !value.equals(present.get(TopicConfigs.SCHEMA_VALIDATION)))
+                    .ifPresent(this::checkValidation);
             unknown.forEach(
                     keepUnknownConfigs.getAsBoolean()
                             ? ConfigNames::rejectNearMiss
@@ -169,6 +176,21 @@ public final class ClientTopics implements TopicService {
                             unknown);
                     return changed;
                 });
+    }
+
+    /** A leader of an earlier release would store the config and validate nothing. */
+    private void checkValidation(String value) {
+        String checked = TopicConfigs.known(TopicConfigs.SCHEMA_VALIDATION).check(value);
+        if (!checked.equals("off") && topics.metadata().level() < MetadataLevel.BALANCING) {
+            throw new MlogException(
+                    ErrorCode.INVALID_CONFIG,
+                    "%s=%s needs metadata version %d, but the cluster is at version %d: upgrade every broker"
+                            .formatted(
+                                    TopicConfigs.SCHEMA_VALIDATION,
+                                    checked,
+                                    MetadataLevel.BALANCING,
+                                    topics.metadata().level()));
+        }
     }
 
     private static <T> CompletableFuture<T> unlessInternal(

@@ -48,6 +48,7 @@ import io.mlog.services.MemoryBudget;
 import io.mlog.services.PlacementService;
 import io.mlog.services.RemoteOffsets;
 import io.mlog.services.ReplicaIdentity;
+import io.mlog.services.SchemaService;
 import io.mlog.services.SecurityService;
 import io.mlog.services.Services;
 import io.mlog.services.TransactionService;
@@ -225,7 +226,8 @@ final class TestBroker implements AutoCloseable {
                         Unused.service(TransactionService.class),
                         new FakeBroker(id, "node-" + id),
                         Unused.service(ConfigService.class),
-                        Unused.service(SecurityService.class));
+                        Unused.service(SecurityService.class),
+                        Unused.service(SchemaService.class));
         bound.serve(
                 new RequestServices(
                         (request, exchange) -> exchange.replyNothing(),

@@ -23,6 +23,7 @@ import io.mlog.services.ConfigChange;
 import io.mlog.services.LeaveProgress;
 import io.mlog.services.NewTopic;
 import io.mlog.services.ReplicaService;
+import io.mlog.services.SchemaService;
 import io.mlog.services.SecurityService;
 import io.mlog.services.Services;
 import io.mlog.services.TransactionService;
@@ -108,7 +109,8 @@ final class TwoBrokers {
                 Unused.service(TransactionService.class),
                 self,
                 configs,
-                Unused.service(SecurityService.class));
+                Unused.service(SecurityService.class),
+                Unused.service(SchemaService.class));
     }
 
     void createSlowTopics() {

@@ -228,6 +228,12 @@ final class TopicConfigTable {
                             "-1",
                             "-1 (no limit) or 0 to 9223372036854775807 ms",
                             "A segment is deleted when its newest record reaches this age."),
+                    since5(
+                            TopicConfigs.SCHEMA_VALIDATION,
+                            new Values.OneOf(List.of("off", "id", "full")),
+                            "off",
+                            "off, id or full",
+                            "id: every value must carry the ID of a schema that is registered for this topic; full: it must also match that schema."),
                     new TopicConfig(
                             TopicConfigs.SEGMENT_BYTES,
                             new Values.Int32(1024, Integer.MAX_VALUE),

@@ -79,6 +79,9 @@ public final class TopicConfigs {
     /** Whether a replica outside the ISR may become leader. */
     public static final String UNCLEAN_LEADER_ELECTION = "unclean.leader.election.enable";
 
+    /** Whether produced values must have a registered schema. */
+    public static final String SCHEMA_VALIDATION = "schema.validation";
+
     /** When a record counts as durable. */
     public static final String FLUSH = "flush";
 
@@ -129,8 +132,13 @@ public final class TopicConfigs {
         return isForeign(name, level) ? checkForeign(name, value) : known(name).check(value, level);
     }
 
+    /**
+     * Earlier releases stored {@code schema.validation} with any value, and their commands must
+     * replay with the same result. So a broker checks that value before it submits a command.
+     */
     private static boolean isForeign(String name, int level) {
-        return level >= MetadataLevel.ALL_CONFIGS && !BY_NAME.containsKey(name);
+        return level >= MetadataLevel.ALL_CONFIGS
+                && (!BY_NAME.containsKey(name) || name.equals(SCHEMA_VALIDATION));
     }
 
     private static String checkForeign(String name, String value) {

@@ -20,6 +20,7 @@ import java.util.Set;
  * @param timestampType who stamps records
  * @param minInsyncReplicas least in-sync replicas at which acks=all is accepted
  * @param flush what an acknowledged record survives
+ * @param validation what is checked of produced values
  */
 public record TopicSettings(
         long retentionMs,
@@ -32,7 +33,17 @@ public record TopicSettings(
         Compression compression,
         TimestampType timestampType,
         int minInsyncReplicas,
-        Durability flush) {
+        Durability flush,
+        Validation validation) {
+    /** What the leader checks of a produced value. */
+    public enum Validation {
+        OFF,
+        /** Its schema ID is registered for the topic. */
+        ID,
+        /** It also matches that schema. */
+        FULL
+    }
+
     /**
      * How a log is divided into files.
      *
@@ -139,7 +150,17 @@ public record TopicSettings(
                             ? TimestampType.LOG_APPEND_TIME
                             : TimestampType.CREATE_TIME,
                     Math.toIntExact(number(TopicConfigs.MIN_INSYNC_REPLICAS)),
-                    flush());
+                    flush(),
+                    validation());
+        }
+
+        /** An earlier release may have stored any value. */
+        private Validation validation() {
+            return switch (text(TopicConfigs.SCHEMA_VALIDATION).trim()) {
+                case "id" -> Validation.ID;
+                case "full" -> Validation.FULL;
+                default -> Validation.OFF;
+            };
         }
 
         /** A topic that wants its records on disk after a number or a time gets that at once. */

@@ -1,0 +1,39 @@
+package io.mlog.broker.config;
+
+import static io.mlog.broker.config.SettingForms.choice;
+
+import java.util.List;
+import java.util.Optional;
+import java.util.regex.Pattern;
+
+/** The part of the table of {@link Settings} about the schema registry. */
+public final class SchemaSettings {
+    /** What a broker's registry does. */
+    public enum Mode {
+        AUTO,
+        READ,
+        OFF
+    }
+
+    public static final Setting<Mode> SCHEMA_REGISTRY =
+            choice(
+                    "schema-registry",
+                    Mode.AUTO,
+                    Mode.class,
+                    "auto: serve the schema registry, and accept changes unless another registry uses its topic; read: accept no changes, for example while the topic is mirrored; off: serve no registry.");
+
+    public static final Setting<String> SCHEMAS_TOPIC =
+            new Setting<>(
+                    "schemas-topic",
+                    new ValueKind.Name(
+                            Pattern.compile(
+                                    "(?!\\.\\.?$|__consumer_offsets$|__transaction_state$)[\\w.-]{1,249}"),
+                            "a topic name",
+                            "TOPIC"),
+                    Optional.of("_schemas"),
+                    "Topic in which the schema registry is stored. Use the same on every broker.");
+
+    static final List<Setting<?>> ALL = List.of(SCHEMA_REGISTRY, SCHEMAS_TOPIC);
+
+    private SchemaSettings() {}
+}

@@ -1,0 +1,159 @@
+package io.mlog.broker.schemas;
+
+import ch.qos.logback.core.encoder.Encoder;
+import io.mlog.broker.config.SchemaSettings;
+import io.mlog.broker.feature.FeatureContext;
+import io.mlog.broker.security.Security;
+import io.mlog.model.ErrorCode;
+import io.mlog.model.MlogException;
+import io.mlog.model.Principals;
+import io.mlog.records.BadRecords;
+import io.mlog.records.Room;
+import io.mlog.services.Caller;
+import io.mlog.services.GroupService;
+import io.mlog.services.SchemaService;
+import io.mlog.services.TopicService;
+import io.mlog.services.ValueValidation;
+import java.nio.ByteBuffer;
+import java.util.Optional;
+import java.util.OptionalInt;
+import java.util.concurrent.CompletableFuture;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The schema registry of a broker, which is created by its first use. Until then no class of the
+ * registry is loaded, and no thread runs. Any thread.
+ */
+public final class LazyRegistry implements SchemaService, ValueValidation, AutoCloseable {
+    private static final String OFF =
+            "the schema registry is off on this broker (schema-registry=off)";
+
+    private final FeatureContext broker;
+    private final TopicService topics;
+    private final GroupService groups;
+    private final Security security;
+    private volatile @Nullable RunningRegistry running;
+    private boolean closed; // guarded by this
+
+    public LazyRegistry(
+            FeatureContext broker, TopicService topics, GroupService groups, Security security) {
+        this.broker = broker;
+        this.topics = topics;
+        this.groups = groups;
+        this.security = security;
+    }
+
+    @Override
+    public CompletableFuture<Response> call(Request request) {
+        return call(request, false);
+    }
+
+    @Override
+    public CompletableFuture<Response> forwarded(Request request, String principal, String host) {
+        boolean fromBroker = request.caller().principal().equals(Principals.NODE);
+        return call(
+                fromBroker
+                        ? new Request(
+                                request.method(),
+                                request.uri(),
+                                request.body(),
+                                security.caller(principal, host),
+                                host)
+                        : request,
+                true);
+    }
+
+    private CompletableFuture<Response> call(Request request, boolean forwarded) {
+        return isOff()
+                ? CompletableFuture.completedFuture(
+                        new Response(501, "{\"error_code\":501,\"message\":\"" + OFF + "\"}"))
+                : running().registry().call(request, forwarded);
+    }
+
+    @Override
+    public Decoder decoder(String topic, Caller caller) {
+        String name = broker.config().settings().of(SchemaSettings.SCHEMAS_TOPIC);
+        if (!isOff() && topics.metadata().topic(name).isPresent()) {
+            return new Decoder() {
+                private @Nullable Decoder real;
+
+                @Override
+                public Optional<Decoded> decode(
+                        boolean isKey, @Nullable ByteBuffer header, ByteBuffer bytes) {
+                    if (real == null) {
+                        real = running().registry().decoder(topic, caller);
+                    }
+                    return real.decode(isKey, header, bytes);
+                }
+            };
+        }
+        Decoded problem =
+                new Decoded(
+                        OptionalInt.empty(),
+                        null,
+                        isOff() ? OFF : "the schema registry has no schemas");
+        return (isKey, header, bytes) ->
+                Optional.of(problem)
+                        .filter(_ ->
+                                !isKey
+                                        && (header != null
+                                                || (bytes.remaining() > Integer.BYTES
+                                                        && bytes.get(bytes.position()) == 0)));
+    }
+
+    @Override
+    public Encoder encoder(
+            String topic, OptionalInt schemaId, Optional<String> message, Caller caller) {
+        if (isOff()) {
+            throw new MlogException(ErrorCode.POLICY_VIOLATION, OFF);
+        }
+        return running().registry().encoder(topic, schemaId, message, caller);
+    }
+
+    @Override
+    public Verdict validateNow(String topic, boolean full, ByteBuffer batches, Room room) {
+        if (isOff()) {
+            throw new MlogException(
+                    ErrorCode.POLICY_VIOLATION,
+                    "topic %s has schema.validation, but %s".formatted(topic, OFF));
+        }
+        return running().registry().validation().validateNow(topic, full, batches, room);
+    }
+
+    @Override
+    public CompletableFuture<Optional<BadRecords>> validateLater(
+            String topic, boolean full, ByteBuffer batches) {
+        return running().registry().validation().validateLater(topic, full, batches);
+    }
+
+    private boolean isOff() {
+        return broker.config().settings().of(SchemaSettings.SCHEMA_REGISTRY)
+                == SchemaSettings.Mode.OFF;
+    }
+
+    private RunningRegistry running() {
+        RunningRegistry known = running;
+        return known != null ? known : start();
+    }
+
+    private synchronized RunningRegistry start() {
+        RunningRegistry known = running;
+        if (known == null) {
+            known = RunningRegistry.start(broker, topics, groups, security);
+            running = known;
+        }
+        if (closed) {
+            known.close();
+        }
+        return known;
+    }
+
+    @Override
+    public synchronized void close() {
+        closed = true;
+        RunningRegistry known = running;
+        if (known != null) {
+            known.close();
+        }
+    }
+}

@@ -1,0 +1,144 @@
+package io.mlog.partitions;
+
+import io.mlog.model.ErrorCode;
+import io.mlog.model.MlogException;
+import io.mlog.model.TopicPartition;
+import io.mlog.records.BadRecords;
+import io.mlog.records.BatchHeader;
+import io.mlog.records.Room;
+import io.mlog.services.MemoryBudget;
+import io.mlog.services.MemoryKind;
+import io.mlog.services.ValueValidation;
+import io.mlog.services.WorkMemory;
+import java.nio.ByteBuffer;
+import java.util.ArrayDeque;
+import java.util.HashMap;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Passes the batches of topics with {@code schema.validation} through the registry. A batch that
+ * cannot be checked at once waits as a copy, and the producer's next batches for that partition
+ * wait behind it, so that their order holds.
+ *
+ * <p>Any thread; the monitor guards the lines and is not held while a batch is checked or appended.
+ */
+final class ValidatedBatches {
+    private final MemoryBudget memory;
+    private final long maxBytes;
+    private final ValueValidation validation;
+    private final Map<Line, ArrayDeque<Held>> lines = new HashMap<>();
+    private long heldBytes;
+
+    /** Takes the result for a batch; exactly one method is called, once. */
+    interface Next {
+        void valid(ByteBuffer batches, Room room);
+
+        void invalid(BadRecords bad);
+
+        void failed(MlogException failure);
+    }
+
+    private record Line(TopicPartition partition, long producerId) {}
+
+    private record Held(ByteBuffer batches, boolean full, Next next) {}
+
+    ValidatedBatches(ValueValidation validation, MemoryBudget memory) {
+        this.validation = validation;
+        this.memory = memory;
+        this.maxBytes = memory.totalBytes() / 20;
+    }
+
+    /**
+     * The buffer is used only during the call.
+     *
+     * @throws MlogException instead of calling {@code next}
+     */
+    void validate(
+            TopicPartition partition, boolean full, ByteBuffer batches, Room room, Next next) {
+        Line line = new Line(partition, BatchHeader.producerId(batches, batches.position()));
+        ValueValidation.Verdict verdict =
+                isWaiting(line)
+                        ? ValueValidation.Verdict.LATER
+                        : validation.validateNow(partition.topic(), full, batches, room);
+        if (verdict.decided()) {
+            verdict.bad().ifPresentOrElse(next::invalid, () -> next.valid(batches, room));
+            return;
+        }
+        Held held =
+                new Held(
+                        ByteBuffer.allocate(batches.remaining()).put(batches.duplicate()).flip(),
+                        full,
+                        next);
+        if (hold(line, held)) {
+            work(line, held);
+        }
+    }
+
+    /** A loop, because the results of a long line may all be known at once. */
+    private void work(Line line, @Nullable Held first) {
+        for (Held held = first; held != null; held = next(line)) {
+            Held current = held;
+            CompletableFuture<Optional<BadRecords>> result =
+                    validation.validateLater(line.partition.topic(), held.full, held.batches);
+            if (!result.isDone()) {
+                var _ =
+                        result.whenComplete((_, _) -> {
+                            pass(current, result);
+                            work(line, next(line));
+                        });
+                return;
+            }
+            pass(held, result);
+        }
+    }
+
+    private void pass(Held held, CompletableFuture<Optional<BadRecords>> result) {
+        try (WorkMemory room = new WorkMemory(memory, LocalRecords.PRODUCE_WAIT_MS)) {
+            result.join()
+                    .ifPresentOrElse(held.next::invalid, () -> held.next.valid(held.batches, room));
+        } catch (RuntimeException failure) {
+            Throwable cause = MlogException.causeOf(failure);
+            held.next.failed(
+                    cause instanceof MlogException known
+                            ? known
+                            : new MlogException(
+                                    ErrorCode.UNKNOWN_SERVER_ERROR,
+                                    "schema validation failed: " + cause));
+        }
+    }
+
+    private synchronized boolean isWaiting(Line line) {
+        return lines.containsKey(line);
+    }
+
+    /** Returns whether the batch is the first of its line. */
+    private synchronized boolean hold(Line line, Held held) {
+        int size = held.batches.capacity();
+        if (heldBytes > 0 && heldBytes + size > maxBytes) {
+            throw new MlogException(
+                    ErrorCode.NOT_ENOUGH_REPLICAS,
+                    heldBytes + " bytes of records are waiting for the schema registry; retry");
+        }
+        heldBytes += size;
+        memory.add(MemoryKind.WAITING_REQUESTS, size);
+        ArrayDeque<Held> waiting = lines.computeIfAbsent(line, _ -> new ArrayDeque<>());
+        waiting.add(held);
+        return waiting.size() == 1;
+    }
+
+    /** Removes the first of the line, which is done, and returns the one after it. */
+    private synchronized @Nullable Held next(Line line) {
+        ArrayDeque<Held> waiting = Objects.requireNonNull(lines.get(line));
+        int size = waiting.remove().batches.capacity();
+        heldBytes -= size;
+        memory.add(MemoryKind.WAITING_REQUESTS, -size);
+        if (waiting.isEmpty()) {
+            lines.remove(line);
+        }
+        return waiting.peek();
+    }
+}

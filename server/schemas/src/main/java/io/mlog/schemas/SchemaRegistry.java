@@ -1,0 +1,240 @@
+package io.mlog.schemas;
+
+import io.mlog.model.MlogException;
+import io.mlog.schemas.api.Outcome;
+import io.mlog.schemas.api.Routes;
+import io.mlog.schemas.log.ChangeQueue;
+import io.mlog.schemas.log.LogFollower;
+import io.mlog.schemas.log.RegistryLog;
+import io.mlog.schemas.log.Worker;
+import io.mlog.schemas.records.Catalog;
+import io.mlog.schemas.records.RecordDecoder;
+import io.mlog.schemas.records.Validator;
+import io.mlog.schemas.records.ValueEncoder;
+import io.mlog.schemas.state.ParsedSchemas;
+import io.mlog.schemas.state.RegistryException;
+import io.mlog.schemas.state.RegistryException.Code;
+import io.mlog.schemas.state.RegistryState;
+import io.mlog.services.Caller;
+import io.mlog.services.MemoryBudget;
+import io.mlog.services.MemoryKind;
+import io.mlog.services.RegistryApi;
+import io.mlog.services.SchemaService;
+import io.mlog.services.Timer;
+import io.mlog.services.ValueValidation;
+import java.util.Optional;
+import java.util.OptionalInt;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.atomic.AtomicLong;
+import java.util.function.Supplier;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * The schema registry of one broker. Every request is decided on the registry's thread, after this
+ * broker has caught up with the topic. Any thread.
+ */
+public final class SchemaRegistry {
+    private static final Logger LOG = LoggerFactory.getLogger(SchemaRegistry.class);
+
+    /** After this long without the leader, a request about a known schema is answered anyway. */
+    private static final long IMPATIENCE_MS = 500;
+
+    private static final int REQUEST_BYTES = 2048;
+
+    private final Worker worker;
+    private final MemoryBudget memory;
+    private final RegistryState state = new RegistryState();
+    private final ParsedSchemas parsed;
+    private final LogFollower follower;
+    private final ChangeQueue changes;
+    private final Routes routes;
+    private final Catalog catalog;
+    private final Validator validator;
+    private final Quota quota;
+    private final AtomicLong waitingBytes = new AtomicLong();
+    private volatile long heapBytes;
+
+    /** The quota on the time that a client's requests take. */
+    public interface Quota {
+        /** Counts the time, and returns the milliseconds by which the response is to be delayed. */
+        long charge(Caller caller, long workNanos);
+
+        /** A monotonic clock. */
+        long nanoTime();
+    }
+
+    /** Reads nothing yet. */
+    public SchemaRegistry(RegistryLog log, Worker worker, MemoryBudget memory, Quota quota) {
+        this.worker = worker;
+        this.memory = memory;
+        this.quota = quota;
+        parsed = new ParsedSchemas(state, memory, this::forgetParsed);
+        follower =
+                new LogFollower(
+                        log,
+                        worker,
+                        state,
+                        memory.shareBytes(MemoryKind.SCHEMAS),
+                        this::stateChanged);
+        changes = new ChangeQueue(log, follower, worker);
+        routes = new Routes(state, parsed, memory, worker::nowMs);
+        catalog = new Catalog(worker, follower, state, parsed);
+        validator = new Validator(catalog, memory);
+        memory.measure(MemoryKind.SCHEMAS, () -> heapBytes + parsed.heapBytes());
+    }
+
+    private void stateChanged() {
+        parsed.stateChanged();
+        heapBytes = state.heapBytes();
+    }
+
+    private void forgetParsed() {
+        validator.forget();
+    }
+
+    public ValueValidation validation() {
+        return validator;
+    }
+
+    /** See {@link SchemaService#decoder}. */
+    public SchemaService.Decoder decoder(String topic, Caller caller) {
+        return new RecordDecoder(catalog, topic, caller);
+    }
+
+    /** See {@link SchemaService#encoder}. */
+    public SchemaService.Encoder encoder(
+            String topic, OptionalInt id, Optional<String> message, Caller caller) {
+        return ValueEncoder.of(catalog, topic, id, message, caller);
+    }
+
+    /**
+     * See {@link RegistryApi#call}.
+     *
+     * @param forwarded whether another broker forwarded the request
+     */
+    public CompletableFuture<RegistryApi.Response> call(
+            RegistryApi.Request request, boolean forwarded) {
+        if (request.body().length() > RegistryApi.MAX_BODY_BYTES) {
+            return CompletableFuture.completedFuture(
+                    failure(
+                            new RegistryException(
+                                    Code.TOO_LARGE,
+                                    "the request body exceeds "
+                                            + RegistryApi.MAX_BODY_BYTES
+                                            + " bytes")));
+        }
+        long bytes = REQUEST_BYTES + 2L * (request.uri().length() + request.body().length());
+        long before = waitingBytes.getAndAdd(bytes);
+        if (before > 0 && before + bytes > memory.shareBytes(MemoryKind.WAITING_REQUESTS) / 2) {
+            waitingBytes.addAndGet(-bytes);
+            return CompletableFuture.completedFuture(
+                    failure(
+                            new RegistryException(
+                                    Code.UNAVAILABLE,
+                                    "too many requests are waiting for the schema registry; retry later")));
+        }
+        memory.add(MemoryKind.WAITING_REQUESTS, bytes);
+        Call call = new Call(request, forwarded);
+        return worker.submit(call::begin)
+                .exceptionally(SchemaRegistry::failure)
+                .whenComplete((_, _) -> {
+                    waitingBytes.addAndGet(-bytes);
+                    memory.add(MemoryKind.WAITING_REQUESTS, -bytes);
+                })
+                .thenCompose(call::throttled);
+    }
+
+    /** One request. Owned by the registry's thread. */
+    private final class Call {
+        private final RegistryApi.Request request;
+        private final boolean forwarded;
+        private final CompletableFuture<RegistryApi.Response> result = new CompletableFuture<>();
+        private volatile long delayMs;
+
+        Call(RegistryApi.Request request, boolean forwarded) {
+            this.request = request;
+            this.forwarded = forwarded;
+        }
+
+        CompletableFuture<RegistryApi.Response> begin() {
+            Supplier<Outcome> route = routes.find(request);
+            Supplier<Outcome> decision = () -> charged(route);
+            if (forwarded) {
+                return changes.submit(request, decision, true);
+            }
+            CompletableFuture<Void> caughtUp = follower.catchUp();
+            Timer.Cancellable impatience =
+                    worker.after(
+                            IMPATIENCE_MS,
+                            () -> {
+                                if (!caughtUp.isDone() && follower.isLoaded()) {
+                                    answerIfKnown(decision);
+                                }
+                            });
+            var _ =
+                    caughtUp.whenComplete((_, _) -> impatience.cancel())
+                            .thenCompose(_ -> result.isDone() ? result : answer(decision))
+                            .whenComplete((response, failure) ->
+                                    result.complete(failure == null ? response : failure(failure)));
+            return result;
+        }
+
+        private CompletableFuture<RegistryApi.Response> answer(Supplier<Outcome> decision) {
+            Outcome outcome = decision.get();
+            return outcome.records().isEmpty()
+                    ? CompletableFuture.completedFuture(
+                            new RegistryApi.Response(200, outcome.body()))
+                    : changes.submit(request, decision, false);
+        }
+
+        private void answerIfKnown(Supplier<Outcome> decision) {
+            try {
+                Outcome outcome = decision.get();
+                if (outcome.lasting()) {
+                    result.complete(new RegistryApi.Response(200, outcome.body()));
+                }
+            } catch (RegistryException | MlogException unknown) {
+                // Only a current state can tell that something does not exist.
+            }
+        }
+
+        private Outcome charged(Supplier<Outcome> route) {
+            long beganNanos = quota.nanoTime();
+            try {
+                return route.get();
+            } finally {
+                delayMs = quota.charge(request.caller(), quota.nanoTime() - beganNanos);
+            }
+        }
+
+        /** A forwarded change is not delayed, since the other broker's changes wait behind it. */
+        CompletableFuture<RegistryApi.Response> throttled(RegistryApi.Response response) {
+            CompletableFuture<RegistryApi.Response> later = new CompletableFuture<>();
+            if (delayMs > 0 && !forwarded) {
+                worker.timer().after(delayMs, () -> later.complete(response));
+            } else {
+                later.complete(response);
+            }
+            return later;
+        }
+    }
+
+    private static RegistryApi.Response failure(Throwable failure) {
+        RegistryException error =
+                switch (MlogException.causeOf(failure)) {
+                    case RegistryException known -> known;
+                    case MlogException refusal ->
+                            new RegistryException(
+                                    refusal.code().retriable() ? Code.UNAVAILABLE : Code.TOO_LARGE,
+                                    refusal.reason());
+                    default -> {
+                        LOG.error("a request to the schema registry failed", failure);
+                        yield new RegistryException(
+                                Code.STORE_FAILED,
+                                "internal error; see the broker's log for details");
+                    }
+                };
+        return new RegistryApi.Response(error.code().status(), error.json());
+    }
+}

@@ -1,0 +1,131 @@
+package io.mlog.schemas.api;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.node.ArrayNode;
+import com.fasterxml.jackson.databind.node.JsonNodeFactory;
+import io.mlog.model.Operation;
+import io.mlog.protocol.NewRecord;
+import io.mlog.schemas.state.LogKey;
+import io.mlog.schemas.state.LogRecords;
+import io.mlog.schemas.state.RegistryException;
+import io.mlog.schemas.state.RegistryException.Code;
+import io.mlog.schemas.state.RegistryState;
+import io.mlog.schemas.state.Subject;
+import io.mlog.schemas.state.Version;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import java.util.Set;
+import java.util.stream.Stream;
+
+/** {@code DELETE} of a subject or of one version. A hard delete needs a soft one first. One use. */
+final class Deletion {
+    private final Scope scope;
+    private final RegistryState state;
+    private final Subject subject;
+    private final boolean permanent;
+    private final List<NewRecord> records = new ArrayList<>();
+
+    Deletion(Scope scope) {
+        this.scope = scope;
+        this.state = scope.state();
+        this.subject = scope.subject(1);
+        this.permanent = scope.request().flag("permanent");
+        scope.permissions().require(Operation.DELETE, subject);
+        scope.settingsOf(subject).requireWritable();
+    }
+
+    Outcome ofSubject() {
+        List<Version> all = scope.versions(subject, true);
+        List<Version> live = state.versions(subject, false);
+        if (permanent && !live.isEmpty()) {
+            throw new RegistryException(
+                    Code.SUBJECT_NOT_SOFT_DELETED,
+                    "Subject '%s' is not soft-deleted: delete it without permanent=true first."
+                            .formatted(subject));
+        }
+        if (!permanent && live.isEmpty()) {
+            throw new RegistryException(
+                    Code.SUBJECT_SOFT_DELETED,
+                    "Subject '%s' is already soft-deleted: add permanent=true to delete it permanently."
+                            .formatted(subject));
+        }
+        List<Version> deleted = permanent ? all : live;
+        if (!permanent) {
+            // Compaction keeps only the latest such record, so it must cover earlier ones.
+            records.add(LogRecords.softDelete(subject, all.getLast().number()));
+        }
+        ArrayNode numbers = JsonNodeFactory.instance.arrayNode();
+        deleted.forEach(each -> numbers.add(each.number()));
+        return outcome(numbers, deleted, "all versions");
+    }
+
+    Outcome ofVersion() {
+        int number = scope.request().version(3);
+        Version version = scope.version(subject, number, permanent || number != ApiRequest.LATEST);
+        if (permanent && !version.deleted()) {
+            throw new RegistryException(
+                    Code.VERSION_NOT_SOFT_DELETED,
+                    "%s is not soft-deleted: delete it without permanent=true first"
+                            .formatted(version));
+        }
+        if (!permanent && version.deleted()) {
+            throw new RegistryException(
+                    Code.VERSION_SOFT_DELETED,
+                    "%s is already soft-deleted: add permanent=true to delete it permanently"
+                            .formatted(version));
+        }
+        if (!permanent) {
+            records.add(
+                    LogRecords.version(
+                            new Version(subject, version.number(), version.schema(), true)));
+        }
+        return outcome(
+                JsonNodeFactory.instance.numberNode(version.number()),
+                List.of(version),
+                "version " + version.number());
+    }
+
+    private Outcome outcome(JsonNode body, List<Version> deleted, String what) {
+        requireUnreferenced(Set.copyOf(deleted));
+        if (permanent) {
+            records.add(LogRecords.highestId(state, subject.context()));
+            deleted.forEach(each ->
+                    records.addAll(
+                            LogRecords.tombstones(state, LogKey.of(subject, each.number()))));
+        } else if (deleted.size() == state.versions(subject, false).size()) {
+            Stream.of(LogKey.Type.CONFIG, LogKey.Type.MODE)
+                    .map(type -> LogKey.of(type, subject))
+                    .filter(key -> state.setting(key).isPresent())
+                    .forEach(key -> records.addAll(LogRecords.tombstones(state, key)));
+        }
+        return Outcome.change(
+                body, records, (permanent ? "hard-delete " : "soft-delete ") + what, subject);
+    }
+
+    /**
+     * A soft-deleted schema still decodes records, so it keeps its references from a hard delete.
+     */
+    private void requireUnreferenced(Set<Version> deleted) {
+        state.schemas()
+                .forEach(schema -> {
+                    Optional<Version> target =
+                            state.referencedBy(schema).stream()
+                                    .filter(deleted::contains)
+                                    .findFirst();
+                    if (target.isPresent()
+                            && schema.versions().stream()
+                                    .anyMatch(each ->
+                                            !deleted.contains(each)
+                                                    && (permanent || !each.deleted()))) {
+                        throw new RegistryException(
+                                Code.REFERENCED,
+                                "%s is referenced by the schema with ID %d: %s that schema first"
+                                        .formatted(
+                                                target.get(),
+                                                schema.id(),
+                                                permanent ? "permanently delete" : "delete"));
+                    }
+                });
+    }
+}

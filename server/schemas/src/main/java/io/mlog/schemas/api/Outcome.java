@@ -1,0 +1,35 @@
+package io.mlog.schemas.api;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import io.mlog.protocol.NewRecord;
+import io.mlog.schemas.state.Subject;
+import java.util.List;
+
+/**
+ * The result of a request that succeeds.
+ *
+ * @param body the response, to be sent when the records are committed
+ * @param records empty unless the request changes something
+ * @param change what the audit log says about the change
+ * @param lasting whether later changes, except deletes, leave the response as it is; an outdated
+ *     state may then give it
+ */
+public record Outcome(
+        String body, List<NewRecord> records, String change, String resource, boolean lasting) {
+    static Outcome of(JsonNode body) {
+        return new Outcome(body.toString(), List.of(), "", "", false);
+    }
+
+    static Outcome lasting(String body) {
+        return new Outcome(body, List.of(), "", "", true);
+    }
+
+    static Outcome change(JsonNode body, List<NewRecord> records, String change, Subject subject) {
+        return new Outcome(
+                body.toString(),
+                records,
+                change,
+                subject.equals(Subject.GLOBAL) ? "schema registry" : "subject " + subject,
+                false);
+    }
+}

@@ -1,0 +1,106 @@
+package io.mlog.schemas.api;
+
+import io.mlog.model.MlogException;
+import io.mlog.model.Operation;
+import io.mlog.model.ResourceType;
+import io.mlog.schemas.state.RegistryException;
+import io.mlog.schemas.state.RegistryException.Code;
+import io.mlog.schemas.state.RegistryState;
+import io.mlog.schemas.state.StoredSchema;
+import io.mlog.schemas.state.Subject;
+import io.mlog.schemas.state.Version;
+import io.mlog.services.Caller;
+import java.util.ArrayDeque;
+import java.util.Deque;
+import java.util.HashSet;
+import java.util.Set;
+import java.util.stream.Collectors;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * What one caller may do. Kafka has no ACLs for subjects, so those of the subject's topic apply.
+ * One use; the state must not change meanwhile.
+ */
+public final class Permissions {
+    private final RegistryState state;
+    private final Caller caller;
+    private @Nullable Set<StoredSchema> referenced;
+
+    public Permissions(RegistryState state, Caller caller) {
+        this.state = state;
+        this.caller = caller;
+    }
+
+    boolean may(Operation operation, Subject subject) {
+        return subject.isWholeContext()
+                ? caller.may(operation, ResourceType.CLUSTER, ResourceType.CLUSTER_NAME)
+                : caller.may(operation, ResourceType.TOPIC, subject.topic());
+    }
+
+    /** The settings of a whole context count as the cluster's. */
+    void require(Operation operation, Subject subject) {
+        try {
+            if (subject.isWholeContext()) {
+                caller.requireCluster(operation);
+            } else {
+                caller.require(operation, ResourceType.TOPIC, subject.topic());
+            }
+        } catch (MlogException denied) {
+            throw new RegistryException(Code.FORBIDDEN, denied.reason());
+        }
+    }
+
+    /** Whoever may read a schema may also read what it references. */
+    public boolean sees(StoredSchema schema) {
+        return seesASubjectOf(schema) || referenced().contains(schema);
+    }
+
+    /** Does not name a subject, which the caller may not know either. */
+    public void requireSight(StoredSchema schema) {
+        if (!sees(schema)) {
+            caller.refused(
+                    Operation.DESCRIBE,
+                    ResourceType.TOPIC,
+                    schema.versions().iterator().next().subject().topic());
+            throw new RegistryException(
+                    Code.FORBIDDEN,
+                    "%s is not allowed to DESCRIBE a topic whose subject has schema %d; an administrator can add an ACL for that"
+                            .formatted(caller.principal(), schema.id()));
+        }
+    }
+
+    /** Requires DESCRIBE, unless a visible schema references exactly this version. */
+    void requireSight(Subject subject, int version) {
+        boolean isReferenced =
+                !may(Operation.DESCRIBE, subject)
+                        && state.version(subject, version)
+                                .filter(each -> referenced().contains(each.schema()))
+                                .isPresent();
+        if (!isReferenced) {
+            require(Operation.DESCRIBE, subject);
+        }
+    }
+
+    private boolean seesASubjectOf(StoredSchema schema) {
+        return schema.versions().stream().anyMatch(each -> may(Operation.DESCRIBE, each.subject()));
+    }
+
+    private Set<StoredSchema> referenced() {
+        if (referenced == null) {
+            referenced = new HashSet<>();
+            Deque<StoredSchema> open =
+                    state.schemas()
+                            .filter(each ->
+                                    !each.content().references().isEmpty() && seesASubjectOf(each))
+                            .collect(Collectors.toCollection(ArrayDeque::new));
+            while (!open.isEmpty()) {
+                for (Version target : state.referencedBy(open.remove())) {
+                    if (referenced.add(target.schema())) {
+                        open.add(target.schema());
+                    }
+                }
+            }
+        }
+        return referenced;
+    }
+}

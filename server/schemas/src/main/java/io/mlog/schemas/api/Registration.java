@@ -1,0 +1,177 @@
+package io.mlog.schemas.api;
+
+import com.fasterxml.jackson.databind.node.JsonNodeFactory;
+import com.fasterxml.jackson.databind.node.ObjectNode;
+import io.mlog.model.Operation;
+import io.mlog.schemas.state.LogRecords;
+import io.mlog.schemas.state.RegistryException;
+import io.mlog.schemas.state.RegistryException.Code;
+import io.mlog.schemas.state.RegistryState;
+import io.mlog.schemas.state.SchemaText;
+import io.mlog.schemas.state.StoredSchema;
+import io.mlog.schemas.state.Subject;
+import io.mlog.schemas.state.Version;
+import java.util.List;
+import java.util.Optional;
+import java.util.UUID;
+
+/** {@code POST /subjects/S/versions}: decides the ID and the version of a schema. One use. */
+final class Registration {
+    private final Scope scope;
+    private final RegistryState state;
+    private final Subject subject;
+    private final Candidate candidate;
+
+    /** Not positive if the request has none. */
+    private final int givenId;
+
+    private final int givenVersion;
+
+    Registration(Scope scope) {
+        this.scope = scope;
+        this.state = scope.state();
+        this.subject = scope.subject(1);
+        scope.permissions().require(Operation.WRITE, subject);
+        ObjectNode body = scope.request().body();
+        this.candidate = new Candidate(scope, subject, body);
+        this.givenId = body.path("id").asInt();
+        this.givenVersion = body.path("version").asInt();
+    }
+
+    Outcome decide() {
+        boolean importing = scope.settingsOf(subject).mode() == EffectiveSettings.Mode.IMPORT;
+        List<Version> wanted =
+                state.versions(subject, false).stream()
+                        .filter(each -> givenVersion <= 0 || each.number() == givenVersion)
+                        .filter(each -> !importing || givenId <= 0 || each.schema().id() == givenId)
+                        .toList();
+        Optional<Version> existing = candidate.among(wanted);
+        if (existing.isPresent()) {
+            return unchanged(existing.get());
+        }
+        scope.settingsOf(subject).requireWritable();
+        requireLiveReferences();
+        return importing ? imported() : registered();
+    }
+
+    private Outcome unchanged(Version version) {
+        StoredSchema schema = version.schema();
+        if (givenId > 0 && givenId != schema.id()) {
+            throw new RegistryException(
+                    Code.ID_DIFFERS,
+                    "the schema is registered with ID %d, not %d".formatted(schema.id(), givenId));
+        }
+        return Outcome.lasting(response(schema.id(), version.number(), schema.guid()).toString());
+    }
+
+    private void requireLiveReferences() {
+        for (SchemaText.Reference each : candidate.given().references()) {
+            Optional<Version> deleted =
+                    state.version(each.subjectIn(subject.context()), each.version())
+                            .filter(Version::deleted);
+            if (deleted.isPresent()) {
+                throw new RegistryException(
+                        Code.INVALID_SCHEMA,
+                        "invalid schema: the reference '%s' names %s, which is deleted"
+                                .formatted(each.name(), deleted.get()));
+            }
+        }
+    }
+
+    private Outcome registered() {
+        if (givenId > 0) {
+            throw new RegistryException(
+                    Code.NOT_PERMITTED,
+                    "subject '%s' is not in mode IMPORT: omit the field 'id', or set that mode with PUT /mode"
+                            .formatted(subject));
+        }
+        int version = nextVersion();
+        if (givenVersion > 0 && givenVersion != version) {
+            throw new RegistryException(
+                    Code.INVALID_SCHEMA,
+                    "the next version of subject '%s' is %d, not %d"
+                            .formatted(subject, version, givenVersion));
+        }
+        SchemaText canonical = candidate.canonical();
+        new CompatibilityCheck(scope, subject, candidate).require();
+        Optional<StoredSchema> known = candidate.known(canonical);
+        return known.isPresent()
+                ? change("register", version, known.get())
+                : change(
+                        "register",
+                        version,
+                        after(state.highestId(subject.context()), "ID"),
+                        canonical);
+    }
+
+    /** The text is stored unchanged, so that its GUID is the one that old records have. */
+    private Outcome imported() {
+        if (givenId <= 0) {
+            throw new RegistryException(
+                    Code.NOT_PERMITTED,
+                    "subject '%s' is in mode IMPORT: give the field 'id', or set the mode READWRITE with PUT /mode"
+                            .formatted(subject));
+        }
+        // A chosen ID can use up the IDs of all subjects, or change what old records mean.
+        scope.permissions().require(Operation.ALTER_CONFIGS, Subject.GLOBAL);
+        candidate.parsed();
+        int version = givenVersion > 0 ? givenVersion : nextVersion();
+        if (state.version(subject, version)
+                .filter(each -> each.schema().id() != givenId)
+                .isPresent()) {
+            throw new RegistryException(
+                    Code.NOT_PERMITTED,
+                    "version %d of subject '%s' already has another ID"
+                            .formatted(version, subject));
+        }
+        List<StoredSchema> holders = state.schemas(subject.context(), givenId);
+        if (holders.isEmpty()) {
+            return change("import", version, givenId, candidate.given());
+        }
+        if (!candidate.isSameAs(holders.getFirst())) {
+            throw new RegistryException(
+                    Code.NOT_PERMITTED,
+                    "the ID %d belongs to another schema: import into another context"
+                            .formatted(givenId));
+        }
+        return change("import", version, holders.getFirst());
+    }
+
+    private int nextVersion() {
+        return after(state.latest(subject, true).map(Version::number).orElse(0), "version");
+    }
+
+    private static int after(int highest, String what) {
+        if (highest == Integer.MAX_VALUE) {
+            throw new RegistryException(
+                    Code.NOT_PERMITTED,
+                    "the highest possible %s is in use: register in another context"
+                            .formatted(what));
+        }
+        return highest + 1;
+    }
+
+    private Outcome change(String verb, int version, int id, SchemaText content) {
+        scope.requireRoom(
+                "the new schema", content.heapBytes() + RegistryState.entryBytes(subject));
+        return change(
+                verb, version, new StoredSchema(subject.context(), id, content.guid(), content));
+    }
+
+    private Outcome change(String verb, int version, StoredSchema schema) {
+        scope.requireRoom("the new version", RegistryState.entryBytes(subject));
+        return Outcome.change(
+                response(schema.id(), version, schema.guid()),
+                List.of(LogRecords.version(new Version(subject, version, schema, false))),
+                "%s version %d with ID %d".formatted(verb, version, schema.id()),
+                subject);
+    }
+
+    private static ObjectNode response(int id, int version, UUID guid) {
+        return JsonNodeFactory.instance
+                .objectNode()
+                .put("id", id)
+                .put("version", version)
+                .put("guid", guid.toString());
+    }
+}

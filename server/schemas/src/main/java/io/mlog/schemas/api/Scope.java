@@ -1,0 +1,88 @@
+package io.mlog.schemas.api;
+
+import io.mlog.schemas.state.LogKey;
+import io.mlog.schemas.state.ParsedSchemas;
+import io.mlog.schemas.state.RegistryException;
+import io.mlog.schemas.state.RegistryException.Code;
+import io.mlog.schemas.state.RegistryState;
+import io.mlog.schemas.state.Subject;
+import io.mlog.schemas.state.Version;
+import io.mlog.services.MemoryBudget;
+import io.mlog.services.MemoryKind;
+import java.util.List;
+import java.util.function.LongSupplier;
+
+/** One request with everything that deciding it needs. */
+record Scope(
+        ApiRequest request,
+        RegistryState state,
+        ParsedSchemas parsed,
+        Permissions permissions,
+        MemoryBudget memory,
+        LongSupplier elapsedMs) {
+    private static final long MAX_WORK_MS = 5000;
+
+    /** The subject in that segment of the path, or the one for which it is an alias. */
+    Subject subject(int segment) {
+        Subject named = request.subject(segment);
+        String alias =
+                new EffectiveSettings(state, named)
+                        .own(LogKey.Type.CONFIG)
+                        .path("alias")
+                        .asText("");
+        Subject target = Subject.parse(alias, named.context());
+        return target.isWholeContext() ? named : target;
+    }
+
+    EffectiveSettings settingsOf(Subject subject) {
+        return new EffectiveSettings(state, subject);
+    }
+
+    /** The oldest first; throws if there are none. */
+    List<Version> versions(Subject subject, boolean withDeleted) {
+        List<Version> versions = state.versions(subject, withDeleted);
+        if (versions.isEmpty()) {
+            throw noSubject(subject);
+        }
+        return versions;
+    }
+
+    Version version(Subject subject, int number, boolean withDeleted) {
+        Version latest = state.latest(subject, withDeleted).orElseThrow(() -> noSubject(subject));
+        return number == ApiRequest.LATEST
+                ? latest
+                : state.version(subject, number)
+                        .filter(each -> withDeleted || !each.deleted())
+                        .orElseThrow(() ->
+                                new RegistryException(
+                                        Code.NO_VERSION,
+                                        "Version %d not found in subject '%s'; its latest version is %d."
+                                                .formatted(number, subject, latest.number())));
+    }
+
+    /** Some clients look for these words. */
+    private static RegistryException noSubject(Subject subject) {
+        return new RegistryException(Code.NO_SUBJECT, "Subject '%s' not found.".formatted(subject));
+    }
+
+    /** Half of the share is for what is stored, so that the other half can hold parsed schemas. */
+    void requireRoom(String what, long bytes) {
+        long limit = memory.admissionBytes(MemoryKind.SCHEMAS) / 2;
+        if (state.heapBytes() + bytes > limit) {
+            throw new RegistryException(
+                    Code.TOO_LARGE, MemoryBudget.rejection(MemoryKind.SCHEMAS, what, limit));
+        }
+    }
+
+    /**
+     * Ends a request that has to parse or compare too many versions, so that others get their turn.
+     */
+    void requireTimeLeft() {
+        if (elapsedMs.getAsLong() > MAX_WORK_MS) {
+            throw new RegistryException(
+                    Code.TOO_SLOW,
+                    "comparing the schema with the subject's versions took more than %d ms: retry, or delete old versions"
+                            .formatted(MAX_WORK_MS));
+        }
+    }
+}

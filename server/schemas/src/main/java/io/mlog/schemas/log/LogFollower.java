@@ -1,0 +1,228 @@
+package io.mlog.schemas.log;
+
+import io.mlog.model.ErrorCode;
+import io.mlog.model.MlogException;
+import io.mlog.model.TopicId;
+import io.mlog.protocol.FetchedRecord;
+import io.mlog.schemas.state.LogRecords;
+import io.mlog.schemas.state.RegistryException;
+import io.mlog.schemas.state.RegistryException.Code;
+import io.mlog.schemas.state.RegistryState;
+import java.util.Objects;
+import java.util.concurrent.CompletableFuture;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Keeps a {@link RegistryState} up to date with the topic: on request, and every few seconds after
+ * the first request. Owned by the registry's thread, on which its futures complete.
+ */
+public final class LogFollower {
+    private static final Logger LOG = LoggerFactory.getLogger(LogFollower.class);
+
+    private static final long PATIENCE_MS = 5000;
+    private static final long RETRY_MS = 100;
+    private static final long REFRESH_MS = 10_000;
+
+    /** Compaction may have removed a tombstone that a follower this far behind has not seen. */
+    private static final long OUTDATED_MS = 3_600_000;
+
+    private static final int LOGGED_RECORDS = 10;
+
+    private final RegistryLog log;
+    private final Worker worker;
+    private final RegistryState state;
+    private final long maxBytes;
+    private final Runnable changed;
+
+    private TopicId topicId = TopicId.ZERO;
+    private long nextOffset;
+    private boolean loaded;
+    private long readMs;
+    private int unreadable;
+    private boolean refreshing;
+
+    /**
+     * Callers that arrive during a round need the next one, since a read may already be under way.
+     */
+    private @Nullable CompletableFuture<Void> round;
+
+    private @Nullable CompletableFuture<Void> nextRound;
+
+    /**
+     * Reads nothing yet.
+     *
+     * @param maxBytes the state's size at which reading stops, since any producer may fill the
+     *     topic
+     * @param changed called after the state has changed
+     */
+    public LogFollower(
+            RegistryLog log, Worker worker, RegistryState state, long maxBytes, Runnable changed) {
+        this.log = log;
+        this.worker = worker;
+        this.state = state;
+        this.maxBytes = maxBytes;
+        this.changed = changed;
+    }
+
+    /** Whether the state was complete at some time, so that what it contains can be served. */
+    public boolean isLoaded() {
+        return loaded;
+    }
+
+    TopicId topicId() {
+        return topicId;
+    }
+
+    /** The offset after the records that the state contains. */
+    long nextOffset() {
+        return nextOffset;
+    }
+
+    /**
+     * Completes when the state contains everything that was committed before this call. Fails with
+     * {@link RegistryException} if the leader cannot be read.
+     */
+    public CompletableFuture<Void> catchUp() {
+        if (nextRound == null) {
+            nextRound = new CompletableFuture<>();
+        }
+        CompletableFuture<Void> mine = nextRound;
+        if (round == null) {
+            begin();
+        }
+        return mine;
+    }
+
+    private void begin() {
+        round = nextRound;
+        nextRound = null;
+        read(worker.nowMs() + PATIENCE_MS);
+    }
+
+    private void read(long deadlineMs) {
+        worker.whenDone(
+                log.read(nextOffset),
+                (page, failure) -> {
+                    if (failure == null) {
+                        take(page);
+                    } else if (failure instanceof MlogException refusal
+                            && refusal.code() == ErrorCode.OFFSET_OUT_OF_RANGE) {
+                        restart(deadlineMs, failure);
+                    } else {
+                        retry(deadlineMs, failure);
+                    }
+                });
+    }
+
+    private void take(RegistryLog.Page page) {
+        boolean other = !page.topicId().equals(topicId) || worker.nowMs() - readMs > OUTDATED_MS;
+        readMs = worker.nowMs();
+        if (other && !topicId.equals(TopicId.ZERO)) {
+            reset(0);
+            read(readMs + PATIENCE_MS);
+            return;
+        }
+        topicId = page.topicId();
+        boolean fits = apply(page);
+        changed.run();
+        if (!fits) {
+            loaded = false;
+            end(
+                    new RegistryException(
+                            Code.STORE_FAILED,
+                            "the schemas in topic %s need more than the %d bytes of memory that this broker has for them: raise its MLOG_HEAP"
+                                    .formatted(log.topic(), maxBytes)));
+        } else if (page.last()) {
+            loaded = true;
+            end(null);
+        } else {
+            read(worker.nowMs() + PATIENCE_MS);
+        }
+    }
+
+    private boolean apply(RegistryLog.Page page) {
+        for (FetchedRecord record : page.records()) {
+            if (state.heapBytes() > maxBytes) {
+                return false;
+            }
+            try {
+                LogRecords.apply(record.key(), record.value(), state);
+            } catch (IllegalArgumentException malformed) {
+                if (++unreadable <= LOGGED_RECORDS) {
+                    LOG.warn(
+                            "the schema registry skips the record at offset {} of {}: {}{}",
+                            record.offset(),
+                            log.topic(),
+                            malformed.getMessage(),
+                            unreadable == LOGGED_RECORDS
+                                    ? "; further such records are not logged"
+                                    : "");
+                }
+            }
+            nextOffset = record.offset() + 1;
+        }
+        nextOffset = page.nextOffset();
+        return true;
+    }
+
+    /** Records were deleted, or the topic was replaced by a shorter one. */
+    private void restart(long deadlineMs, Throwable why) {
+        worker.whenDone(
+                log.startOffset(),
+                (start, failure) -> {
+                    if (failure == null) {
+                        reset(start);
+                    }
+                    retry(deadlineMs, failure == null ? why : failure);
+                });
+    }
+
+    private void reset(long offset) {
+        topicId = TopicId.ZERO;
+        nextOffset = offset;
+        loaded = false;
+        state.clear();
+        changed.run();
+    }
+
+    private void retry(long deadlineMs, Throwable failure) {
+        if (worker.nowMs() < deadlineMs) {
+            worker.after(RETRY_MS, () -> read(deadlineMs));
+        } else {
+            end(
+                    new RegistryException(
+                            Code.UNAVAILABLE,
+                            "the schema registry cannot read its topic %s (%s); retry, or run 'mlog why topic %s'"
+                                    .formatted(
+                                            log.topic(),
+                                            failure instanceof MlogException refusal
+                                                    ? refusal.reason()
+                                                    : failure,
+                                            log.topic())));
+        }
+    }
+
+    private void end(@Nullable RegistryException failure) {
+        CompletableFuture<Void> ended = Objects.requireNonNull(round);
+        if (failure == null) {
+            ended.complete(null);
+        } else {
+            ended.completeExceptionally(failure);
+        }
+        round = null;
+        if (nextRound != null) {
+            begin();
+        } else if (!refreshing && !topicId.equals(TopicId.ZERO)) {
+            refreshing = true;
+            worker.after(REFRESH_MS, this::refresh);
+        }
+    }
+
+    /** Validation asks only about unknown IDs, so it would otherwise never learn of a delete. */
+    private void refresh() {
+        refreshing = false;
+        var _ = catchUp();
+    }
+}

@@ -1,0 +1,60 @@
+package io.mlog.schemas.log;
+
+import io.mlog.model.TopicId;
+import io.mlog.protocol.FetchedRecord;
+import io.mlog.protocol.NewRecord;
+import io.mlog.services.RegistryApi;
+import java.util.List;
+import java.util.concurrent.CompletableFuture;
+
+/**
+ * The registry's topic and its leader, as one broker reaches them. Methods do not block. Futures
+ * complete on any thread within seconds, and fail with {@link io.mlog.model.MlogException}.
+ */
+public interface RegistryLog {
+    /**
+     * Committed records from the leader.
+     *
+     * @param topicId {@link TopicId#ZERO} if the topic does not exist
+     * @param last whether it ends after everything that was committed before the read
+     */
+    record Page(TopicId topicId, List<FetchedRecord> records, long nextOffset, boolean last) {
+        public static final Page NO_TOPIC = new Page(TopicId.ZERO, List.of(), 0, true);
+    }
+
+    /** The name of the topic. */
+    String topic();
+
+    /** Fails with OFFSET_OUT_OF_RANGE if the log does not have the offset. */
+    CompletableFuture<Page> read(long offset);
+
+    /** The log start offset. */
+    CompletableFuture<Long> startOffset();
+
+    /**
+     * Creates the topic if it is missing. Fails with POLICY_VIOLATION if this broker must not
+     * change the registry.
+     */
+    CompletableFuture<Void> prepareChange();
+
+    /** Whether this broker is the topic's leader, as far as it knows. */
+    boolean leads();
+
+    /** Fails with POLICY_VIOLATION while another registry writes the topic. */
+    CompletableFuture<Void> requireNoOtherWriter();
+
+    /**
+     * Appends the records atomically, if this broker leads that topic and its log ends at that
+     * offset. Completes when they are committed; after a failure they may still be committed.
+     *
+     * @throws io.mlog.model.MlogException if nothing was appended
+     */
+    CompletableFuture<Void> append(TopicId topicId, long endOffset, List<NewRecord> records);
+
+    /**
+     * Lets the leader carry out a change. After a failure it may still be carried out.
+     *
+     * @throws io.mlog.model.MlogException if nothing was sent
+     */
+    CompletableFuture<RegistryApi.Response> forward(RegistryApi.Request request);
+}

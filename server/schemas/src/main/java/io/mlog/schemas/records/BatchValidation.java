@@ -1,0 +1,151 @@
+package io.mlog.schemas.records;
+
+import io.mlog.formats.InvalidValueException;
+import io.mlog.formats.ParsedSchema;
+import io.mlog.model.ErrorCode;
+import io.mlog.model.MlogException;
+import io.mlog.model.Plural;
+import io.mlog.protocol.DecodedRecord;
+import io.mlog.records.BadRecords;
+import io.mlog.records.BatchHeader;
+import io.mlog.records.Codec;
+import io.mlog.records.LogRecord;
+import io.mlog.records.RecordReader;
+import io.mlog.records.RecordsCheck;
+import io.mlog.records.Room;
+import io.mlog.services.ValueValidation;
+import java.nio.ByteBuffer;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import java.util.function.Function;
+import org.jspecify.annotations.Nullable;
+
+/** Checks the values of one partition's produced batches. Tombstones pass. One use. */
+final class BatchValidation {
+    /** More would hold up the registry's thread for too long. */
+    private static final int MAX_FULL_BYTES = 16 << 20;
+
+    private static final int MAX_BAD = 1000;
+
+    private final Function<SchemaId, @Nullable Accepted> schemas;
+    private final boolean full;
+    private final long maxBytes;
+    private final Room room;
+    private final List<BadRecords.BadRecord> bad = new ArrayList<>(0);
+    private long checkedBytes;
+    private @Nullable SchemaId lastId;
+    private @Nullable Accepted last;
+
+    /**
+     * A schema that a topic accepts.
+     *
+     * @param parsed null if only the ID is checked
+     */
+    record Accepted(@Nullable ParsedSchema parsed) {}
+
+    /**
+     * @param schemas returns null to leave the decision for later, and throws {@link
+     *     InvalidValueException} for a schema that is not accepted
+     * @param maxBytes the payload bytes above which the decision is left for later
+     */
+    BatchValidation(
+            Function<SchemaId, @Nullable Accepted> schemas,
+            boolean full,
+            long maxBytes,
+            Room room) {
+        this.schemas = schemas;
+        this.full = full;
+        this.maxBytes = maxBytes;
+        this.room = room;
+    }
+
+    ValueValidation.Verdict check(ByteBuffer batches) {
+        for (int at = batches.position();
+                at < batches.limit();
+                at += BatchHeader.sizeBytes(batches, at)) {
+            if (!checkBatch(batches, at)) {
+                return ValueValidation.Verdict.LATER;
+            }
+        }
+        if (bad.isEmpty()) {
+            return ValueValidation.Verdict.VALID;
+        }
+        String message =
+                "%s%s failed schema validation, so the batch is rejected; record %d: %s"
+                        .formatted(
+                                bad.size() == MAX_BAD ? "at least " : "",
+                                Plural.of(bad.size(), "record"),
+                                bad.getFirst().index(),
+                                bad.getFirst().reason());
+        return new ValueValidation.Verdict(
+                true, Optional.of(new BadRecords(ErrorCode.INVALID_RECORD, message, bad)));
+    }
+
+    private boolean checkBatch(ByteBuffer batches, int at) {
+        boolean copies = BatchHeader.codecId(batches, at) != Codec.NONE.id();
+        try (RecordReader records =
+                RecordReader.open(batches, at, RecordsCheck.MAX_DECOMPRESSED_BYTES, room)) {
+            for (int index = 0; records.hasNext() && bad.size() < MAX_BAD; index++) {
+                LogRecord record = records.next();
+                ByteBuffer value = record.value();
+                int bytes = value == null ? 0 : value.remaining();
+                if (value != null && !check(index, value, header(record))) {
+                    return false;
+                }
+                if (copies) {
+                    room.giveBack(bytes + (record.key() == null ? 0L : record.key().remaining()));
+                }
+            }
+        }
+        return true;
+    }
+
+    private static @Nullable ByteBuffer header(LogRecord record) {
+        ByteBuffer found = null;
+        for (int i = 0; i < record.headers().size(); i++) {
+            if (record.headers().get(i).key().equals(DecodedRecord.VALUE_HEADER)) {
+                found = record.headers().get(i).value();
+            }
+        }
+        return found;
+    }
+
+    /** Returns whether the record was decided. */
+    private boolean check(int index, ByteBuffer value, @Nullable ByteBuffer header) {
+        checkedBytes += full ? value.remaining() : 0;
+        if (checkedBytes > maxBytes) {
+            return false;
+        }
+        if (checkedBytes > MAX_FULL_BYTES) {
+            throw new MlogException(
+                    ErrorCode.MESSAGE_TOO_LARGE,
+                    "the batch has more than %d bytes of values, which is the limit with schema.validation=full: send smaller batches"
+                            .formatted(MAX_FULL_BYTES));
+        }
+        ByteBuffer indexes = header == null ? value : header;
+        try {
+            Accepted schema = accepted(SchemaId.read(indexes, header != null));
+            if (schema != null && schema.parsed != null) {
+                schema.parsed.validate(indexes, value);
+            }
+            return schema != null;
+        } catch (InvalidValueException invalid) {
+            bad.add(new BadRecords.BadRecord(index, invalid.getMessage()));
+            return true;
+        }
+    }
+
+    private @Nullable Accepted accepted(@Nullable SchemaId id) {
+        if (id == null) {
+            throw new InvalidValueException(
+                    "",
+                    "its value has no schema ID, which the topic requires (schema.validation): use a schema registry serializer, or produce JSON with a schema");
+        }
+        if (!id.equals(lastId)) {
+            last = schemas.apply(id);
+            lastId = id;
+        }
+        return last;
+    }
+}

@@ -1,0 +1,164 @@
+package io.mlog.schemas.state;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+
+import io.mlog.formats.Import;
+import io.mlog.formats.InvalidSchemaException;
+import io.mlog.formats.Limits;
+import io.mlog.formats.ParsedSchema;
+import io.mlog.formats.avro.AvroSchema;
+import io.mlog.formats.json.JsonSchema;
+import io.mlog.formats.protobuf.ProtobufSchema;
+import io.mlog.services.MemoryBudget;
+import io.mlog.services.MemoryKind;
+import io.mlog.services.WorkMemory;
+import java.util.Iterator;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.atomic.AtomicLong;
+
+/**
+ * Parses schemas on demand, and keeps the recently used ones in the memory that the texts leave. A
+ * format's library is loaded by its first schema. Owned by the registry's thread.
+ */
+public final class ParsedSchemas {
+    /** What a parser may hold for each byte of text until it returns. */
+    private static final int WORK_PER_BYTE = 30;
+
+    private static final long MEMORY_WAIT_MS = 500;
+
+    private final RegistryState state;
+    private final MemoryBudget memory;
+    private final Runnable forgotten;
+    private final Map<StoredSchema, ParsedSchema> recent = new LinkedHashMap<>(16, 0.75f, true);
+
+    /** Also read by other threads, for metrics. */
+    private final AtomicLong heapBytes = new AtomicLong();
+
+    private long removals;
+
+    /**
+     * @param forgotten called when others must release the parsed schemas that they keep
+     */
+    public ParsedSchemas(RegistryState state, MemoryBudget memory, Runnable forgotten) {
+        this.state = state;
+        this.memory = memory;
+        this.forgotten = forgotten;
+    }
+
+    public long heapBytes() {
+        return heapBytes.get();
+    }
+
+    /** Must be called after records were applied to the state. */
+    public void stateChanged() {
+        if (removals != state.removals()) {
+            removals = state.removals();
+            recent.clear();
+            heapBytes.set(0);
+            forgotten.run();
+        }
+        evict();
+    }
+
+    /**
+     * The parsed form of a stored schema.
+     *
+     * @throws RegistryException if it is invalid, as a schema that another program wrote may be
+     */
+    public ParsedSchema of(StoredSchema schema) {
+        ParsedSchema parsed = recent.get(schema);
+        if (parsed == null) {
+            parsed = parse(schema.context(), schema.content());
+            requireRoom(parsed, memory.shareBytes(MemoryKind.SCHEMAS));
+            recent.put(schema, parsed);
+            heapBytes.addAndGet(parsed.heapBytes());
+            evict();
+        }
+        return parsed;
+    }
+
+    /** Parses a new schema, which every broker must have room for. */
+    public ParsedSchema ofNew(String context, SchemaText content) {
+        ParsedSchema parsed = parse(context, content);
+        requireRoom(parsed, memory.admissionBytes(MemoryKind.SCHEMAS) / 2);
+        return parsed;
+    }
+
+    /** Parses the schema only the first time. */
+    public Fingerprint fingerprint(StoredSchema schema) {
+        Fingerprint known = schema.fingerprint;
+        if (known == null) {
+            try {
+                known = Fingerprint.of(of(schema));
+            } catch (RegistryException invalid) {
+                known = Fingerprint.INVALID;
+            }
+            schema.fingerprint = known;
+        }
+        return known;
+    }
+
+    public boolean hasFingerprint(StoredSchema schema) {
+        return schema.fingerprint != null;
+    }
+
+    private void evict() {
+        long limit = memory.shareBytes(MemoryKind.SCHEMAS) - state.heapBytes();
+        Iterator<ParsedSchema> oldest = recent.values().iterator();
+        boolean evicts = heapBytes() > limit && recent.size() > 1;
+        while (heapBytes() > limit && recent.size() > 1) {
+            heapBytes.addAndGet(-oldest.next().heapBytes());
+            oldest.remove();
+        }
+        if (evicts) {
+            forgotten.run();
+        }
+    }
+
+    private static void requireRoom(ParsedSchema parsed, long limitBytes) {
+        if (parsed.heapBytes() > limitBytes) {
+            throw new RegistryException(
+                    RegistryException.Code.TOO_LARGE,
+                    "the parsed schema needs %d bytes of memory, but the limit is %d: split the schema, or raise MLOG_HEAP on every broker"
+                            .formatted(parsed.heapBytes(), limitBytes));
+        }
+    }
+
+    private ParsedSchema parse(String context, SchemaText content) {
+        requireSize("the schema", content.text().length(), Limits.SCHEMA_BYTES);
+        long bytes = content.text().getBytes(UTF_8).length;
+        requireSize("the schema", bytes, Limits.SCHEMA_BYTES);
+        List<Import> imports = new ReferenceWalk(state, content.type()).importsOf(context, content);
+        bytes += imports.stream().mapToLong(each -> each.text().length()).sum();
+        requireSize("the schema with its references", bytes, Limits.BYTES_WITH_REFERENCES);
+        try (WorkMemory work = new WorkMemory(memory, MEMORY_WAIT_MS)) {
+            work.take(WORK_PER_BYTE * bytes);
+            String text =
+                    content.text().startsWith("\uFEFF")
+                            ? content.text().substring(1)
+                            : content.text();
+            return switch (content.type()) {
+                case SchemaText.AVRO -> AvroSchema.parse(text, imports);
+                case SchemaText.PROTOBUF -> ProtobufSchema.parse(text, imports);
+                case SchemaText.JSON -> JsonSchema.parse(text, imports);
+                default ->
+                        throw new InvalidSchemaException(
+                                "schemaType must be AVRO, PROTOBUF or JSON");
+            };
+        } catch (InvalidSchemaException invalid) {
+            throw new RegistryException(
+                    RegistryException.Code.INVALID_SCHEMA,
+                    "invalid %s schema: %s".formatted(content.type(), invalid.getMessage()));
+        }
+    }
+
+    private static void requireSize(String what, long bytes, int limit) {
+        if (bytes > limit) {
+            throw new RegistryException(
+                    RegistryException.Code.TOO_LARGE,
+                    "%s exceeds the limit of %d bytes".formatted(what, limit));
+        }
+    }
+}

@@ -1,0 +1,187 @@
+package io.mlog.schemas.state;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.node.ArrayNode;
+import com.fasterxml.jackson.databind.node.ObjectNode;
+import com.fasterxml.jackson.databind.util.RawValue;
+import java.nio.ByteBuffer;
+import java.security.MessageDigest;
+import java.security.NoSuchAlgorithmException;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Locale;
+import java.util.Objects;
+import java.util.Set;
+import java.util.UUID;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * A schema as it is registered. It may be invalid if another program wrote it to the topic.
+ *
+ * @param type {@code AVRO}, {@code PROTOBUF} or {@code JSON}
+ * @param metadata JSON that is stored and returned, but has no effect
+ * @param ruleSet the same
+ */
+public record SchemaText(
+        String type,
+        String text,
+        List<Reference> references,
+        @Nullable String metadata,
+        @Nullable String ruleSet) {
+    public static final String AVRO = "AVRO";
+    public static final String PROTOBUF = "PROTOBUF";
+    public static final String JSON = "JSON";
+
+    /** A version that a schema imports under a name. */
+    public record Reference(String name, String subject, int version) {
+        /** The subject, which is in the referring schema's context unless it names another. */
+        public Subject subjectIn(String context) {
+            return Subject.parse(subject, context);
+        }
+    }
+
+    public SchemaText {
+        references = List.copyOf(references);
+    }
+
+    /**
+     * Reads the fields that requests and stored records have in common.
+     *
+     * @throws RegistryException if one is missing or has the wrong type
+     */
+    public static SchemaText read(JsonNode json) {
+        JsonNode text = json.path("schema");
+        if (!text.isTextual()) {
+            throw invalid(
+                    text.isContainerNode()
+                            ? "the field 'schema' must be a string: put the schema in quotes, and escape its own quotes"
+                            : "the field 'schema' is missing");
+        }
+        if (json.hasNonNull("references") && !json.path("references").isArray()) {
+            throw invalid("the field 'references' must be an array");
+        }
+        List<Reference> references = new ArrayList<>();
+        json.path("references").forEach(each -> references.add(reference(each)));
+        String type = json.path("schemaType").asText(AVRO).toUpperCase(Locale.ROOT);
+        return new SchemaText(
+                type.isEmpty() ? AVRO : type,
+                text.textValue(),
+                references,
+                object(json.path("metadata")),
+                object(json.path("ruleSet")));
+    }
+
+    private static Reference reference(JsonNode json) {
+        if (!json.path("name").isTextual()
+                || !json.path("subject").isTextual()
+                || json.path("version").asInt() == 0) {
+            throw invalid("each reference needs the fields 'name', 'subject' and 'version'");
+        }
+        return new Reference(
+                json.path("name").textValue(),
+                json.path("subject").textValue(),
+                json.path("version").asInt());
+    }
+
+    /** Some clients send an object whose fields are all null or empty, instead of none. */
+    private static @Nullable String object(JsonNode json) {
+        for (JsonNode field : json) {
+            if (!field.isNull() && !(field.isContainerNode() && field.isEmpty())) {
+                return json.toString();
+            }
+        }
+        return null;
+    }
+
+    private static RegistryException invalid(String why) {
+        return new RegistryException(
+                RegistryException.Code.INVALID_SCHEMA, "invalid schema: " + why);
+    }
+
+    /** Adds the fields that {@link #read} reads, except the text. */
+    public ObjectNode writeProperties(ObjectNode json) {
+        if (!type.equals(AVRO)) {
+            json.put("schemaType", type);
+        }
+        if (!references.isEmpty()) {
+            ArrayNode array = json.putArray("references");
+            references.forEach(each ->
+                    array.addObject()
+                            .put("name", each.name)
+                            .put("subject", each.subject)
+                            .put("version", each.version));
+        }
+        if (metadata != null) {
+            json.putRawValue("metadata", new RawValue(metadata));
+        }
+        if (ruleSet != null) {
+            json.putRawValue("ruleSet", new RawValue(ruleSet));
+        }
+        return json;
+    }
+
+    public SchemaText withText(String other) {
+        return new SchemaText(type, other, references, metadata, ruleSet);
+    }
+
+    public SchemaText withReferences(List<Reference> others) {
+        return new SchemaText(type, text, others, metadata, ruleSet);
+    }
+
+    public boolean hasMetadataOrRules() {
+        return metadata != null || ruleSet != null;
+    }
+
+    /** Whether type and references are the same, whatever the order of the references. */
+    public boolean hasFrameOf(SchemaText other) {
+        return type.equals(other.type)
+                && Set.copyOf(references).equals(Set.copyOf(other.references));
+    }
+
+    public boolean hasMetadataAndRulesOf(SchemaText other) {
+        return Objects.equals(metadata, other.metadata) && Objects.equals(ruleSet, other.ruleSet);
+    }
+
+    /** The MD5 that identifies a schema in record headers, in any registry. */
+    public UUID guid() {
+        MessageDigest md5 = digest("MD5");
+        md5.update(text.getBytes(UTF_8));
+        for (Reference each : references) {
+            md5.update(each.name.getBytes(UTF_8));
+            md5.update(each.subject.getBytes(UTF_8));
+            md5.update(ByteBuffer.allocate(Integer.BYTES).putInt(each.version).array());
+        }
+        Stream.of(metadata, ruleSet)
+                .filter(Objects::nonNull)
+                .forEach(json -> md5.update(json.getBytes(UTF_8)));
+        ByteBuffer bytes = ByteBuffer.wrap(md5.digest());
+        return new UUID(bytes.getLong(), bytes.getLong());
+    }
+
+    static MessageDigest digest(String algorithm) {
+        try {
+            return MessageDigest.getInstance(algorithm);
+        } catch (NoSuchAlgorithmException e) {
+            throw new IllegalStateException("every Java runtime has " + algorithm, e);
+        }
+    }
+
+    /** An upper estimate, including the registry's indexes. */
+    public long heapBytes() {
+        long bytes =
+                800 + heapBytes(type) + heapBytes(text) + heapBytes(metadata) + heapBytes(ruleSet);
+        for (Reference each : references) {
+            bytes += 32 + heapBytes(each.name) + heapBytes(each.subject);
+        }
+        return bytes;
+    }
+
+    static long heapBytes(@Nullable String text) {
+        return text == null
+                ? 0
+                : 48 + text.length() * (text.chars().allMatch(each -> each < 256) ? 1L : 2L);
+    }
+}

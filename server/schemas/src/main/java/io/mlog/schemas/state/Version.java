@@ -1,0 +1,9 @@
+package io.mlog.schemas.state;
+
+/** One version of a subject. A soft-deleted version is hidden, but its ID still resolves. */
+public record Version(Subject subject, int number, StoredSchema schema, boolean deleted) {
+    @Override
+    public String toString() {
+        return "version %d of subject '%s'".formatted(number, subject);
+    }
+}
