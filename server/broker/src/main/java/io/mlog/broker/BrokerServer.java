@@ -25,6 +25,7 @@ import io.mlog.rpc.JsonRpc;
 import io.mlog.rpc.NotReadyRpc;
 import io.mlog.services.MemoryBudget;
 import io.mlog.services.Pages;
+import io.mlog.services.RecordApi;
 import io.mlog.services.SecurityService;
 import io.mlog.services.TopicService;
 import io.mlog.storage.file.FileStore;
@@ -37,6 +38,7 @@ import java.util.Optional;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicReference;
+import java.util.function.BiFunction;
 import java.util.function.Consumer;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
@@ -70,7 +72,8 @@ public final class BrokerServer implements AutoCloseable {
     private final PeerSecurity peers;
     private final Listener listener;
     private final BrokerPorts ports;
-    private final Optional<Pages> console;
+    private final Optional<OnFirstUse<Pages>> console;
+    private final Optional<OnFirstUse<RecordApi>> recordApi;
 
     /**
      * What the program around a broker gives it.
@@ -97,8 +100,12 @@ public final class BrokerServer implements AutoCloseable {
         }
     }
 
-    private BrokerServer(
-            BrokerConfig config, Host host, Optional<Function<Pages.Network, Pages>> makeConsole)
+    /** Creates the HTTP frontends, which are clients of the brokers, each for its first request. */
+    public record Frontends(
+            Function<Pages.Network, Pages> console,
+            BiFunction<Pages.Network, MemoryBudget, RecordApi> records) {}
+
+    private BrokerServer(BrokerConfig config, Host host, Optional<Frontends> frontends)
             throws IOException {
         memory = new MemoryBudget(MemoryBudget.forHeap(host.heapBytes()));
         live = new LiveConfig(config);
@@ -116,9 +123,22 @@ public final class BrokerServer implements AutoCloseable {
                                         InstantSource.system()));
         peers = new PeerSecurity(config, certificates);
 
-        console = makeConsole.map(make -> new LazyConsole(() -> make.apply(consoleNetwork())));
+        console =
+                frontends.map(make ->
+                        new OnFirstUse<>(() -> make.console().apply(network()), Pages::close));
+        recordApi =
+                frontends.map(make ->
+                        new OnFirstUse<>(
+                                () -> make.records().apply(network(), memory), RecordApi::close));
         HttpSite site =
-                new HttpSite(config, security, readiness, metrics, this::siteServices, console);
+                new HttpSite(
+                        config,
+                        security,
+                        readiness,
+                        metrics,
+                        memory,
+                        this::siteServices,
+                        new HttpSite.Frontends(console.map(it -> it), recordApi.map(it -> it)));
         listener =
                 undo.begun(
                         Listener.bind(
@@ -160,25 +180,24 @@ public final class BrokerServer implements AutoCloseable {
     }
 
     /**
-     * Starts a broker with real files and a console, which is made when a browser first asks for
-     * it.
+     * Starts a broker with real files, the console and the record routes.
      *
      * @throws IOException as {@code start}
      */
-    public static BrokerServer startWithConsole(
-            BrokerConfig config, Function<Pages.Network, Pages> console) throws IOException {
-        return start(config, new RealFileStore(), Optional.of(console));
+    public static BrokerServer startWithFrontends(BrokerConfig config, Frontends frontends)
+            throws IOException {
+        return start(config, new RealFileStore(), Optional.of(frontends));
     }
 
     private static BrokerServer start(
-            BrokerConfig config, FileStore files, Optional<Function<Pages.Network, Pages>> console)
+            BrokerConfig config, FileStore files, Optional<Frontends> frontends)
             throws IOException {
         NetworkClusterServices services = NetworkClusterServices.bind(config.node());
         try {
             return start(
                     config,
                     new Host(files, services, Sockets.FASTEST, BrokerServer::halt),
-                    console);
+                    frontends);
         } catch (IOException | RuntimeException e) {
             services.close();
             throw e;
@@ -208,10 +227,9 @@ public final class BrokerServer implements AutoCloseable {
         return start(config, host, Optional.empty());
     }
 
-    private static BrokerServer start(
-            BrokerConfig config, Host host, Optional<Function<Pages.Network, Pages>> console)
+    private static BrokerServer start(BrokerConfig config, Host host, Optional<Frontends> frontends)
             throws IOException {
-        BrokerServer server = new BrokerServer(config, host, console);
+        BrokerServer server = new BrokerServer(config, host, frontends);
         try {
             server.serve(host);
             return server;
@@ -249,6 +267,7 @@ public final class BrokerServer implements AutoCloseable {
         metrics.add(json);
         listener.serve(new RequestServices(json, broker.kafka(metrics)));
         console.ifPresent(undo::onEnd);
+        recordApi.ifPresent(undo::onEnd);
         readiness.become(Readiness.Phase.READY, "");
         undo.onEnd(() -> readiness.become(Readiness.Phase.STOPPING, "stopping"));
     }
@@ -258,8 +277,8 @@ public final class BrokerServer implements AutoCloseable {
         Thread.ofPlatform().name("mlog-leave").start(this::close);
     }
 
-    private Pages.Network consoleNetwork() {
-        return LazyConsole.network(clientAddress(), siteServices(), peers);
+    private Pages.Network network() {
+        return ClusterRoutes.network(clientAddress(), siteServices(), peers);
     }
 
     private HttpSite.Services siteServices() {

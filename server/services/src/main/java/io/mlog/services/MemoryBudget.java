@@ -91,9 +91,12 @@ public final class MemoryBudget {
 
     public long usedBytes(MemoryKind kind) {
         LongSupplier owner = measured.get(kind);
-        return owner != null
-                ? owner.getAsLong()
-                : Objects.requireNonNull(usedBytes.get(kind)).get();
+        return addedBytes(kind) + (owner == null ? 0 : owner.getAsLong());
+    }
+
+    /** The part of {@link #usedBytes} that was counted with {@link #add}. */
+    public long addedBytes(MemoryKind kind) {
+        return Objects.requireNonNull(usedBytes.get(kind)).get();
     }
 
     /** Whether the kind uses more than that fraction of its share. */

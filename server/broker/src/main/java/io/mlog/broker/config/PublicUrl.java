@@ -11,9 +11,11 @@ import java.util.regex.Pattern;
  * @param pathPrefix without a trailing slash; empty for the root
  */
 public record PublicUrl(String origin, String host, String pathPrefix) {
-    static final Pattern FORM =
-            Pattern.compile(
-                    "(?i)(https?://([\\w.-]+|\\[[\\p{XDigit}:.]+])(?::\\d{1,5})?)((?:/[\\w.~-]+)*)/?");
+    private static final String ORIGIN =
+            "(?i)(https?://([\\w.-]+|\\[[\\p{XDigit}:.]+])(?::\\d{1,5})?)";
+
+    static final Pattern FORM = Pattern.compile(ORIGIN + "((?:/[\\w.~-]+)*)/?");
+    static final Pattern ORIGIN_FORM = Pattern.compile(ORIGIN + "/?");
 
     static PublicUrl parse(String text) {
         Matcher parts = FORM.matcher(text);

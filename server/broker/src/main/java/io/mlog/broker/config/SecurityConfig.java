@@ -33,6 +33,7 @@ public record SecurityConfig(
         Optional<Secret> metricsToken,
         List<String> httpHosts,
         List<PublicUrl> httpUrls,
+        List<String> httpOrigins,
         boolean insecure) {
     /** How much of something is asked of clients. */
     public enum Demand {
@@ -143,6 +144,9 @@ public record SecurityConfig(
                 values.find(SecuritySettings.HTTP_HOSTS).orElse(List.of()),
                 values.find(SecuritySettings.HTTP_URLS).orElse(List.of()).stream()
                         .map(PublicUrl::parse)
+                        .toList(),
+                values.find(SecuritySettings.HTTP_ORIGINS).orElse(List.of()).stream()
+                        .map(origin -> PublicUrl.parse(origin).origin())
                         .toList(),
                 values.of(SecuritySettings.INSECURE));
     }

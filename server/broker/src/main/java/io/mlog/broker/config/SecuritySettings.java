@@ -165,6 +165,16 @@ public final class SecuritySettings {
                                     "URL")),
                     Optional.empty(),
                     "URLs at which browsers reach this broker through a reverse proxy. Their hosts and origins are accepted, and their paths are removed from requests.");
+    public static final Setting<List<String>> HTTP_ORIGINS =
+            new Setting<>(
+                    "http-origins",
+                    new ValueKind.Repeated<>(
+                            new ValueKind.Name(
+                                    PublicUrl.ORIGIN_FORM,
+                                    "an origin without a path, such as https://app.example.com",
+                                    "ORIGIN")),
+                    Optional.empty(),
+                    "Origins of web pages that may call the record routes and the schema registry (CORS).");
     public static final Setting<NodeConfig.Sealing> SEALING =
             choice(
                     "sealing",
@@ -203,6 +213,7 @@ public final class SecuritySettings {
                     METRICS_TOKEN,
                     HTTP_HOSTS,
                     HTTP_URLS,
+                    HTTP_ORIGINS,
                     SEALING,
                     INSECURE);
 

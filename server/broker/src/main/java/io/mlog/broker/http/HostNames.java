@@ -56,6 +56,12 @@ final class HostNames {
                 || NetUtil.isValidIpV6Address(name);
     }
 
+    /** The error message for a Host header that does not name this broker. */
+    static String unknown(String header) {
+        return "the Host header '%s' is not a known name of this broker: use its IP address, or add the name to the setting http-hosts"
+                .formatted(header);
+    }
+
     /**
      * Decides by headers that no page can forge. Browsers omit Sec-Fetch-Site over plain HTTP
      * beyond loopback, so the Origin header decides there.

@@ -3,7 +3,6 @@ package io.mlog.broker.http;
 import io.mlog.broker.net.Peers;
 import io.mlog.metrics.RequestMetrics;
 import io.mlog.metrics.RequestStats;
-import io.mlog.model.MlogException;
 import io.netty.buffer.ByteBufUtil;
 import io.netty.buffer.Unpooled;
 import io.netty.channel.ChannelHandlerContext;
@@ -14,27 +13,23 @@ import io.netty.handler.codec.http.FullHttpRequest;
 import io.netty.handler.codec.http.FullHttpResponse;
 import io.netty.handler.codec.http.HttpDecoderConfig;
 import io.netty.handler.codec.http.HttpHeaderNames;
+import io.netty.handler.codec.http.HttpHeaders;
 import io.netty.handler.codec.http.HttpMethod;
 import io.netty.handler.codec.http.HttpObjectAggregator;
 import io.netty.handler.codec.http.HttpResponseStatus;
 import io.netty.handler.codec.http.HttpServerCodec;
 import io.netty.handler.codec.http.HttpUtil;
 import io.netty.handler.codec.http.HttpVersion;
-import io.netty.handler.codec.http.TooLongHttpContentException;
-import io.netty.handler.codec.http.TooLongHttpHeaderException;
 import java.util.ArrayDeque;
 import java.util.Deque;
 import java.util.concurrent.CompletableFuture;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
+import java.util.concurrent.Executor;
 
 /**
  * Serves a {@link HttpSite} on one connection, a request when the answer to the one before is sent.
  * Owned by the connection's event loop.
  */
 public final class HttpHandler extends SimpleChannelInboundHandler<FullHttpRequest> {
-    private static final Logger LOG = LoggerFactory.getLogger(HttpHandler.class);
-
     /** A connection that sends more requests ahead of their answers is closed. */
     private static final int MAX_WAITING = 16;
 
@@ -46,10 +41,12 @@ public final class HttpHandler extends SimpleChannelInboundHandler<FullHttpReque
 
     private final HttpSite site;
     private final RequestStats stats;
+    private final ProgramHandler programs;
 
-    private HttpHandler(HttpSite site, RequestStats stats) {
+    private HttpHandler(HttpSite site, RequestMetrics metrics) {
         this.site = site;
-        this.stats = stats;
+        this.stats = metrics.of("http", "page");
+        this.programs = new ProgramHandler(site.programs(), metrics, () -> !waiting.isEmpty());
     }
 
     /** Makes {@code pipeline} speak HTTP from the next byte on. */
@@ -60,9 +57,11 @@ public final class HttpHandler extends SimpleChannelInboundHandler<FullHttpReque
                 new HttpServerCodec(
                         new HttpDecoderConfig().setMaxHeaderSize(HeaderBudget.MAX_BYTES)));
         pipeline.addLast(headers.afterDecoder());
+        HttpHandler pages = new HttpHandler(site, metrics);
+        pipeline.addLast(pages.programs);
         pipeline.addLast(new BodyBudget(site.largeBodies()));
         pipeline.addLast(new HttpObjectAggregator(BodyBudget.MAX_BYTES));
-        pipeline.addLast(new HttpHandler(site, metrics.of("http", "page")));
+        pipeline.addLast(pages);
     }
 
     @Override
@@ -86,35 +85,30 @@ public final class HttpHandler extends SimpleChannelInboundHandler<FullHttpReque
         long begun = System.nanoTime();
         FullHttpRequest request = waiting.getFirst();
         answer(context, request)
-                .exceptionally(HttpHandler::failed)
+                .exceptionally(failure -> HttpFailure.of(failure).asPage())
                 .thenAcceptAsync(
                         answer -> {
                             stats.answered(System.nanoTime() - begun, answer.status() >= 400);
                             send(context, request, answer);
                         },
-                        task -> {
-                            if (context.executor().inEventLoop()) {
-                                task.run();
-                            } else {
-                                context.executor().execute(task);
-                            }
-                        });
+                        loopOf(context));
+    }
+
+    /** Runs tasks on the connection's event loop, at once if that is the calling thread. */
+    static Executor loopOf(ChannelHandlerContext context) {
+        return task -> {
+            if (context.executor().inEventLoop()) {
+                task.run();
+            } else {
+                context.executor().execute(task);
+            }
+        };
     }
 
     private CompletableFuture<HttpAnswer> answer(
             ChannelHandlerContext context, FullHttpRequest request) {
-        if (request.decoderResult().cause() instanceof TooLongHttpContentException) {
-            return HttpAnswer.text(503, "too many large requests are in progress; try again").now();
-        }
-        if (request.decoderResult().cause() instanceof TooLongHttpHeaderException) {
-            return HttpAnswer.text(
-                            431,
-                            "the request headers exceed %d bytes: shorten the Cookie and Authorization headers, or let the reverse proxy remove them"
-                                    .formatted(HeaderBudget.MAX_BYTES))
-                    .now();
-        }
         if (!request.decoderResult().isSuccess()) {
-            return HttpAnswer.text(400, "malformed HTTP request").now();
+            return HttpFailure.ofDecoding(request.decoderResult().cause()).asPage().now();
         }
         try {
             return CompletableFuture.completedFuture(
@@ -123,14 +117,6 @@ public final class HttpHandler extends SimpleChannelInboundHandler<FullHttpReque
         } catch (IllegalArgumentException e) {
             return HttpAnswer.text(400, "the path cannot be decoded: " + e.getMessage()).now();
         }
-    }
-
-    private static HttpAnswer failed(Throwable bug) {
-        if (MlogException.causeOf(bug) instanceof MlogException busy && busy.code().retriable()) {
-            return HttpAnswer.text(503, busy.reason()).with("retry-after", "1");
-        }
-        LOG.error("an HTTP request failed", bug);
-        return HttpAnswer.text(500, "internal error; see the broker's log for details");
     }
 
     private void send(ChannelHandlerContext context, FullHttpRequest request, HttpAnswer answer) {
@@ -146,6 +132,8 @@ public final class HttpHandler extends SimpleChannelInboundHandler<FullHttpReque
                     waiting.removeFirst();
                     if (!waiting.isEmpty()) {
                         serveFirst(context);
+                    } else {
+                        programs.proceed();
                     }
                 });
     }
@@ -156,16 +144,20 @@ public final class HttpHandler extends SimpleChannelInboundHandler<FullHttpReque
                         HttpVersion.HTTP_1_1,
                         HttpResponseStatus.valueOf(answer.status()),
                         head ? Unpooled.EMPTY_BUFFER : Unpooled.wrappedBuffer(answer.body()));
-        response.headers()
-                .set(HttpHeaderNames.CONTENT_TYPE, answer.contentType())
-                .set(HttpHeaderNames.CONTENT_LENGTH, answer.body().remaining())
+        setCommonHeaders(response.headers(), answer.contentType());
+        HttpUtil.setContentLength(response, answer.body().remaining());
+        answer.headers().forEach(response.headers()::set);
+        return response;
+    }
+
+    /** Sets the headers of every response, which keep browsers from caching or running it. */
+    static void setCommonHeaders(HttpHeaders headers, String contentType) {
+        headers.set(HttpHeaderNames.CONTENT_TYPE, contentType)
                 .set(HttpHeaderNames.CACHE_CONTROL, "no-store")
                 .set(HttpHeaderNames.CONTENT_SECURITY_POLICY, Html.POLICY)
                 .set("X-Content-Type-Options", "nosniff")
                 .set("Referrer-Policy", "same-origin")
                 .set("Cross-Origin-Resource-Policy", "same-origin");
-        answer.headers().forEach(response.headers()::set);
-        return response;
     }
 
     @Override

@@ -28,6 +28,7 @@ import java.util.stream.Stream;
  */
 final class HttpLogins {
     private static final long DEFAULT_LIFETIME_MS = 12 * 3_600_000;
+    private static final String BASIC = "Basic realm=\"mlog\", charset=\"UTF-8\"";
     private static final String NEEDS_TLS =
             "Passwords are accepted only over HTTPS, unless plain-without-tls is set on the broker.";
 
@@ -52,12 +53,19 @@ final class HttpLogins {
     private final Sessions sessions;
     private final String nodeId;
 
-    /** Who asks, and whether by a session. */
-    record Identity(Caller caller, boolean session) {
+    /**
+     * Who asks, and whether by a session.
+     *
+     * @param isValid false once the credentials have changed or expired, which ends a stream
+     */
+    record Identity(Caller caller, boolean session, BooleanSupplier isValid) {
         boolean isAnonymous() {
             return caller.principal().equals(Principals.ANONYMOUS);
         }
     }
+
+    /** The response to a program that has not authenticated, with its WWW-Authenticate header. */
+    record Challenge(int status, String message, Optional<String> header) {}
 
     HttpLogins(Security security, String nodeId) {
         this.nodeId = nodeId;
@@ -73,7 +81,6 @@ final class HttpLogins {
 
     /** Empty for a wrong password, and for nobody where a login is required. */
     CompletableFuture<Optional<Identity>> identify(HttpQuestion question) {
-        Admission admission = security.admission(question.peer());
         Optional<String> basic = question.credentials("Basic").filter(_ -> hasLogins(question));
         if (basic.isPresent()) {
             return byPassword(question, basic.get());
@@ -83,19 +90,42 @@ final class HttpLogins {
                         .filter(_ -> hasLogins(question) && takesSecrets(question))
                         .flatMap(sessions::user)
                         .map(user -> identity(question, Principals.ofUser(user), true))
-                        .or(() ->
-                                admission
-                                        .user()
-                                        .map(subject ->
-                                                identity(
-                                                        question,
-                                                        Principals.ofUser(subject),
-                                                        false)))
-                        .or(() ->
-                                admission.login() == Demand.REQUIRED
-                                        ? Optional.empty()
-                                        : Optional.of(
-                                                identity(question, Principals.ANONYMOUS, false))));
+                        .or(() -> byConnection(question)));
+    }
+
+    /**
+     * The same for the routes for programs, which take bearer tokens and ignore cookies. A request
+     * with an invalid Authorization header is never treated as anonymous.
+     */
+    CompletableFuture<Optional<Identity>> identifyProgram(HttpQuestion question) {
+        if (!usesAuthorization(question)) {
+            return CompletableFuture.completedFuture(byConnection(question));
+        }
+        Optional<String> token = question.credentials("Bearer").filter(_ -> takesSecrets(question));
+        if (token.isEmpty()) {
+            return byPassword(question, question.credentials("Basic").orElse(""));
+        }
+        return security.verifyToken(token.get(), question.peer().host())
+                .thenApply(user ->
+                        user.map(valid ->
+                                expiring(question, valid.name(), valid.lifetimeMs(), () -> true)));
+    }
+
+    /** Whether {@link #identifyProgram} decides by the Authorization header. */
+    boolean usesAuthorization(HttpQuestion question) {
+        return hasLogins(question) && !question.headers().get("authorization", "").isBlank();
+    }
+
+    /** The user of the client certificate, or the anonymous user where that is allowed. */
+    private Optional<Identity> byConnection(HttpQuestion question) {
+        Admission admission = security.admission(question.peer());
+        return admission
+                .user()
+                .map(Principals::ofUser)
+                .or(() ->
+                        Optional.of(Principals.ANONYMOUS)
+                                .filter(_ -> admission.login() != Demand.REQUIRED))
+                .map(principal -> identity(question, principal, false));
     }
 
     private CompletableFuture<Optional<Identity>> byPassword(HttpQuestion question, String base64) {
@@ -103,11 +133,14 @@ final class HttpLogins {
         if (parts.length < 2 || !takesSecrets(question)) {
             return CompletableFuture.completedFuture(Optional.empty());
         }
+        var credentials = security.access().credentials(parts[0]);
+        BooleanSupplier unchanged =
+                () -> security.access().credentials(parts[0]).equals(credentials);
         return security.verifyPassword(parts[0], parts[1], question.peer().host())
                 .thenApply(right ->
                         right
                                 ? Optional.of(
-                                        identity(question, Principals.ofUser(parts[0]), false))
+                                        expiring(question, parts[0], Long.MAX_VALUE, unchanged))
                                 : Optional.empty());
     }
 
@@ -147,11 +180,30 @@ final class HttpLogins {
                 HttpAnswer.text(
                         401,
                         "authentication required: use a valid user name and password, or a client certificate; /metrics also accepts the metrics-token");
-        // A page's request would make the browser ask for a password that no logout ends.
+        return isFromPage(question) ? refusal : refusal.with("www-authenticate", BASIC);
+    }
+
+    /** Tells a program what it lacks. */
+    Challenge challengeProgram(HttpQuestion question) {
+        Admission admission = security.admission(question.peer());
+        if (admission.onlyBrokers()) {
+            return new Challenge(
+                    403, admission.certificateProblem().orElseThrow(), Optional.empty());
+        }
+        if (!takesSecrets(question)) {
+            return new Challenge(401, "authentication required. " + NEEDS_TLS, Optional.empty());
+        }
+        return new Challenge(
+                401,
+                "authentication required: use a valid user name and password%s, or a client certificate"
+                        .formatted(config.oauth().isPresent() ? ", a valid bearer token" : ""),
+                Optional.of(BASIC).filter(_ -> !isFromPage(question)));
+    }
+
+    /** A challenge to a page's request makes the browser ask for a password that no logout ends. */
+    private static boolean isFromPage(HttpQuestion question) {
         return question.headers().contains("referer")
-                        || question.headers().contains("sec-fetch-site")
-                ? refusal
-                : refusal.with("www-authenticate", "Basic realm=\"mlog\", charset=\"UTF-8\"");
+                || question.headers().contains("sec-fetch-site");
     }
 
     CompletableFuture<HttpAnswer> logIn(HttpQuestion question) {
@@ -226,7 +278,24 @@ final class HttpLogins {
     }
 
     private Identity identity(HttpQuestion question, String principal, boolean session) {
-        return new Identity(security.caller(principal, question.peer().host()), session);
+        return new Identity(
+                security.caller(principal, question.peer().host()), session, () -> true);
+    }
+
+    /** An identity that ends with its credentials, and after {@code login-lifetime-ms}. */
+    private Identity expiring(
+            HttpQuestion question, String user, long lifetimeMs, BooleanSupplier unchanged) {
+        long limitMs =
+                config.loginLifetimeMs() > 0
+                        ? Math.min(lifetimeMs, config.loginLifetimeMs())
+                        : lifetimeMs;
+        long begunNanos = System.nanoTime();
+        return new Identity(
+                security.caller(Principals.ofUser(user), question.peer().host()),
+                false,
+                () ->
+                        TimeUnit.NANOSECONDS.toMillis(System.nanoTime() - begunNanos) < limitMs
+                                && unchanged.getAsBoolean());
     }
 
     private boolean hasLogins(HttpQuestion question) {

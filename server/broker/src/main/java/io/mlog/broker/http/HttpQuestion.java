@@ -5,6 +5,7 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import io.mlog.broker.security.Peer;
 import io.netty.handler.codec.http.FullHttpRequest;
 import io.netty.handler.codec.http.HttpHeaders;
+import io.netty.handler.codec.http.HttpRequest;
 import io.netty.handler.codec.http.QueryStringDecoder;
 import java.util.Map;
 import java.util.Optional;
@@ -23,6 +24,10 @@ record HttpQuestion(
         Peer peer) {
     /** Throws an {@link IllegalArgumentException} when the address cannot be decoded. */
     static HttpQuestion of(FullHttpRequest request, Peer peer) {
+        return of(request, request.content().toString(UTF_8), peer);
+    }
+
+    static HttpQuestion of(HttpRequest request, String body, Peer peer) {
         QueryStringDecoder address = new QueryStringDecoder(request.uri());
         return new HttpQuestion(
                 request.method().name(),
@@ -30,7 +35,7 @@ record HttpQuestion(
                 address.path(),
                 firstValues(address),
                 request.headers(),
-                request.content().toString(UTF_8),
+                body,
                 peer);
     }
 

@@ -9,8 +9,11 @@ import io.mlog.model.Principals;
 import io.mlog.model.ResourceType;
 import io.mlog.services.BrokerService;
 import io.mlog.services.Health;
+import io.mlog.services.MemoryBudget;
 import io.mlog.services.Pages;
+import io.mlog.services.RecordApi;
 import io.mlog.services.RecordService;
+import io.mlog.services.RegistryApi;
 import io.mlog.services.TopicService;
 import java.nio.ByteBuffer;
 import java.util.List;
@@ -28,7 +31,21 @@ import java.util.function.Supplier;
  */
 public final class HttpSite {
     /** The services behind the pages about topics, available once the broker is ready. */
-    public record Services(TopicService topics, RecordService records, BrokerService broker) {}
+    public record Services(
+            TopicService topics,
+            RecordService records,
+            BrokerService broker,
+            RegistryApi registry) {}
+
+    /**
+     * What the program around the broker adds to the port. The suppliers are called for each
+     * request.
+     */
+    public record Frontends(
+            Optional<Supplier<Pages>> console, Optional<Supplier<RecordApi>> records) {
+        /** For a broker without the console and the record routes. */
+        public static final Frontends NONE = new Frontends(Optional.empty(), Optional.empty());
+    }
 
     private static final String PAGES =
             "/, /status, /health, /ready, /caught-up, /safe-to-stop and /metrics";
@@ -40,7 +57,8 @@ public final class HttpSite {
     private final HostNames hosts;
     private final HttpLogins logins;
     private final ConsoleMode mode;
-    private final Optional<Pages> console;
+    private final Optional<Supplier<Pages>> console;
+    private final ProgramSite programs;
     private final CaughtUp caughtUp = new CaughtUp();
     private final Semaphore largeBodies = new Semaphore(BodyBudget.MAX_LARGE);
     private final Semaphore largeHeaders = new Semaphore(HeaderBudget.MAX_LARGE);
@@ -48,15 +66,16 @@ public final class HttpSite {
     /**
      * A site about this broker.
      *
-     * @param services called only while {@code readiness} is ready, and so is {@code console}
+     * @param services called only while {@code readiness} is ready, and so are the frontends
      */
     public HttpSite(
             BrokerConfig config,
             Security security,
             Readiness readiness,
             Metrics metrics,
+            MemoryBudget memory,
             Supplier<Services> services,
-            Optional<Pages> console) {
+            Frontends frontends) {
         this.readiness = readiness;
         this.metrics = metrics;
         this.services = services;
@@ -64,7 +83,18 @@ public final class HttpSite {
         this.hosts = new HostNames(config);
         this.logins = new HttpLogins(security, config.node().nodeId());
         this.mode = config.network().console();
-        this.console = mode == ConsoleMode.OFF ? Optional.empty() : console;
+        this.console = mode == ConsoleMode.OFF ? Optional.empty() : frontends.console();
+        this.programs =
+                new ProgramSite(
+                        new ProgramAccess(security, hosts, logins, readiness),
+                        hosts,
+                        () -> services.get().registry(),
+                        frontends.records(),
+                        memory);
+    }
+
+    ProgramSite programs() {
+        return programs;
     }
 
     Semaphore largeBodies() {
@@ -136,11 +166,7 @@ public final class HttpSite {
                     "this broker requires HTTPS (tls=required), except for /health, /ready and /caught-up");
         }
         if (hasForeignHost(question, route.isWatched())) {
-            return refuse(
-                    question,
-                    421,
-                    "the Host header '%s' is not a known name of this broker: use its IP address, or add the name to the setting http-hosts"
-                            .formatted(question.host()));
+            return refuse(question, 421, HostNames.unknown(question.host()));
         }
         if (question.isPost()
                 ? !hosts.isFromOwnPage(question)
@@ -266,6 +292,7 @@ public final class HttpSite {
                 new Pages.Visitor(
                         who.caller().principal(), question.peer().host(), mayChange, who.session());
         return console.get()
+                .get()
                 .answer(
                         new Pages.Request(
                                 question.isPost(),

@@ -2,6 +2,7 @@ package io.mlog.broker.net;
 
 import java.util.ArrayDeque;
 import java.util.concurrent.atomic.AtomicLong;
+import java.util.function.LongSupplier;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -22,12 +23,21 @@ final class FrameBudget {
     private static final int SMALL_FRAME_BYTES = 16 << 10;
 
     private final long maxBytes;
+    private final LongSupplier httpBodyBytes;
     private final AtomicLong heldBytes = new AtomicLong();
 
     /** Guarded by this. The first may exceed the limit. */
     private final ArrayDeque<Claim> waiting = new ArrayDeque<>();
 
     FrameBudget(long maxBytes) {
+        this(maxBytes, () -> 0);
+    }
+
+    /**
+     * @param httpBodyBytes the part of the limit that the bodies of HTTP requests use
+     */
+    FrameBudget(long maxBytes, LongSupplier httpBodyBytes) {
+        this.httpBodyBytes = httpBodyBytes;
         this.maxBytes = maxBytes;
     }
 
@@ -67,7 +77,7 @@ final class FrameBudget {
         /** Reserves more memory for a frame of that length; false if the caller must wait. */
         boolean take(int more, int frameBytes) {
             long limit = frameBytes <= ORDINARY_FRAME_BYTES ? maxBytes : maxBytes / 4 * 3;
-            if (heldBytes.addAndGet(more) <= limit
+            if (heldBytes.addAndGet(more) + httpBodyBytes.getAsLong() <= limit
                     || frameBytes <= SMALL_FRAME_BYTES
                     || isFirst(this)) {
                 bytes += more;

@@ -27,7 +27,9 @@ record ListenerContext(
     static ListenerContext of(
             ConnectionLimits limits, ListenerServices services, LongSupplier nanoTime) {
         FrameBudget budget =
-                new FrameBudget(services.memory().shareBytes(MemoryKind.REQUEST_BUFFERS));
+                new FrameBudget(
+                        services.memory().shareBytes(MemoryKind.REQUEST_BUFFERS),
+                        () -> services.memory().addedBytes(MemoryKind.REQUEST_BUFFERS));
         services.memory().measure(MemoryKind.REQUEST_BUFFERS, budget::heldBytes);
         NetMetrics metrics = new NetMetrics(budget);
         services.metrics().add(metrics);

@@ -3,6 +3,7 @@ package io.mlog.broker.net;
 import io.mlog.broker.config.SecurityConfig.Demand;
 import io.netty.buffer.ByteBuf;
 import io.netty.buffer.ByteBufUtil;
+import io.netty.channel.Channel;
 import io.netty.channel.ChannelHandlerContext;
 import io.netty.channel.ChannelInboundHandlerAdapter;
 import java.util.concurrent.atomic.LongAdder;
@@ -97,7 +98,7 @@ final class ProtocolDetector extends ChannelInboundHandlerAdapter {
                                         connection, new FrameReceiveBuffers(new LongAdder())));
             }
             case HTTP -> {
-                connection.speaks(protocol, HttpPhase.INSTANCE);
+                connection.speaks(protocol, new HttpPhase(ctx.channel()));
                 connection.asked();
                 ctx.pipeline()
                         .addLast(new SentBytesCounter(connection.context().metrics().bytesOut));
@@ -130,16 +131,28 @@ final class ProtocolDetector extends ChannelInboundHandlerAdapter {
     }
 
     /**
-     * HTTP connections are kept for a minute at most: a client loses nothing by connecting again.
+     * Idle HTTP connections are kept for a minute at most: a client loses nothing by connecting
+     * again.
      */
-    private enum HttpPhase implements Connection.Phase {
-        INSTANCE;
+    private record HttpPhase(Channel channel) implements Connection.Phase {
 
         private static final long QUIET_MS = 60_000;
 
         @Override
         public long quietLimitMs(ConnectionLimits limits) {
             return Math.min(QUIET_MS, limits.idleMs());
+        }
+
+        @Override
+        public boolean isWaiting() {
+            HttpActivity activity = channel.attr(HttpActivity.KEY).get();
+            return activity != null && activity.isWaiting();
+        }
+
+        @Override
+        public boolean holdsScarceMemory() {
+            HttpActivity activity = channel.attr(HttpActivity.KEY).get();
+            return activity != null && activity.holdsScarceMemory();
         }
     }
 }

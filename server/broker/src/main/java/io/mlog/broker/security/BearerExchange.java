@@ -88,6 +88,11 @@ final class BearerExchange implements Exchange {
                                 : CompletableFuture.completedFuture(outcome));
     }
 
+    /** The SASL message that carries a token. */
+    static String messageWith(String token) {
+        return "n,,\1auth=Bearer " + token + "\1\1";
+    }
+
     void close() {
         issuer.ifPresent(IssuerKeys::close);
     }

@@ -44,6 +44,7 @@ final class Logins implements AutoCloseable {
     private final SecurityConfig config;
     private final Passwords passwords;
     private final Optional<BearerExchange> bearer;
+    private final RememberedPasswords remembered;
     private final AuditLog audit;
     private final LongSupplier nowMs;
     private final GuessingPace pace = new GuessingPace();
@@ -59,6 +60,7 @@ final class Logins implements AutoCloseable {
         this.passwords = passwords;
         this.audit = audit;
         this.nowMs = nowMs;
+        this.remembered = new RememberedPasswords(nowMs);
         this.bearer = config.oauth().map(oauth -> new BearerExchange(oauth));
     }
 
@@ -103,19 +105,46 @@ final class Logins implements AutoCloseable {
     }
 
     CompletableFuture<Boolean> verifyPassword(String user, String password, String host) {
-        return config.clientPort().login() == Demand.OFF
-                        || user.length() + password.length() > ConnectionLogin.MAX_BYTES / 2
-                ? CompletableFuture.completedFuture(false)
-                : aside(
+        if (config.clientPort().login() == Demand.OFF
+                || user.length() + password.length() > ConnectionLogin.MAX_BYTES / 2) {
+            return CompletableFuture.completedFuture(false);
+        }
+        // A remembered password is paced too, or its quick response would help guessing.
+        return (remembered.contains(user, password, passwords.stored(user))
+                        ? paced(new Exchange.Proven(user, ""), host)
+                        : aside(
                                 () ->
                                         CompletableFuture.supplyAsync(
-                                                () ->
-                                                        new PlainExchange(passwords)
-                                                                .check(user, password),
+                                                () -> checkAndRemember(user, password),
                                                 forPasswords),
                                 1,
-                                host)
-                        .thenApply(Logins::isProven);
+                                host))
+                .thenApply(Logins::isProven);
+    }
+
+    private Exchange.Outcome checkAndRemember(String user, String password) {
+        // Read first: if the password changes during the check, the entry matches nothing.
+        var credentials = passwords.stored(user);
+        Exchange.Outcome outcome = new PlainExchange(passwords).check(user, password);
+        if (outcome instanceof Exchange.Proven) {
+            remembered.add(user, password, credentials);
+        }
+        return outcome;
+    }
+
+    CompletableFuture<Optional<TokenUser>> verifyToken(String token, String host) {
+        if (bearer.isEmpty()) {
+            return CompletableFuture.completedFuture(Optional.empty());
+        }
+        return step(bearer.get(), BearerExchange.messageWith(token).getBytes(UTF_8), host)
+                .thenApply(outcome ->
+                        switch (outcome) {
+                            case Exchange.Vouched(String user, long lifetimeMs) ->
+                                    Optional.of(new TokenUser(user, lifetimeMs));
+                            case Exchange.Undecided undecided -> throw undecided.retriableError();
+                            case Exchange.Failed _, Exchange.Proven _, Exchange.Challenge _ ->
+                                    Optional.empty();
+                        });
     }
 
     private static boolean isProven(Exchange.Outcome outcome) {

@@ -33,6 +33,11 @@ final class Passwords {
         return !clusterKeys.isEmpty();
     }
 
+    /** The user's stored credentials; empty for an unknown user. */
+    Map<ScramMechanism, Credential> stored(String user) {
+        return access.get().credentials(user);
+    }
+
     Credential credential(String user, ScramMechanism mechanism) {
         String key = clusterKeys.getFirst().text();
         if (user.equals(NodeLogin.USER)) {

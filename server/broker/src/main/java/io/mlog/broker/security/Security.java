@@ -122,6 +122,14 @@ public final class Security implements MetricSource, AutoCloseable {
         return logins.verifyPassword(user, password, host);
     }
 
+    /**
+     * The user of a bearer token, which is checked as for OAUTHBEARER; empty if the token is
+     * invalid. Fails like {@link #verifyPassword}.
+     */
+    public CompletableFuture<Optional<TokenUser>> verifyToken(String token, String host) {
+        return logins.verifyToken(token, host);
+    }
+
     /** The login of a new connection. */
     public ConnectionLogin login(Peer peer) {
         return new ConnectionLogin(this, logins, peer, nowMs);

@@ -198,10 +198,16 @@ final class SettingValuesTest {
 
     private static final Map<Setting<?>, String> OF_OWN_FORM =
             Map.of(
-                    Settings.CREATE_TOPICS, "orders:6,prices",
-                    SecuritySettings.LISTENER_PROTOCOLS, "A:SSL,B:PLAINTEXT",
-                    SecuritySettings.JAAS_USERS, "user_ann=secret",
-                    SecuritySettings.HTTP_URLS, "https://ops.test/mlog");
+                    Settings.CREATE_TOPICS,
+                    "orders:6,prices",
+                    SecuritySettings.LISTENER_PROTOCOLS,
+                    "A:SSL,B:PLAINTEXT",
+                    SecuritySettings.JAAS_USERS,
+                    "user_ann=secret",
+                    SecuritySettings.HTTP_ORIGINS,
+                    "https://app.test",
+                    SecuritySettings.HTTP_URLS,
+                    "https://ops.test/mlog");
 
     /** A value that is allowed and not the default. */
     private static String anotherValue(Setting<?> setting) {

@@ -7,10 +7,10 @@ import io.mlog.broker.config.BrokerConfig;
 import io.mlog.broker.security.Security;
 import io.mlog.metrics.Metrics;
 import io.mlog.metrics.RequestMetrics;
+import io.mlog.services.MemoryBudget;
 import io.netty.buffer.ByteBuf;
 import io.netty.buffer.Unpooled;
 import io.netty.channel.embedded.EmbeddedChannel;
-import java.util.Optional;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 
@@ -27,10 +27,11 @@ class HttpHandlerTest {
                         new Security(BrokerConfig.ofFlags()),
                         readiness,
                         metrics,
+                        MemoryBudget.ofWholeHeap(),
                         () -> {
                             throw new AssertionError("not asked before the broker is ready");
                         },
-                        Optional.empty());
+                        HttpSite.Frontends.NONE);
         HttpHandler.install(channel.pipeline(), site, requests);
     }
 

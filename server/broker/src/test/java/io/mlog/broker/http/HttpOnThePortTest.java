@@ -40,10 +40,11 @@ class HttpOnThePortTest {
                         new Security(BrokerConfig.ofFlags()),
                         new Readiness(),
                         metrics,
+                        MemoryBudget.ofWholeHeap(),
                         () -> {
                             throw new AssertionError("not asked before the broker is ready");
                         },
-                        Optional.empty());
+                        HttpSite.Frontends.NONE);
         listener =
                 Listener.bind(
                         List.of(new ListenAddress(new HostPort("127.0.0.1", 0))),

@@ -17,6 +17,7 @@ import io.mlog.metrics.RequestMetrics;
 import io.mlog.model.ScramMechanism;
 import io.mlog.services.AdvertisedAddresses;
 import io.mlog.services.Health;
+import io.mlog.services.MemoryBudget;
 import io.mlog.services.Pages;
 import io.netty.buffer.ByteBuf;
 import io.netty.buffer.Unpooled;
@@ -362,8 +363,14 @@ class HttpSiteTest implements Pages {
                         security,
                         readiness,
                         new Metrics(),
-                        () -> new HttpSite.Services(topics, new FakeRecords(topics), broker),
-                        Optional.of(this));
+                        MemoryBudget.ofWholeHeap(),
+                        () ->
+                                new HttpSite.Services(
+                                        topics,
+                                        new FakeRecords(topics),
+                                        broker,
+                                        _ -> new CompletableFuture<>()),
+                        new HttpSite.Frontends(Optional.of(() -> this), Optional.empty()));
     }
 
     private void withoutTls() {

@@ -118,7 +118,15 @@ public final class ServerCommand implements Callable<Integer> {
                             .formatted(dataDir, FileOwner.sentence(others.get())));
             return 1;
         }
-        try (BrokerServer broker = BrokerServer.startWithConsole(config, Console::new);
+        try (BrokerServer broker =
+                        BrokerServer.startWithFrontends(
+                                config,
+                                new BrokerServer.Frontends(
+                                        Console::new,
+                                        (_, _) -> {
+                                            throw new UnsupportedOperationException(
+                                                    "records over HTTP");
+                                        }));
                 ProcessEnd.Watch _ = ProcessEnd.onSignal(LONGEST_STOP, () -> stop(broker, log))) {
             broker.onConfig(now -> LogSetup.change(now.logLevel()));
             System.out.print(

@@ -1,7 +1,5 @@
 package io.mlog.broker;
 
-import static java.nio.charset.StandardCharsets.UTF_8;
-
 import io.mlog.broker.http.HttpSite;
 import io.mlog.broker.net.PeerSecurity;
 import io.mlog.core.metadata.image.BrokerImage;
@@ -9,23 +7,13 @@ import io.mlog.model.HostPort;
 import io.mlog.services.AdvertisedAddresses;
 import io.mlog.services.Pages;
 import java.net.InetAddress;
-import java.util.concurrent.CompletableFuture;
-import java.util.function.Supplier;
-import org.jspecify.annotations.Nullable;
 
 /**
- * The console, made when it is first asked for, and its ways to the brokers: those of a broker,
- * since what clients are told may not be reachable from here, as in a container. Guarded by its
- * monitor.
+ * How the console and the record routes reach the brokers. They use the addresses that brokers use,
+ * because those advertised to clients may be unreachable from here, as in a container.
  */
-final class LazyConsole implements Pages {
-    private final Supplier<Pages> make;
-    private @Nullable Pages made;
-    private boolean closed;
-
-    LazyConsole(Supplier<Pages> make) {
-        this.make = make;
-    }
+final class ClusterRoutes {
+    private ClusterRoutes() {}
 
     static Pages.Network network(HostPort bound, HttpSite.Services services, PeerSecurity peers) {
         HostPort self =
@@ -55,25 +43,5 @@ final class LazyConsole implements Pages {
                 .findFirst()
                 .map(BrokerImage::rpcAddress)
                 .orElse(told);
-    }
-
-    @Override
-    public synchronized CompletableFuture<Pages.Answer> answer(Pages.Request request) {
-        if (closed) {
-            return CompletableFuture.completedFuture(
-                    new Pages.Answer(503, "text/plain", UTF_8.encode("not ready: stopping\n")));
-        }
-        if (made == null) {
-            made = make.get();
-        }
-        return made.answer(request);
-    }
-
-    @Override
-    public synchronized void close() {
-        closed = true;
-        if (made != null) {
-            made.close();
-        }
     }
 }

@@ -1,0 +1,41 @@
+package io.mlog.broker.http;
+
+import io.mlog.model.MlogException;
+import io.netty.handler.codec.http.TooLongHttpContentException;
+import io.netty.handler.codec.http.TooLongHttpHeaderException;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/** The status and message for an exception, the same for pages and for programs. */
+record HttpFailure(int status, String message) {
+    private static final Logger LOG = LoggerFactory.getLogger(HttpFailure.class);
+
+    /** For a request that could not be received. */
+    static HttpFailure ofDecoding(Throwable cause) {
+        if (cause instanceof TooLongHttpContentException) {
+            return new HttpFailure(503, "too many large requests are in progress; try again");
+        }
+        if (cause instanceof TooLongHttpHeaderException) {
+            return new HttpFailure(
+                    431,
+                    "the request headers exceed %d bytes: shorten the Cookie and Authorization headers, or let the reverse proxy remove them"
+                            .formatted(HeaderBudget.MAX_BYTES));
+        }
+        return new HttpFailure(400, "malformed HTTP request");
+    }
+
+    /** For a request that could not be served. Logs an internal error. */
+    static HttpFailure of(Throwable failure) {
+        if (MlogException.causeOf(failure) instanceof MlogException busy
+                && busy.code().retriable()) {
+            return new HttpFailure(503, busy.reason());
+        }
+        LOG.error("an HTTP request failed", failure);
+        return new HttpFailure(500, "internal error; see the broker's log for details");
+    }
+
+    HttpAnswer asPage() {
+        HttpAnswer page = HttpAnswer.text(status, message);
+        return status == 503 ? page.with("retry-after", "1") : page;
+    }
+}

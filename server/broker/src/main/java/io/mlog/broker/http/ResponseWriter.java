@@ -1,0 +1,124 @@
+package io.mlog.broker.http;
+
+import io.mlog.services.RecordApi;
+import io.mlog.services.RecordApi.Response;
+import io.netty.buffer.ByteBuf;
+import io.netty.buffer.Unpooled;
+import io.netty.channel.ChannelHandlerContext;
+import io.netty.handler.codec.http.DefaultFullHttpResponse;
+import io.netty.handler.codec.http.DefaultHttpContent;
+import io.netty.handler.codec.http.DefaultHttpResponse;
+import io.netty.handler.codec.http.DefaultLastHttpContent;
+import io.netty.handler.codec.http.HttpContent;
+import io.netty.handler.codec.http.HttpMethod;
+import io.netty.handler.codec.http.HttpRequest;
+import io.netty.handler.codec.http.HttpResponse;
+import io.netty.handler.codec.http.HttpResponseStatus;
+import io.netty.handler.codec.http.HttpUtil;
+import io.netty.handler.codec.http.HttpVersion;
+import io.netty.handler.codec.http.LastHttpContent;
+import java.util.function.BooleanSupplier;
+
+/**
+ * Writes the response to a program's request. It asks a stream for more only when the socket has
+ * taken the previous bytes. Owned by the connection's event loop.
+ */
+final class ResponseWriter {
+    private final ChannelHandlerContext context;
+    private final ProgramSite site;
+    private final HttpRequest request;
+    private boolean unsent;
+
+    ResponseWriter(ChannelHandlerContext context, ProgramSite site, HttpRequest request) {
+        this.context = context;
+        this.site = site;
+        this.request = request;
+    }
+
+    boolean isHead() {
+        return request.method().equals(HttpMethod.HEAD);
+    }
+
+    boolean hasUnsentBytes() {
+        return unsent;
+    }
+
+    void sendContinue() {
+        context.writeAndFlush(
+                new DefaultFullHttpResponse(HttpVersion.HTTP_1_1, HttpResponseStatus.CONTINUE));
+    }
+
+    /**
+     * @param authenticated a stream ends as soon as this is false
+     * @param sent called after the last byte; if a write fails, the connection is closed instead
+     */
+    void send(Response response, boolean keepAlive, BooleanSupplier authenticated, Runnable sent) {
+        context.write(head(response, keepAlive));
+        ByteBuf body = isHead() ? Unpooled.EMPTY_BUFFER : Unpooled.wrappedBuffer(response.body());
+        if (response.stream().isEmpty() || isHead()) {
+            write(new DefaultLastHttpContent(body), sent);
+        } else {
+            RecordApi.Stream stream = response.stream().get();
+            write(new DefaultHttpContent(body), () -> pull(stream, authenticated, sent));
+        }
+    }
+
+    private void pull(RecordApi.Stream stream, BooleanSupplier authenticated, Runnable sent) {
+        var _ =
+                stream.next()
+                        .whenCompleteAsync(
+                                (bytes, failure) -> {
+                                    if (failure != null) {
+                                        context.close();
+                                    } else if (bytes.isEmpty() || !authenticated.getAsBoolean()) {
+                                        write(LastHttpContent.EMPTY_LAST_CONTENT, sent);
+                                    } else {
+                                        write(
+                                                new DefaultHttpContent(
+                                                        Unpooled.wrappedBuffer(bytes.get())),
+                                                () -> pull(stream, authenticated, sent));
+                                    }
+                                },
+                                context.executor());
+    }
+
+    private void write(HttpContent content, Runnable next) {
+        int bytes = content.content().readableBytes();
+        site.unread().add(bytes);
+        unsent = true;
+        context.writeAndFlush(content)
+                .addListener(written -> {
+                    site.unread().add(-bytes);
+                    unsent = false;
+                    if (written.isSuccess()) {
+                        next.run();
+                    } else {
+                        context.close();
+                    }
+                });
+    }
+
+    private HttpResponse head(Response response, boolean keepAlive) {
+        HttpResponse head =
+                new DefaultHttpResponse(
+                        HttpVersion.HTTP_1_1, HttpResponseStatus.valueOf(response.status()));
+        HttpHandler.setCommonHeaders(head.headers(), response.contentType());
+        response.headers().forEach(head.headers()::set);
+        if (response.stream().isEmpty()) {
+            HttpUtil.setContentLength(head, response.body().remaining());
+        } else if (request.protocolVersion().equals(HttpVersion.HTTP_1_1)) {
+            HttpUtil.setTransferEncodingChunked(head, true);
+        }
+        site.access()
+                .listedOrigin(request.headers().get("origin", ""))
+                .ifPresent(origin ->
+                        head.headers()
+                                .set("access-control-allow-origin", origin)
+                                .set("access-control-expose-headers", "Mlog-Next, Retry-After")
+                                .set("vary", "origin"));
+        if (!keepAlive || !request.protocolVersion().isKeepAliveDefault()) {
+            head.headers().set("connection", keepAlive ? "keep-alive" : "close");
+        }
+        return head;
+    }
+}

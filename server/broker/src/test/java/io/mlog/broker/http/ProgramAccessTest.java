@@ -1,0 +1,176 @@
+package io.mlog.broker.http;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.mlog.broker.security.Peer;
+import io.mlog.services.AdvertisedAddresses;
+import io.netty.handler.codec.http.DefaultHttpRequest;
+import io.netty.handler.codec.http.HttpMethod;
+import io.netty.handler.codec.http.HttpRequest;
+import io.netty.handler.codec.http.HttpVersion;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.Base64;
+import java.util.Optional;
+import java.util.stream.Stream;
+import org.jose4j.jwk.EcJwkGenerator;
+import org.jose4j.jwk.JsonWebKeySet;
+import org.jose4j.jwk.PublicJsonWebKey;
+import org.jose4j.jws.JsonWebSignature;
+import org.jose4j.jwt.JwtClaims;
+import org.jose4j.keys.EllipticCurves;
+import org.jose4j.lang.JoseException;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+/** Authentication on the routes for programs. */
+class ProgramAccessTest {
+    private static final String FOREIGN_HOST = "host: schema-registry:8081";
+
+    private ProgramFixture fixture = with("--login=required");
+    private boolean tls = true;
+
+    @AfterEach
+    void close() {
+        fixture.close();
+    }
+
+    @Test
+    void aValidAuthorizationReplacesTheHostCheck() {
+        assertThat(outcome(FOREIGN_HOST)).isEqualTo("401");
+        assertThat(outcome(FOREIGN_HOST, basic("secret"))).isEqualTo("User:alice");
+
+        fixture = with("--login=optional");
+        assertThat(outcome()).isEqualTo("User:ANONYMOUS");
+        assertThat(outcome(FOREIGN_HOST)).isEqualTo("421");
+
+        fixture = with("--login=off");
+        assertThat(outcome(FOREIGN_HOST, basic("secret"))).isEqualTo("421");
+    }
+
+    @Test
+    void invalidCredentialsAreNotAnonymous() {
+        fixture = with("--login=optional");
+
+        assertThat(
+                        Stream.of(
+                                        basic("guess"),
+                                        "authorization: Bearer a.b.c",
+                                        "authorization: Digest x")
+                                .map(this::outcome))
+                .containsOnly("401");
+    }
+
+    @Test
+    void credentialsDoNotHelpAForeignPage() {
+        assertThat(outcome(basic("secret"), "origin: https://foreign.test")).isEqualTo("403");
+    }
+
+    @Test
+    void anOldPasswordFailsAtOnceAndEndsItsStreams() {
+        ProgramAccess.Admitted before = (ProgramAccess.Admitted) check(basic("secret"));
+        assertThat(before.who().isValid().getAsBoolean()).isTrue();
+
+        fixture.setPassword("alice", "another");
+
+        assertThat(outcome(basic("secret"))).isEqualTo("401");
+        assertThat(outcome(basic("another"))).isEqualTo("User:alice");
+        assertThat(before.who().isValid().getAsBoolean()).isFalse();
+    }
+
+    @Test
+    void theConsolesCookieIsIgnored() {
+        HttpQuestion login =
+                question("/login", "user=alice&password=secret", "sec-fetch-site: same-origin");
+        String cookie = fixture.site.answer(login).join().headers().getOrDefault("set-cookie", "");
+
+        assertThat(cookie).contains("HttpOnly");
+        assertThat(outcome("cookie: " + cookie.substring(0, cookie.indexOf(';')))).isEqualTo("401");
+    }
+
+    @Test
+    void passwordsNeedTls() {
+        tls = false;
+        assertThat(outcome(basic("secret"))).isEqualTo("401");
+
+        fixture = with("--tls-certificate=unread.pem", "--tls-key=unread.pem");
+        assertThat(outcome()).isEqualTo("403");
+    }
+
+    @Test
+    void theTokensOfOauthbearerAuthenticate(@TempDir Path directory) throws Exception {
+        PublicJsonWebKey key = EcJwkGenerator.generateJwk(EllipticCurves.P256);
+        Path keys =
+                Files.writeString(directory.resolve("keys.json"), new JsonWebKeySet(key).toJson());
+        fixture =
+                with(
+                        "--login=required",
+                        "--oauth-keys=" + keys,
+                        "--oauth-issuer=issuer",
+                        "--oauth-audience=mlog");
+
+        assertThat(outcome(bearer(key, 10), FOREIGN_HOST)).isEqualTo("User:billing");
+        assertThat(outcome(bearer(key, -10))).isEqualTo("401");
+        assertThat(outcome(bearer(EcJwkGenerator.generateJwk(EllipticCurves.P256), 10)))
+                .isEqualTo("401");
+        tls = false;
+        assertThat(outcome(bearer(key, 10))).isEqualTo("401");
+    }
+
+    private static String bearer(PublicJsonWebKey key, int minutesLeft) throws JoseException {
+        JwtClaims claims = new JwtClaims();
+        claims.setIssuer("issuer");
+        claims.setAudience("mlog");
+        claims.setSubject("billing");
+        claims.setExpirationTimeMinutesInTheFuture(minutesLeft);
+        JsonWebSignature token = new JsonWebSignature();
+        token.setPayload(claims.toJson());
+        token.setKey(key.getPrivateKey());
+        token.setAlgorithmHeaderValue("ES256");
+        return "authorization: Bearer " + token.getCompactSerialization();
+    }
+
+    private static ProgramFixture with(String... flags) {
+        ProgramFixture started =
+                new ProgramFixture(
+                        Stream.concat(
+                                        Stream.of("--cluster-key=a-key-of-22-characters-or-more"),
+                                        Stream.of(flags))
+                                .toArray(String[]::new));
+        started.setPassword("alice", "secret");
+        return started;
+    }
+
+    private String outcome(String... headers) {
+        return switch (check(headers)) {
+            case ProgramAccess.Admitted admitted -> admitted.who().caller().principal();
+            case ProgramAccess.Answered answered -> String.valueOf(answered.response().status());
+        };
+    }
+
+    private ProgramAccess.Verdict check(String... headers) {
+        return fixture.site
+                .programs()
+                .access()
+                .check(ProgramApi.REGISTRY, question("/subjects/a", "", headers))
+                .join();
+    }
+
+    private HttpQuestion question(String path, String body, String... headers) {
+        HttpRequest request = new DefaultHttpRequest(HttpVersion.HTTP_1_1, HttpMethod.POST, path);
+        Stream.of(headers)
+                .map(header -> header.split(": ", 2))
+                .forEach(parts -> request.headers().set(parts[0], parts[1]));
+        return HttpQuestion.of(
+                request,
+                body,
+                new Peer("127.0.0.1", AdvertisedAddresses.CLIENT_PORT, tls, Optional.empty()));
+    }
+
+    private static String basic(String password) {
+        return "authorization: Basic "
+                + Base64.getEncoder().encodeToString(("alice:" + password).getBytes(UTF_8));
+    }
+}

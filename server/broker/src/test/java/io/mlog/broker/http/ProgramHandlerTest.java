@@ -1,0 +1,259 @@
+package io.mlog.broker.http;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.mlog.metrics.RequestMetrics;
+import io.mlog.services.MemoryKind;
+import io.mlog.services.RecordApi;
+import io.mlog.services.RegistryApi;
+import io.netty.buffer.ByteBuf;
+import io.netty.buffer.Unpooled;
+import io.netty.channel.embedded.EmbeddedChannel;
+import java.nio.ByteBuffer;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.TimeUnit;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+
+/** The routes for programs, byte by byte and without authentication. */
+class ProgramHandlerTest {
+    private final ProgramFixture fixture =
+            new ProgramFixture(
+                    "--http-origins=https://App.test:443/", "--http-urls=https://ops.test/schemas");
+    private final List<EmbeddedChannel> channels = new ArrayList<>();
+    private final EmbeddedChannel channel = connect();
+
+    @AfterEach
+    void nothingIsHeldAfterTheConnectionsClose() {
+        channels.forEach(EmbeddedChannel::finishAndReleaseAll);
+        fixture.close();
+        for (MemoryKind kind : MemoryKind.values()) {
+            assertThat(fixture.memory.usedBytes(kind)).as(kind.label()).isZero();
+        }
+    }
+
+    @ParameterizedTest
+    @CsvSource({
+        "/subjects/a%2Fb/versions?x=%20, /subjects/a%2Fb/versions?x=%20",
+        "//subjects, /subjects",
+        "/schemas/subjects/a%2Fb, /subjects/a%2Fb",
+        "/schemas/ids/1, /schemas/ids/1",
+        "/schemas/schemas/ids/1, /schemas/ids/1"
+    })
+    void theRegistryGetsTheEncodedUriWithoutAProxysPrefix(String sent, String seen) {
+        assertThat(ask(head("DELETE " + sent)))
+                .contains(RegistryApi.CONTENT_TYPE)
+                .endsWith("DELETE " + seen + " []");
+    }
+
+    @ParameterizedTest
+    @CsvSource(
+            delimiter = '|',
+            textBlock =
+                    """
+                    PUT /config     | content-type: Application/JSON; charset=utf-8  | 200
+                    PUT /config     | content-type: application/vnd.schemaregistry+json | 200
+                    PUT /config     | accept: */*                                    | 200
+                    PUT /config     | origin: http://127.0.0.1:9094                  | 200
+                    PUT /config     | origin: https://app.test                       | 200
+                    PUT /config     | origin: https://app.test.foreign.test          | 403
+                    POST /subjects/a | origin: null                                  | 403
+                    DELETE /mode    | sec-fetch-site: cross-site                     | 403
+                    GET /subjects   | sec-fetch-site: same-site                      | 403
+                    OPTIONS /config | origin: https://foreign.test                   | 403
+                    PATCH /config   | accept: */*                                    | 405
+                    PUT /config/%zz | accept: */*                                    | 400
+                    PUT /config     | content-type: text/plain                       | 415
+                    PUT /config     | content-encoding: gzip                         | 415
+                    PUT /config     | host: schema-registry:8081                     | 421
+                    """)
+    void headersDecideAndErrorsHaveTheRegistrysForm(String line, String header, int status) {
+        assertThat(ask(head(line, header, "content-length: 2") + "{}"))
+                .startsWith("HTTP/1.1 " + status)
+                .contains(status == 200 ? "[{}]" : "{\"error_code\":" + status + "01,\"message\":");
+        assertThat(ask(head("GET /subjects"))).startsWith("HTTP/1.1 200");
+    }
+
+    @ParameterizedTest
+    @CsvSource({"/v1/topics/a/records", "/topics/a"})
+    void aForeignPageCannotProduce(String path) {
+        assertThat(ask(head("POST " + path, "origin: https://foreign.test")))
+                .startsWith("HTTP/1.1 403")
+                .contains(RecordApi.PROBLEM_TYPE, "http-origins")
+                .doesNotContain("access-control");
+        assertThat(fixture.recordRequests).isEmpty();
+        assertThat(fixture.security.audit()).extracting("refusals").isEqualTo(1L);
+    }
+
+    @Test
+    void aListedOriginGetsCorsHeadersAndAPreflight() {
+        String[] headers = {
+            "origin: https://app.test",
+            "sec-fetch-site: cross-site",
+            "access-control-request-headers: authorization"
+        };
+
+        assertThat(ask(head("OPTIONS /config", headers)))
+                .startsWith("HTTP/1.1 204")
+                .contains("allow-origin: https://app.test", "allow-headers: authorization", "PUT");
+        assertThat(ask(head("GET /config", headers)))
+                .startsWith("HTTP/1.1 200")
+                .contains("allow-origin: https://app.test");
+        assertThat(ask(head("POST /api/write", headers))).startsWith("HTTP/1.1 403");
+    }
+
+    @Test
+    void aStartingBrokerAnswersInTheRegistrysForm() {
+        fixture.readiness.become(Readiness.Phase.STARTING, "recovering");
+
+        assertThat(ask(head("GET /subjects"))).contains("retry-after", "50301", "recovering");
+    }
+
+    @Test
+    void largeAndChunkedBodiesKeepTheConnection() {
+        String large = "x".repeat(100_000);
+
+        assertThat(ask(head("PUT /config", "content-length: 100000") + large)).endsWith("[100000]");
+        assertThat(
+                        ask(
+                                head("PUT /config", "transfer-encoding: chunked")
+                                        + "186a0\r\n"
+                                        + large
+                                        + "\r\n1\r\ny\r\n0\r\n\r\n"))
+                .endsWith("[100001]");
+        assertThat(ask(head("PUT /config", "content-length: 5") + "\uFEFF{}")).endsWith("[{}]");
+    }
+
+    @Test
+    void continueIsSentOnlyForAnAcceptableRequest() {
+        assertThat(ask(head("PUT /config", "expect: 100-continue", "content-length: 2")))
+                .isEqualTo("HTTP/1.1 100 Continue\r\n\r\n");
+        assertThat(ask("{}")).endsWith("[{}]");
+        assertThat(ask(head("PUT /config", "expect: 100-continue", "content-length: 4194305")))
+                .startsWith("HTTP/1.1 413")
+                .contains("41301", "connection: close");
+    }
+
+    @Test
+    void theRestOfARejectedBodyIsDiscardedBeforeClosing() {
+        String chunk = "400000\r\n" + "x".repeat(RegistryApi.MAX_BODY_BYTES) + "\r\n";
+
+        assertThat(ask(head("PUT /config", "transfer-encoding: chunked") + chunk + chunk))
+                .startsWith("HTTP/1.1 413");
+        assertThat(channel.isOpen()).isTrue();
+        assertThat(fixture.memory.usedBytes(MemoryKind.REQUEST_BUFFERS)).isZero();
+        ask("0\r\n\r\n");
+        assertThat(channel.isOpen()).isFalse();
+    }
+
+    @Test
+    void aMalformedChunkIsAnsweredAndClosed() {
+        assertThat(ask(head("PUT /config", "transfer-encoding: chunked") + "zz\r\n"))
+                .contains("40001");
+        assertThat(channel.isOpen()).isFalse();
+    }
+
+    @Test
+    void aBodyWaitsForTheMemoryThatAStalledSenderLoses() {
+        String head = head("PUT /config", "expect: 100-continue", "content-length: 1500000");
+        EmbeddedChannel second = connect();
+        ask(head);
+
+        assertThat(ask(second, head)).isEmpty();
+        assertThat(second.config().isAutoRead()).isFalse();
+        assertThat(fixture.memory.usedBytes(MemoryKind.REQUEST_BUFFERS)).isEqualTo(1_500_000);
+        assertThat(ask(connect(), head("PUT /config", "content-length: 2") + "{}"))
+                .endsWith("[{}]");
+
+        assertThat(afterStallTime("")).startsWith("HTTP/1.1 408");
+        assertThat(ask(second, "x".repeat(1_500_000)))
+                .startsWith("HTTP/1.1 100")
+                .endsWith("[1500000]");
+    }
+
+    @Test
+    void aTricklingSenderHasAMinute() {
+        ask(head("PUT /config", "content-length: 100000"));
+        for (int i = 1; i < ProgramExchange.MAX_BODY_SECONDS / ProgramExchange.STALL_SECONDS; i++) {
+            assertThat(afterStallTime("x")).isEmpty();
+        }
+
+        assertThat(afterStallTime("x")).startsWith("HTTP/1.1 408");
+    }
+
+    @Test
+    void pagesAndProgramsAreAnsweredInOrder() {
+        assertThat(ask(head("GET /v1/topics") + head("GET /health") + head("GET /subjects")))
+                .isEmpty();
+
+        fixture.recordResponse.complete(RecordApi.Response.of(200, "text/plain", "first"));
+
+        assertThat(ask("")).containsSubsequence("first", "up\n", "GET /subjects");
+    }
+
+    @Test
+    void aStreamIsSentInChunksAndLearnsOfADisconnect() {
+        List<CompletableFuture<Optional<ByteBuffer>>> pulls = new ArrayList<>();
+        fixture.recordResponse.complete(
+                new RecordApi.Response(
+                        200,
+                        "text/event-stream",
+                        Map.of(),
+                        UTF_8.encode("one"),
+                        Optional.of(() -> {
+                            pulls.add(new CompletableFuture<>());
+                            return pulls.getLast();
+                        })));
+
+        assertThat(ask(head("GET /v1/topics/a/records"))).endsWith("3\r\none\r\n");
+        pulls.getFirst().complete(Optional.of(UTF_8.encode("two")));
+        assertThat(ask("")).isEqualTo("3\r\ntwo\r\n");
+        CompletableFuture<Void> finished = fixture.recordRequests.getFirst().client().finished();
+        assertThat(finished).isNotDone();
+        channel.close();
+        assertThat(finished).isDone();
+    }
+
+    private String afterStallTime(String bytes) {
+        ask(bytes);
+        channel.advanceTimeBy(ProgramExchange.STALL_SECONDS, TimeUnit.SECONDS);
+        return ask("");
+    }
+
+    private EmbeddedChannel connect() {
+        EmbeddedChannel connected = new EmbeddedChannel();
+        HttpHandler.install(connected.pipeline(), fixture.site, new RequestMetrics());
+        channels.add(connected);
+        return connected;
+    }
+
+    private static String head(String line, String... headers) {
+        return (line + " HTTP/1.1\r\n" + String.join("\r\n", headers)).strip() + "\r\n\r\n";
+    }
+
+    private String ask(String bytes) {
+        return ask(channel, bytes);
+    }
+
+    private static String ask(EmbeddedChannel connection, String bytes) {
+        if (!bytes.isEmpty()) {
+            connection.writeInbound(Unpooled.copiedBuffer(bytes, UTF_8));
+        }
+        connection.runPendingTasks();
+        StringBuilder sent = new StringBuilder();
+        for (ByteBuf out = connection.readOutbound();
+                out != null;
+                out = connection.readOutbound()) {
+            sent.append(out.toString(UTF_8));
+            out.release();
+        }
+        return sent.toString();
+    }
+}
