@@ -12,12 +12,10 @@ import io.mlog.metrics.RequestMetrics;
 import io.mlog.rpc.JsonRpc;
 import io.mlog.rpc.RpcLimits;
 import io.mlog.services.MemoryBudget;
-import io.mlog.services.RegistryApi;
 import io.mlog.services.Services;
 import io.mlog.services.WaitingFetch;
 import java.nio.ByteBuffer;
 import java.time.Clock;
-import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
 import java.util.function.Consumer;
 
@@ -81,13 +79,7 @@ record RunningBroker(
 
     HttpSite.Services siteServices() {
         return new HttpSite.Services(
-                services.topics(),
-                services.records(),
-                services.broker(),
-                _ ->
-                        CompletableFuture.completedFuture(
-                                new RegistryApi.Response(
-                                        404, "{\"error_code\":40401,\"message\":\"not found\"}")));
+                services.topics(), services.records(), services.broker(), services.schemas());
     }
 
     @Override

@@ -1,6 +1,5 @@
 package io.mlog.broker.schemas;
 
-import ch.qos.logback.core.encoder.Encoder;
 import io.mlog.broker.config.SchemaSettings;
 import io.mlog.broker.feature.FeatureContext;
 import io.mlog.broker.security.Security;

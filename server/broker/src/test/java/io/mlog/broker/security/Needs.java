@@ -151,7 +151,7 @@ final class Needs {
                     row("Authenticate DescribeCluster FindRaftLeader"),
                     row("Produce ProduceBatch", "WRITE TOPIC"),
                     row("InitProducer", "IDEMPOTENT_WRITE CLUSTER"),
-                    row("Fetch FetchBatch Search", "READ TOPIC"),
+                    row("Fetch FetchBatch Search DecodeRecords", "READ TOPIC"),
                     row("Fetch", "DESCRIBE GROUP", "READ TOPIC")
                             .as("at a group's offset")
                             .with("consumerId", true),
