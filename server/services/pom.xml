@@ -27,5 +27,10 @@
       <groupId>io.mlog</groupId>
       <artifactId>mlog-metrics</artifactId>
     </dependency>
+    <dependency>
+      <groupId>com.google.re2j</groupId>
+      <artifactId>re2j</artifactId>
+      <version>${re2j.version}</version>
+    </dependency>
   </dependencies>
 </project>

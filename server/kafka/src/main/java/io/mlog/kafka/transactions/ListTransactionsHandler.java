@@ -1,6 +1,5 @@
 package io.mlog.kafka.transactions;
 
-import com.google.re2j.PatternSyntaxException;
 import io.mlog.core.transaction.Transaction;
 import io.mlog.core.transaction.TransactionState;
 import io.mlog.kafka.api.ApiHandler;
@@ -10,6 +9,7 @@ import io.mlog.kafka.api.ServiceFutures;
 import io.mlog.model.Operation;
 import io.mlog.model.ResourceType;
 import io.mlog.services.TransactionService;
+import io.mlog.services.text.BoundedPattern;
 import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.LinkedHashSet;
@@ -38,6 +38,9 @@ public final class ListTransactionsHandler implements ApiHandler<ListTransaction
     private static final ApiVersionRange VERSIONS =
             ApiVersionRange.of(ApiKeys.LIST_TRANSACTIONS, 0, 2);
     private static final int MATCH_SECONDS = 2;
+
+    private static final int MAX_PATTERN_CHARS = 500;
+    private static final int MAX_PATTERN_INSTRUCTIONS = 1_000;
     private static final int MAX_WAITING_PATTERNS = 8;
 
     /** Kafka has these, too; no id is ever in them here. */
@@ -134,10 +137,10 @@ public final class ListTransactionsHandler implements ApiHandler<ListTransaction
 
     private static ListTransactionsResponseData narrow(
             ListTransactionsResponseData all, String text) {
-        IdPattern pattern;
+        BoundedPattern pattern;
         try {
-            pattern = new IdPattern(text);
-        } catch (PatternSyntaxException wrong) {
+            pattern = new BoundedPattern(text, MAX_PATTERN_CHARS, MAX_PATTERN_INSTRUCTIONS);
+        } catch (IllegalArgumentException wrong) {
             return refused(Errors.INVALID_REGULAR_EXPRESSION);
         }
         long begunNanos = System.nanoTime();

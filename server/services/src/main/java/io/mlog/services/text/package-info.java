@@ -1,6 +1,6 @@
 /**
- * Text for users that the broker, the console and the commands all produce. Imports only {@code
- * io.mlog.model}.
+ * Text for users that the broker, the console and the commands all produce, and patterns from
+ * users. Imports only {@code io.mlog.model} and RE2/J.
  */
 @NullMarked
 package io.mlog.services.text;
