@@ -19,11 +19,6 @@
       <groupId>com.fasterxml.jackson.core</groupId>
       <artifactId>jackson-databind</artifactId>
     </dependency>
-    <dependency>
-      <groupId>com.google.re2j</groupId>
-      <artifactId>re2j</artifactId>
-      <version>${re2j.version}</version>
-    </dependency>
     <!-- The exclusions serve container files, code generation, YAML and date formats, which mlog does not use. -->
     <dependency>
       <groupId>org.apache.avro</groupId>
