@@ -3,6 +3,7 @@ package io.mlog.formats.json;
 import io.mlog.formats.json.Findings.Finding;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.Objects;
 import java.util.function.Function;
 
@@ -70,11 +71,15 @@ final class CombinedRules {
     }
 
     private void checkCase(String keyword, List<Subschema> alternatives, Conjunction values) {
+        Map<String, String> tags = values.types() == Types.OBJECT ? values.tags(budget) : Map.of();
         List<Finding> closest = null;
         for (int i = 0; i < alternatives.size(); i++) {
             // An alternative usually keeps its position.
             int index = (values.alternative() + i) % alternatives.size();
             Subschema alternative = alternatives.get(index);
+            if (comparison.contradicts(alternative, tags)) {
+                continue;
+            }
             boolean unchanged =
                     values.parts().stream()
                             .anyMatch(part -> comparison.sameness.test(alternative, part));
@@ -84,7 +89,7 @@ final class CombinedRules {
             List<Finding> found = comparison.compare(alternative, values);
             if (found.isEmpty()) {
                 if (keyword.equals("oneOf")) {
-                    checkExclusive(index, values);
+                    checkExclusive(index, values, tags);
                 }
                 return;
             }
@@ -125,14 +130,16 @@ final class CombinedRules {
      * overlap in theory, and adding one is the usual way to add an event type. So they conflict
      * only if one accepts all of another, or if the writer allowed an overlap through anyOf.
      */
-    private void checkExclusive(int matching, Conjunction values) {
+    private void checkExclusive(int matching, Conjunction values, Map<String, String> tags) {
         boolean assumesDistinct =
                 values.types() == Types.OBJECT
                         && !values.isCaseOfAnyOf()
                         && comparison.policy != Comparison.Policy.EXACT;
         for (int i = 0; i < reader.oneOf.size(); i++) {
             Subschema other = reader.oneOf.get(i);
-            if (i == matching || isExcludedByWriter(other, i, values)) {
+            if (i == matching
+                    || comparison.contradicts(other, tags)
+                    || isExcludedByWriter(other, i, values)) {
                 continue;
             }
             if (overlaps(other, values)

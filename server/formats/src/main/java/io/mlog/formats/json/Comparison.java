@@ -44,6 +44,7 @@ final class Comparison {
     private final Map<Pair, Boolean> assumedInProgress = new HashMap<>();
 
     private final List<Pair> compatibleInOrder = new ArrayList<>();
+    private final Map<Subschema, Map<String, String>> tags = new HashMap<>();
     private @Nullable Comparison exact;
 
     private Comparison(Policy policy, boolean readerIsNew, Budget budget, Sameness sameness) {
@@ -75,6 +76,19 @@ final class Comparison {
 
     Conjunction valuesOf(Subschema schema) {
         return Conjunction.of(List.of(schema), budget);
+    }
+
+    /** A quick way to rule out most alternatives of a long union of objects. */
+    boolean contradicts(Subschema schema, Map<String, String> otherTags) {
+        Map<String, String> own = tags.computeIfAbsent(schema, key -> valuesOf(key).tags(budget));
+        budget.spend(1);
+        for (var tag : own.entrySet()) {
+            budget.spend(1 + (tag.getKey().length() + tag.getValue().length()) / 64);
+            if (!otherTags.getOrDefault(tag.getKey(), tag.getValue()).equals(tag.getValue())) {
+                return true;
+            }
+        }
+        return false;
     }
 
     boolean accepts(Subschema reader, Conjunction writer) {

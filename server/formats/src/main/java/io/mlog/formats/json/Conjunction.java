@@ -2,6 +2,7 @@ package io.mlog.formats.json;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
@@ -128,6 +129,20 @@ record Conjunction(List<Subschema> parts, int types, int nextUnion, int alternat
         return of(schemas, budget);
     }
 
+    /** The required properties that have only one possible value, with its {@link Values#key}. */
+    Map<String, String> tags(Budget budget) {
+        Map<String, String> tags = new HashMap<>();
+        for (Subschema part : parts) {
+            for (String name : part.required) {
+                property(name, budget)
+                        .values()
+                        .filter(values -> values.size() == 1)
+                        .ifPresent(values -> tags.put(name, values.keySet().iterator().next()));
+            }
+        }
+        return tags;
+    }
+
     /** The types in which both may have a value in common. It never leaves out such a type. */
     int overlap(Conjunction other, Budget budget) {
         return overlap(other, 3, budget);
@@ -136,6 +151,7 @@ record Conjunction(List<Subschema> parts, int types, int nextUnion, int alternat
     private int overlap(Conjunction other, int levels, Budget budget) {
         Conjunction both = only(other.types).and(other.parts, budget);
         int common = both.types & both.typesOfCommonValues(budget);
+        both.parts.forEach(part -> budget.spend(8L * part.bounds.size()));
         for (Bound lower : Bound.values()) {
             if (lower.isLower()
                     && (common & lower.types) != 0

@@ -35,6 +35,7 @@ final class Sameness {
     }
 
     boolean test(Subschema one, Subschema other) {
+        budget.spend(1);
         Set<Pair> seen = new HashSet<>();
         Deque<Pair> pending = new ArrayDeque<>();
         pending.add(new Pair(one, other));

@@ -20,7 +20,7 @@ import org.jspecify.annotations.Nullable;
 final class SchemaGraph {
     private static final int MAX_SUBSCHEMAS = 20_000;
     private static final int MAX_IDS = 2_000;
-    private static final int MAX_URI_CHARS = 2_000;
+    private static final int MAX_URI_CHARS = 500;
 
     /** The schema or an import, with the resources that it defines or knows by name. */
     private static final class Document {

@@ -14,9 +14,12 @@ import io.mlog.formats.Limits;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.charset.StandardCharsets;
+import java.util.regex.Pattern;
 
 /** Reads and writes the text of a schema. */
 final class SchemaText {
+    private static final Pattern LONE_SURROGATE = Pattern.compile("\\p{Cs}");
+
     private SchemaText() {}
 
     /** Parses a text, which error messages call {@code what}. */
@@ -82,7 +85,10 @@ final class SchemaText {
 
     private static String write(ObjectWriter writer, JsonNode json) {
         try {
-            return writer.writeValueAsString(json);
+            // Half of a surrogate pair survives being stored as UTF-8 only as an escape.
+            return LONE_SURROGATE
+                    .matcher(writer.writeValueAsString(json))
+                    .replaceAll(half -> "\\\\u" + Integer.toHexString(half.group().charAt(0)));
         } catch (JsonProcessingException impossible) {
             throw new UncheckedIOException(impossible);
         }
