@@ -97,14 +97,18 @@ final class Comparison {
             for (Schema branch : writer.isUnion() ? writer.getTypes() : List.of(writer)) {
                 add(found, "", branch(reader, branch, depth));
             }
-            return found;
+            return List.copyOf(found);
         }
         if (!kindsMatch(reader, writer)) {
             return List.of(new Mismatch(Mismatch.Kind.TYPE, reader, writer));
         }
         return switch (reader.getType()) {
-            case ARRAY -> elements(reader.getElementType(), writer.getElementType(), depth);
-            case MAP -> elements(reader.getValueType(), writer.getValueType(), depth);
+            case ARRAY ->
+                    within(
+                            "[]",
+                            compare(reader.getElementType(), writer.getElementType(), depth + 1));
+            case MAP ->
+                    within("[]", compare(reader.getValueType(), writer.getValueType(), depth + 1));
             case RECORD, ENUM, FIXED -> named(reader, writer, depth);
             default -> List.of();
         };
@@ -115,9 +119,9 @@ final class Comparison {
                 || PROMOTIONS.contains(List.of(reader.getType(), writer.getType()));
     }
 
-    private List<Mismatch> elements(Schema reader, Schema writer, int depth) {
+    private List<Mismatch> within(String step, List<Mismatch> inner) {
         List<Mismatch> found = new ArrayList<>();
-        add(found, "[]", compare(reader, writer, depth + 1));
+        add(found, step, inner);
         return found;
     }
 
@@ -137,9 +141,18 @@ final class Comparison {
                 }
             }
         }
-        return first.isEmpty()
-                ? List.of(new Mismatch(Mismatch.Kind.BRANCH, reader, writer))
-                : first;
+        if (first.isEmpty()) {
+            return List.of(new Mismatch(Mismatch.Kind.BRANCH, reader, writer));
+        }
+        return within(
+                NamedTypes.isNamed(writer) && hasAlternatives(reader) ? writer.getName() : "",
+                first);
+    }
+
+    /** In such a union, a path must say which branch it means. */
+    private static boolean hasAlternatives(Schema type) {
+        return type.isUnion()
+                && type.getTypes().size() > (type.getIndexNamed("null") == null ? 1 : 2);
     }
 
     private List<List<Schema>> candidates(Schema reader, Schema writer) {
@@ -163,8 +176,7 @@ final class Comparison {
             List<String> names = new ArrayList<>(named ? branch.getAliases() : Set.of());
             names.add(named ? branch.getName() : "");
             budget.spend(names.size());
-            names.forEach(
-                    name -> index.computeIfAbsent(name, unused -> new ArrayList<>(1)).add(branch));
+            names.forEach(name -> index.computeIfAbsent(name, _ -> new ArrayList<>(1)).add(branch));
         }
         return index;
     }

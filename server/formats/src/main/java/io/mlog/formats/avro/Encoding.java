@@ -103,7 +103,7 @@ final class Encoding {
 
     /** What unions have decided for a value, so that nested unions do not multiply attempts. */
     Map<UnionCodec, UnionCodec.Choice> choices(JsonNode value) {
-        return choices.computeIfAbsent(value, unused -> new HashMap<>(2));
+        return choices.computeIfAbsent(value, _ -> new HashMap<>(2));
     }
 
     void writeLong(long value) {

@@ -81,6 +81,15 @@ class AvroCompatibilityTest {
     }
 
     @Test
+    void aPathNamesTheRecordAmongSeveralInAUnion() {
+        AvroSchema before = parse("[" + record("Placed") + "," + record("Paid") + "]");
+        AvroSchema after =
+                parse("[" + record("Placed") + "," + record("Paid", field("at", "'long'")) + "]");
+        assertThat(sentences(after.problemsReading(before, true)))
+                .isEqualTo("`Paid.at` has no default. Give it a default.");
+    }
+
+    @Test
     void anAliasRenamesAFieldUnlessItMatchesSeveral() {
         AvroSchema renamed = parse(record("R", field("g", "'int','aliases':['f']")));
         assertThat(renamed.problemsReading(holding("'int'"), true)).isEmpty();
