@@ -14,7 +14,6 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import io.mlog.formats.Import;
 import io.mlog.formats.InvalidSchemaException;
 import java.lang.management.ManagementFactory;
-import java.lang.ref.Reference;
 import org.apache.avro.Schema;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.parallel.Isolated;
@@ -250,7 +249,8 @@ class AvroSchemaTest {
         AvroSchema schema = parse(text);
         long used = usedHeap() - before;
         assertThat(schema.heapBytes()).isBetween(used, 8 * used);
-        Reference.reachabilityFence(schema);
+        // This use also keeps the text alive during both measurements.
+        assertThat(schema.canonical().length()).isGreaterThan(text.length() / 2);
     }
 
     private static long usedHeap() {
