@@ -1,0 +1,102 @@
+package io.mlog.formats.protobuf;
+
+import com.google.protobuf.ByteString;
+import com.google.protobuf.Message;
+import io.mlog.formats.InvalidSchemaException;
+import io.mlog.formats.InvalidValueException;
+import io.mlog.formats.Limits;
+import io.mlog.formats.protobuf.MessageView.Values;
+import java.nio.ByteBuffer;
+import java.util.ArrayList;
+import java.util.Collections;
+import java.util.List;
+import java.util.StringJoiner;
+import java.util.function.Function;
+
+/**
+ * Prints encoded options in the order of their field numbers, so that all spellings of an option
+ * give the same text. Encoded options that no file declares have no name, and are left out.
+ */
+final class OptionPrinter {
+    private static final int UNINTERPRETED_OPTION = 999;
+
+    private final MessageTypes types;
+    private final Function<Message, List<String>> undeclared;
+    private long chars;
+
+    OptionPrinter(MessageTypes types, Function<Message, List<String>> undeclared) {
+        this.types = types;
+        this.undeclared = undeclared;
+    }
+
+    /** Each option as {@code name = value}. */
+    List<String> print(Message options) {
+        List<String> lines = new ArrayList<>();
+        if (options.getSerializedSize() > 0) {
+            try {
+                addEncoded(lines, options);
+            } catch (InvalidValueException e) {
+                throw new InvalidSchemaException("an option is invalid: " + e.getMessage());
+            }
+        }
+        lines.addAll(undeclared.apply(options));
+        return lines;
+    }
+
+    private void addEncoded(List<String> lines, Message options) {
+        MessageType type = types.of(options.getDescriptorForType());
+        ByteBuffer bytes = ByteBuffer.wrap(options.toByteArray());
+        PayloadValidator.requireReadable(type, bytes);
+        for (Values values : MessageView.of(type, bytes).fields()) {
+            if (values.field.number != UNINTERPRETED_OPTION) {
+                String name = values.field.name.replace('[', '(').replace(']', ')');
+                texts(values).forEach(text -> lines.add(counted(name) + " = " + text));
+            }
+        }
+    }
+
+    private List<String> texts(Values values) {
+        Field field = values.field;
+        List<String> texts = new ArrayList<>();
+        if (field.isNumeric()) {
+            values.numbers()
+                    .forEachRemaining((long n) -> texts.add(counted(Numbers.source(field, n))));
+        } else if (field.isMessage() && !field.repeated) {
+            texts.add(message(values.merged()));
+        } else {
+            for (int i = 0; i < values.count(); i++) {
+                texts.add(
+                        field.isMessage()
+                                ? message(values.message(i))
+                                : counted(Literals.quoted(ByteString.copyFrom(values.bytes(i)))));
+            }
+        }
+        if (field.map) {
+            Collections.sort(texts);
+        }
+        return texts;
+    }
+
+    private String message(MessageView message) {
+        StringJoiner members = new StringJoiner(", ", counted("{"), "}");
+        for (Values values : message.fields()) {
+            if (!values.isImplied()) {
+                String text = String.join(", ", texts(values));
+                members.add(
+                        counted(values.field.name)
+                                + ": "
+                                + (values.field.repeated ? "[" + text + "]" : text));
+            }
+        }
+        return members.toString();
+    }
+
+    /** A byte can stand for a long name, so the text is limited while it is built. */
+    private String counted(String text) {
+        chars += text.length() + 2;
+        if (chars > Limits.SCHEMA_BYTES) {
+            throw SourcePrinter.tooLong();
+        }
+        return text;
+    }
+}
