@@ -149,7 +149,8 @@ final class Needs {
     static final List<Row> JSON =
             each(
                     row("Authenticate DescribeCluster FindRaftLeader"),
-                    row("Produce ProduceBatch", "WRITE TOPIC"),
+                    row("CallSchemaRegistry").as("(see Schema registry)"),
+                    row("Produce ProduceBatch EncodeValues", "WRITE TOPIC"),
                     row("InitProducer", "IDEMPOTENT_WRITE CLUSTER"),
                     row("Fetch FetchBatch Search DecodeRecords", "READ TOPIC"),
                     row("Fetch", "DESCRIBE GROUP", "READ TOPIC")

@@ -18,6 +18,7 @@ import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import java.util.function.BooleanSupplier;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
@@ -28,9 +29,13 @@ final class BatchValidation {
 
     private static final int MAX_BAD = 1000;
 
+    /** A record's steps are bounded, but a small one may still take half a millisecond. */
+    private static final int RECORDS_PER_CLOCK_READING = 16;
+
     private final Function<SchemaId, @Nullable Accepted> schemas;
     private final boolean full;
     private final long maxBytes;
+    private final BooleanSupplier late;
     private final Room room;
     private final List<BadRecords.BadRecord> bad = new ArrayList<>(0);
     private long checkedBytes;
@@ -48,12 +53,15 @@ final class BatchValidation {
      * @param schemas returns null to leave the decision for later, and throws {@link
      *     InvalidValueException} for a schema that is not accepted
      * @param maxBytes the payload bytes above which the decision is left for later
+     * @param late whether the time is up, with the same result
      */
     BatchValidation(
             Function<SchemaId, @Nullable Accepted> schemas,
             boolean full,
             long maxBytes,
+            BooleanSupplier late,
             Room room) {
+        this.late = late;
         this.schemas = schemas;
         this.full = full;
         this.maxBytes = maxBytes;
@@ -87,6 +95,10 @@ final class BatchValidation {
         try (RecordReader records =
                 RecordReader.open(batches, at, RecordsCheck.MAX_DECOMPRESSED_BYTES, room)) {
             for (int index = 0; records.hasNext() && bad.size() < MAX_BAD; index++) {
+                if (index % RECORDS_PER_CLOCK_READING == RECORDS_PER_CLOCK_READING - 1
+                        && late.getAsBoolean()) {
+                    return false;
+                }
                 LogRecord record = records.next();
                 ByteBuffer value = record.value();
                 int bytes = value == null ? 0 : value.remaining();
@@ -143,6 +155,9 @@ final class BatchValidation {
                     "its value has no schema ID, which the topic requires (schema.validation): use a schema registry serializer, or produce JSON with a schema");
         }
         if (!id.equals(lastId)) {
+            if (lastId != null && late.getAsBoolean()) {
+                return null;
+            }
             last = schemas.apply(id);
             lastId = id;
         }

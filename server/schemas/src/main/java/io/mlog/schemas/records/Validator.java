@@ -17,7 +17,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
-import java.util.function.Function;
+import java.util.function.BooleanSupplier;
 import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
@@ -29,8 +29,9 @@ public final class Validator implements ValueValidation {
     /** A network thread checks no more than an ordinary batch. */
     private static final long QUICK_BYTES = 1 << 20;
 
+    private static final long QUICK_MS = 10;
     private static final int MAX_ACCEPTED = 4096;
-    private static final long MAX_WORK_MS = 5000;
+    private static final long MAX_WORK_MS = 3000;
 
     private final Catalog catalog;
     private final MemoryBudget memory;
@@ -52,8 +53,13 @@ public final class Validator implements ValueValidation {
 
     @Override
     public Verdict validateNow(String topic, boolean full, ByteBuffer batches, Room room) {
+        long deadlineMs = catalog.worker().nowMs() + QUICK_MS;
         return new BatchValidation(
-                        id -> accepted.get(new Use(topic, id, full)), full, QUICK_BYTES, room)
+                        id -> accepted.get(new Use(topic, id, full)),
+                        full,
+                        QUICK_BYTES,
+                        () -> catalog.worker().nowMs() > deadlineMs,
+                        room)
                 .check(batches);
     }
 
@@ -78,17 +84,23 @@ public final class Validator implements ValueValidation {
      */
     private Verdict validate(String topic, boolean full, ByteBuffer batches, boolean current) {
         long deadlineMs = catalog.worker().nowMs() + MAX_WORK_MS;
-        Function<SchemaId, BatchValidation.@Nullable Accepted> schemas =
-                id -> {
-                    if (catalog.worker().nowMs() > deadlineMs) {
-                        throw new MlogException(
-                                ErrorCode.MESSAGE_TOO_LARGE,
-                                "the batch uses too many schemas to be validated in time: send smaller batches");
-                    }
-                    return accept(new Use(topic, id, full), current);
-                };
         try (WorkMemory room = new WorkMemory(memory, MAX_WORK_MS)) {
-            return new BatchValidation(schemas, full, Long.MAX_VALUE, room).check(batches);
+            BooleanSupplier late = () -> catalog.worker().nowMs() > deadlineMs;
+            Verdict verdict =
+                    new BatchValidation(
+                                    id -> accept(new Use(topic, id, full), current),
+                                    full,
+                                    Long.MAX_VALUE,
+                                    late,
+                                    room)
+                            .check(batches);
+            if (!verdict.decided() && late.getAsBoolean()) {
+                throw new MlogException(
+                        ErrorCode.MESSAGE_TOO_LARGE,
+                        "validating the batch takes more than %d ms: send smaller batches, or simplify the schema"
+                                .formatted(MAX_WORK_MS));
+            }
+            return verdict;
         }
     }
 

@@ -71,6 +71,8 @@ public final class LogSetup extends ContextAwareBase implements Configurator {
         context.getLogger("io.mlog").setLevel(level);
         context.getLogger("org.apache.ratis").setLevel(Level.ERROR);
         context.getLogger("io.scalecube").setLevel(Level.ERROR);
+        // Avro warns about details of schemas, which clients could use to fill the log.
+        context.getLogger("org.apache.avro").setLevel(Level.ERROR);
     }
 
     private static Encoder<ILoggingEvent> encoder(LoggerContext context, LogFormat format) {

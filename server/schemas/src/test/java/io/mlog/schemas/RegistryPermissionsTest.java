@@ -1,0 +1,182 @@
+package io.mlog.schemas;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.mlog.model.Operation;
+import io.mlog.model.ResourceType;
+import io.mlog.services.Caller;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+
+class RegistryPermissionsTest extends RegistryFixture {
+    private static final String USES_SECRET =
+            "'references':[{'name':'Secret','subject':'secret','version':1}]";
+    private static final String WITH_SECRET = avro("{'name':'s','type':'Secret'}");
+
+    private final List<String> audit = new ArrayList<>();
+
+    @BeforeEach
+    void registerSubjects() {
+        register("orders-value", V1);
+        register("secret", json("{'type':'fixed','name':'Secret','size':1}"));
+    }
+
+    /** Each grant is such as {@code WRITE orders}, and implies DESCRIBE. */
+    private void grant(String... grants) {
+        caller =
+                new Caller() {
+                    @Override
+                    public String principal() {
+                        return "User:ann";
+                    }
+
+                    @Override
+                    public boolean isGranted(Operation operation, ResourceType type, String name) {
+                        return Stream.of(grants)
+                                .anyMatch(each ->
+                                        each.equals(operation + " " + name)
+                                                || (operation == Operation.DESCRIBE
+                                                        && each.endsWith(" " + name)));
+                    }
+
+                    @Override
+                    public boolean isGrantedSomeTopic() {
+                        return true;
+                    }
+
+                    @Override
+                    public boolean isOnTrial(Operation operation) {
+                        return false;
+                    }
+
+                    @Override
+                    public void refused(Operation operation, ResourceType type, String name) {
+                        audit.add("denied " + operation + " " + name);
+                    }
+
+                    @Override
+                    public void changed(String what, String onWhat) {
+                        audit.add(what + ": " + onWhat);
+                    }
+                };
+    }
+
+    @ParameterizedTest
+    @CsvSource(
+            delimiter = '|',
+            textBlock =
+                    """
+                    DESCRIBE orders             | GET /schemas/ids/1                                |
+                    DESCRIBE orders             | GET /schemas/ids/1/schema                         |
+                    DESCRIBE orders             | GET /schemas/ids/1/versions                       |
+                    DESCRIBE orders             | GET /subjects/orders-value/versions               |
+                    DESCRIBE orders             | GET /subjects/orders-value/versions/1             |
+                    DESCRIBE orders             | GET /subjects/orders-value/versions/1/referencedby |
+                    DESCRIBE orders             | GET /config/orders-value?defaultToGlobal=true     |
+                    DESCRIBE orders             | POST /subjects/orders-value                       | V1
+                    DESCRIBE orders             | POST /compatibility/subjects/orders-value/versions | V1
+                    WRITE orders                | POST /subjects/orders-key/versions                | V1
+                    WRITE shop.Order            | POST /subjects/:.test:shop.Order/versions         | V1
+                    DELETE orders               | DELETE /subjects/orders-value                     |
+                    DELETE orders               | DELETE /subjects/orders-value/versions/1          |
+                    ALTER_CONFIGS orders        | PUT /config/orders-value                          | {'compatibility':'NONE'}
+                    ALTER_CONFIGS orders        | PUT /mode/orders-value                            | {'mode':'READONLY'}
+                    ALTER_CONFIGS kafka-cluster | PUT /config                                       | {'compatibility':'NONE'}
+                    ALTER_CONFIGS kafka-cluster | PUT /config/:.test:                               | {'compatibility':'NONE'}
+                    ALTER_CONFIGS kafka-cluster | DELETE /mode                                      |
+                    """)
+    void aRouteNeedsItsPermission(String needed, String line, @Nullable String content) {
+        String body = content == null ? "" : content.equals("V1") ? body(V1) : json(content);
+        String resource = needed.substring(needed.indexOf(' '));
+        grant(
+                needed.startsWith("DESCRIBE")
+                        ? new String[] {"WRITE other", "ALTER_CONFIGS kafka-cluster"}
+                        : Stream.of("WRITE", "DELETE", "ALTER_CONFIGS")
+                                .map(operation -> operation + resource)
+                                .filter(each -> !each.equals(needed))
+                                .toArray(String[]::new));
+        assertThat(assertFails(40301, line, body)).contains("User:ann");
+        assertThat(audit).containsExactly("denied " + needed);
+
+        grant(needed);
+        ok(line, body);
+    }
+
+    @Test
+    void listsOmitWhatTheCallerMayNotDescribe() {
+        register(":.hidden:other", V1);
+        register("other", V1);
+        grant("DESCRIBE orders");
+
+        assertGives("GET /subjects", "['orders-value']");
+        assertGives("GET /schemas/ids/1/subjects", "['orders-value']");
+        assertGives("GET /contexts", "['.']");
+        assertThat(ok("GET /schemas")).hasSize(1);
+        assertThat(audit).isEmpty();
+    }
+
+    @Test
+    void aReaderMayReadWhatItsSchemasReferenceButCannotReferenceMore() {
+        String guid = ok("GET /schemas/ids/2").path("guid").asText();
+        grant("WRITE billing");
+        assertFails(40301, "GET /schemas/guids/" + guid);
+        assertFails(40301, "POST /subjects/billing-value/versions", body(WITH_SECRET, USES_SECRET));
+
+        caller = Caller.UNRESTRICTED;
+        register("billing-value", WITH_SECRET, USES_SECRET);
+        grant("WRITE billing");
+
+        ok("GET /subjects/secret/versions/1");
+        ok("GET /schemas/guids/" + guid);
+        assertFails(40301, "GET /subjects/secret/versions/latest");
+    }
+
+    @Test
+    void anAliasGrantsNothing() {
+        ok("PUT /config/orders-key", json("{'alias':'secret'}"));
+        grant("WRITE orders");
+
+        assertFails(40301, "GET /subjects/orders-key/versions/1");
+    }
+
+    @Test
+    void aWriterMaySetOnlyTheLevelThatAlreadyApplies() {
+        grant("WRITE orders");
+
+        setLevel("orders-value", "BACKWARD");
+
+        assertFails(40408, "GET /config/orders-value");
+    }
+
+    @Test
+    void importingNeedsThePermissionOnTheCluster() {
+        grant("ALTER_CONFIGS billing", "WRITE billing");
+        assertFails(40301, "PUT /mode/billing", json("{'mode':'IMPORT'}"));
+
+        grant("ALTER_CONFIGS billing", "ALTER_CONFIGS kafka-cluster");
+        setMode("billing", "IMPORT");
+
+        grant("WRITE billing");
+        assertFails(40301, "POST /subjects/billing/versions", body(V2, "'id':2147483647"));
+    }
+
+    @Test
+    void eachChangeIsAuditedOnce() {
+        grant("WRITE orders", "DELETE orders");
+
+        register("orders-value", V2);
+        register("orders-value", V2);
+        ok("DELETE /subjects/orders-value/versions/2");
+
+        assertThat(audit)
+                .containsExactly(
+                        "register version 2 with ID 3: subject orders-value",
+                        "soft-delete version 2: subject orders-value");
+    }
+}

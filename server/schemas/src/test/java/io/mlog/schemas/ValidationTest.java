@@ -1,0 +1,216 @@
+package io.mlog.schemas;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import io.mlog.model.MlogException;
+import io.mlog.records.Codec;
+import io.mlog.records.RecordBatchBuilder;
+import io.mlog.records.RecordHeader;
+import io.mlog.records.Room;
+import io.mlog.services.ValueValidation;
+import java.nio.ByteBuffer;
+import java.util.Collections;
+import java.util.List;
+import java.util.UUID;
+import org.jspecify.annotations.Nullable;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.EnumSource;
+
+class ValidationTest extends RegistryFixture {
+    /** The long 1, as the only field of {@link #V1}. */
+    private static final byte[] ORDER = {2};
+
+    private static ByteBuffer value(int id, byte... payload) {
+        return ByteBuffer.allocate(5 + payload.length).put((byte) 0).putInt(id).put(payload).flip();
+    }
+
+    private static ByteBuffer batch(
+            Codec codec, List<RecordHeader> headers, @Nullable ByteBuffer... values) {
+        RecordBatchBuilder builder = new RecordBatchBuilder(1000, 64 << 20);
+        builder.reset(codec);
+        for (ByteBuffer value : values) {
+            builder.append(1, null, value, headers);
+        }
+        return builder.build();
+    }
+
+    private ValueValidation validation() {
+        return cluster.registry(broker).validation();
+    }
+
+    private List<String> problemsOf(boolean full, ByteBuffer batch) {
+        ValueValidation.Verdict now =
+                validation().validateNow("orders", full, batch, Room.UNSHARED);
+        return (now.decided()
+                        ? now.bad()
+                        : cluster.await(validation().validateLater("orders", full, batch)))
+                .stream()
+                        .flatMap(bad -> bad.records().stream())
+                        .map(bad -> bad.index() + ": " + bad.reason())
+                        .toList();
+    }
+
+    private List<String> problems(boolean full, @Nullable ByteBuffer... values) {
+        return problemsOf(full, batch(Codec.NONE, List.of(), values));
+    }
+
+    @ParameterizedTest
+    @EnumSource(
+            value = Codec.class,
+            names = {"NONE", "GZIP"})
+    void badRecordsAreNamedByIndexAndField(Codec codec) {
+        register("orders-value", V2);
+        register("other-value", V1);
+        ByteBuffer batch =
+                batch(
+                        codec,
+                        List.of(),
+                        value(1, (byte) 2, (byte) 0),
+                        null,
+                        UTF_8.encode("text".repeat(100)),
+                        value(2, ORDER),
+                        value(1, (byte) 2, (byte) 40));
+
+        assertThat(problemsOf(false, batch))
+                .satisfiesExactly(
+                        first -> assertThat(first).startsWith("2: ").contains("no schema ID"),
+                        second ->
+                                assertThat(second)
+                                        .startsWith("3: ")
+                                        .contains(
+                                                "schema ID 2 is not registered under the subject 'orders-value'"));
+        assertThat(problemsOf(true, batch))
+                .hasSize(3)
+                .last()
+                .asString()
+                .startsWith("4: field 'note'");
+    }
+
+    @ParameterizedTest
+    @CsvSource({
+        "orders-value, true",
+        ":.test:orders-value, true",
+        "orders-shop.Order, true",
+        "orders-key, false",
+        "orders-eu-value, false",
+        "orders-eu-shop.Order, false",
+        "orders, false"
+    })
+    void onlySubjectsOfTheTopicsValuesCount(String subject, boolean accepted) {
+        register(subject, V1);
+
+        assertThat(problems(true, value(1, ORDER)).isEmpty()).isEqualTo(accepted);
+    }
+
+    @Test
+    void aGuidInAHeaderNamesTheSchema() {
+        register("orders-value", V1);
+        UUID guid = UUID.fromString(ok("GET /schemas/ids/1").path("guid").asText());
+        ByteBuffer header =
+                ByteBuffer.allocate(17)
+                        .put((byte) 1)
+                        .putLong(guid.getMostSignificantBits())
+                        .putLong(guid.getLeastSignificantBits())
+                        .flip();
+        List<RecordHeader> headers = List.of(new RecordHeader("__value_schema_id", header));
+
+        assertThat(
+                        problemsOf(
+                                true,
+                                batch(
+                                        Codec.NONE,
+                                        headers,
+                                        ByteBuffer.wrap(ORDER),
+                                        ByteBuffer.allocate(0))))
+                .singleElement()
+                .asString()
+                .startsWith("1: field 'id'");
+    }
+
+    @Test
+    void aSchemaThatAnotherBrokerHasJustRegisteredIsAcceptedAndThenKnown() {
+        register("orders-value", V1);
+        broker = 0;
+        register("orders-value", V2);
+        broker = 1;
+        ByteBuffer batch = batch(Codec.NONE, List.of(), value(2, (byte) 2, (byte) 0));
+
+        assertThat(problemsOf(true, batch)).isEmpty();
+        assertThat(validation().validateNow("orders", true, batch, Room.UNSHARED))
+                .isEqualTo(ValueValidation.Verdict.VALID);
+    }
+
+    @Test
+    void aHardDeleteThroughAnotherBrokerTakesEffectWithinSeconds() {
+        register("orders-value", V1);
+        assertThat(problems(true, value(1, ORDER))).isEmpty();
+        broker = 0;
+        ok("DELETE /subjects/orders-value");
+        assertThat(problems(true, value(1, ORDER))).isEmpty();
+        ok("DELETE /subjects/orders-value?permanent=true");
+        broker = 1;
+
+        cluster.run(11_000);
+
+        assertThat(problems(true, value(1, ORDER))).hasSize(1);
+    }
+
+    @Test
+    void withoutALeaderKnownSchemasValidateAndUnknownOnesAreRetriable() {
+        register("orders-value", V1);
+        cluster.leader = -1;
+
+        assertThat(problems(true, value(1, ORDER))).isEmpty();
+        assertThatThrownBy(() -> problems(true, value(2, ORDER)))
+                .cause()
+                .isInstanceOfSatisfying(
+                        MlogException.class,
+                        failure -> assertThat(failure.code().retriable()).isTrue());
+    }
+
+    @Test
+    void aPatternWithLookaheadAllowsOnlyTheIdCheck() {
+        register("orders-value", json("{'pattern':'(?=a)'}"), "'schemaType':'JSON'");
+
+        assertThat(problems(false, value(1, "\"a\"".getBytes(UTF_8)))).isEmpty();
+        assertThat(problems(true, value(1, "\"a\"".getBytes(UTF_8))))
+                .singleElement()
+                .asString()
+                .contains("schema.validation=id", "(?=a)");
+    }
+
+    @Test
+    void largeBatchesLeaveTheNetworkThreadAndHugeOnesAreRejected() {
+        register("orders-value", "\"bytes\"");
+        assertThat(problems(true, value(1, ORDER))).isEmpty();
+        ByteBuffer large = batch(Codec.GZIP, List.of(), value(1, new byte[2 << 20]));
+
+        assertThat(validation().validateNow("orders", true, large, Room.UNSHARED).decided())
+                .isFalse();
+        assertThat(problemsOf(true, large)).isEmpty();
+        assertThatThrownBy(() ->
+                        problemsOf(
+                                true, batch(Codec.GZIP, List.of(), value(1, new byte[17 << 20]))))
+                .hasMessageContaining("send smaller batches");
+    }
+
+    @Test
+    void aBatchThatTakesTooLongLeavesTheNetworkThreadAndIsThenRejected() {
+        register("orders-value", V1);
+        assertThat(problems(true, value(1, ORDER))).isEmpty();
+        ByteBuffer batch =
+                batch(
+                        Codec.NONE,
+                        List.of(),
+                        Collections.nCopies(1000, value(1, ORDER)).toArray(ByteBuffer[]::new));
+        cluster.msPerClockReading = 100;
+
+        assertThat(validation().validateNow("orders", true, batch, Room.UNSHARED).decided())
+                .isFalse();
+        assertThatThrownBy(() -> problemsOf(true, batch)).hasMessageContaining("takes more than");
+    }
+}
