@@ -1,7 +1,7 @@
 package io.mlog.formats.json;
 
 /**
- * The work and the stack that one task may use. A step is about 50 nanoseconds of work. One thread
+ * The work and the stack that one task may use. A step is about 100 nanoseconds of work. One thread
  * owns a budget, and discards it when it is exhausted.
  */
 final class Budget {

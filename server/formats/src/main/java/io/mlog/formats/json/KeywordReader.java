@@ -97,7 +97,7 @@ final class KeywordReader {
             case "if" -> schema.condition = children.apply(value);
             case "then" -> schema.then = branch(value);
             case "else" -> schema.otherwise = branch(value);
-            case "definitions", "$defs" -> value.members().values().forEach(children::apply);
+            case "definitions", "$defs" -> map(value, name -> name);
             case "title", "description", "$comment", "contentEncoding", "contentMediaType" ->
                     value.require(value.json.isTextual(), "a string");
             case "readOnly", "writeOnly", "deprecated" ->

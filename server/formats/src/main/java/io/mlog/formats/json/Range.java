@@ -54,7 +54,7 @@ record Range(@Nullable End lower, @Nullable End upper) {
         if (inner == null) {
             return false;
         }
-        int order = sign * inner.limit().compareTo(outer.limit());
+        int order = sign * Integer.signum(inner.limit().compareTo(outer.limit()));
         return order > 0 || (order == 0 && (inner.isExclusive() || !outer.isExclusive()));
     }
 

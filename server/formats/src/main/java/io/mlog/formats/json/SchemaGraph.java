@@ -21,6 +21,7 @@ final class SchemaGraph {
     private static final int MAX_SUBSCHEMAS = 20_000;
     private static final int MAX_IDS = 2_000;
     private static final int MAX_URI_CHARS = 500;
+    private static final int MAX_RESOLVED_CHARS = 2_000_000;
 
     /** The schema or an import, with the resources that it defines or knows by name. */
     private static final class Document {
@@ -56,6 +57,7 @@ final class SchemaGraph {
     private final Map<String, Integer> dynamicAnchorCounts = new HashMap<>();
     private final List<Reference> references = new ArrayList<>();
     private int values;
+    private int resolvedChars;
     private int addedEntries;
 
     /** Returns the subschema for the whole of {@code json}. */
@@ -230,6 +232,10 @@ final class SchemaGraph {
 
     private Subschema resolve(Reference reference) {
         String text = reference.place().text();
+        resolvedChars += text.startsWith("#") ? 0 : reference.base().uri.length() + text.length();
+        if (resolvedChars > MAX_RESOLVED_CHARS) {
+            throw reference.place().invalid("the URIs of the references are too long in total");
+        }
         Resource resource = find(reference.base(), Uris.withoutFragment(text));
         if (resource == null) {
             throw reference

@@ -13,7 +13,6 @@ import io.mlog.formats.InvalidSchemaException;
 import io.mlog.formats.JsonTrees;
 import io.mlog.formats.Limits;
 import java.lang.management.ManagementFactory;
-import java.lang.ref.Reference;
 import java.util.List;
 import java.util.concurrent.FutureTask;
 import java.util.stream.Collectors;
@@ -91,6 +90,13 @@ class JsonSchemaLimitsTest {
         assertRejected(chain(5_000, "NEXT", "{}"), "more than 100 levels");
         assertRejected("{'anyOf':[" + repeated(20_000, "{}") + "]}", "20000 subschemas");
         assertRejected("{'title':'" + "é".repeat(600_000) + "'}", "larger than");
+        assertRejected(
+                "{'$id':'urn:"
+                        + "a".repeat(400)
+                        + "','anyOf':["
+                        + repeated(10_000, "{'$ref':'a'}")
+                        + "],'definitions':{'a':{'$id':'a'}}}",
+                "too long in total");
         assertRejected("{'multipleOf':1e-999999999}", "exponent");
     }
 
@@ -289,8 +295,8 @@ class JsonSchemaLimitsTest {
         verdict(schema, "''" + padding);
         verdict(schema, "{" + repeated(5_000, "'p%1$s':[0]") + "}");
 
+        // The call of heapBytes() keeps the schema reachable during the measurement.
         assertThat(usedHeap() - before - padding.length()).isLessThan(schema.heapBytes());
-        Reference.reachabilityFence(schema);
     }
 
     private static long usedHeap() {
