@@ -41,6 +41,26 @@ public final class Validator implements ValueValidation {
 
     private record Use(String topic, SchemaId schema, boolean full) {}
 
+    /**
+     * Begins with the first question. So a small batch reads no clock, and the time for loading the
+     * first schema's library does not count.
+     */
+    private final class Deadline implements BooleanSupplier {
+        private final long limitMs;
+        private long endMs = Long.MAX_VALUE;
+
+        Deadline(long limitMs) {
+            this.limitMs = limitMs;
+        }
+
+        @Override
+        public boolean getAsBoolean() {
+            long nowMs = catalog.worker().nowMs();
+            endMs = Math.min(endMs, nowMs + limitMs);
+            return nowMs > endMs;
+        }
+    }
+
     public Validator(Catalog catalog, MemoryBudget memory) {
         this.catalog = catalog;
         this.memory = memory;
@@ -53,12 +73,12 @@ public final class Validator implements ValueValidation {
 
     @Override
     public Verdict validateNow(String topic, boolean full, ByteBuffer batches, Room room) {
-        long deadlineMs = catalog.worker().nowMs() + QUICK_MS;
+
         return new BatchValidation(
                         id -> accepted.get(new Use(topic, id, full)),
                         full,
                         QUICK_BYTES,
-                        () -> catalog.worker().nowMs() > deadlineMs,
+                        new Deadline(QUICK_MS),
                         room)
                 .check(batches);
     }
@@ -83,9 +103,9 @@ public final class Validator implements ValueValidation {
      * @param current whether the state is current, so that a schema that it lacks does not exist
      */
     private Verdict validate(String topic, boolean full, ByteBuffer batches, boolean current) {
-        long deadlineMs = catalog.worker().nowMs() + MAX_WORK_MS;
+
         try (WorkMemory room = new WorkMemory(memory, MAX_WORK_MS)) {
-            BooleanSupplier late = () -> catalog.worker().nowMs() > deadlineMs;
+            BooleanSupplier late = new Deadline(MAX_WORK_MS);
             Verdict verdict =
                     new BatchValidation(
                                     id -> accept(new Use(topic, id, full), current),
