@@ -1,7 +1,12 @@
 package io.mlog.formats.protobuf;
 
+import static com.google.protobuf.Descriptors.FieldDescriptor.Type.BYTES;
+import static com.google.protobuf.Descriptors.FieldDescriptor.Type.FIXED32;
+import static com.google.protobuf.Descriptors.FieldDescriptor.Type.FIXED64;
+import static com.google.protobuf.Descriptors.FieldDescriptor.Type.INT64;
+import static com.google.protobuf.Descriptors.FieldDescriptor.Type.SINT64;
+
 import com.google.protobuf.Descriptors.FieldDescriptor;
-import com.google.protobuf.Descriptors.FieldDescriptor.Type;
 import com.google.protobuf.Descriptors.OneofDescriptor;
 import io.mlog.formats.Incompatibility;
 import io.mlog.formats.Limits;
@@ -174,13 +179,13 @@ final class Compatibility {
     }
 
     /** Types with the same result can read each other's values. */
-    private static Type family(Type type) {
+    private static FieldDescriptor.Type family(FieldDescriptor.Type type) {
         return switch (type) {
-            case INT32, UINT32, INT64, UINT64, BOOL, ENUM -> Type.INT64;
-            case SINT32, SINT64 -> Type.SINT64;
-            case FIXED32, SFIXED32 -> Type.FIXED32;
-            case FIXED64, SFIXED64 -> Type.FIXED64;
-            case STRING, BYTES -> Type.BYTES;
+            case INT32, UINT32, INT64, UINT64, BOOL, ENUM -> INT64;
+            case SINT32, SINT64 -> SINT64;
+            case FIXED32, SFIXED32 -> FIXED32;
+            case FIXED64, SFIXED64 -> FIXED64;
+            case STRING, BYTES -> BYTES;
             case FLOAT, DOUBLE, MESSAGE, GROUP -> type;
         };
     }

@@ -1,7 +1,9 @@
 package io.mlog.formats.protobuf;
 
+import static com.google.protobuf.Descriptors.FieldDescriptor.Type.ENUM;
+import static com.google.protobuf.Descriptors.FieldDescriptor.Type.GROUP;
+
 import com.google.protobuf.Descriptors.FieldDescriptor;
-import com.google.protobuf.Descriptors.FieldDescriptor.Type;
 import com.google.protobuf.Descriptors.OneofDescriptor;
 import com.google.protobuf.WireFormat;
 import java.util.Locale;
@@ -18,7 +20,7 @@ final class Field {
     final String name;
 
     final int number;
-    final Type type;
+    final FieldDescriptor.Type type;
     final int wireType;
     final boolean repeated;
     final boolean map;
@@ -49,7 +51,7 @@ final class Field {
         map = descriptor.isMapField();
         required = descriptor.isRequired();
         implicitPresence = !repeated && !descriptor.hasPresence();
-        closedEnum = type == Type.ENUM && descriptor.getEnumType().isClosed();
+        closedEnum = type == ENUM && descriptor.getEnumType().isClosed();
         oneof = descriptor.getRealContainingOneof();
     }
 
@@ -63,11 +65,11 @@ final class Field {
 
     /** Numbers, bools and enums, which can be packed. */
     boolean isNumeric() {
-        return wireType != WireFormat.WIRETYPE_LENGTH_DELIMITED && type != Type.GROUP;
+        return wireType != WireFormat.WIRETYPE_LENGTH_DELIMITED && type != GROUP;
     }
 
     boolean isNullValue() {
-        return type == Type.ENUM
+        return type == ENUM
                 && descriptor.getEnumType().getFullName().equals("google.protobuf.NullValue");
     }
 

@@ -1,12 +1,18 @@
 package io.mlog.formats.protobuf;
 
+import static com.google.protobuf.Descriptors.FieldDescriptor.Type.BYTES;
+import static com.google.protobuf.Descriptors.FieldDescriptor.Type.DOUBLE;
+import static com.google.protobuf.Descriptors.FieldDescriptor.Type.ENUM;
+import static com.google.protobuf.Descriptors.FieldDescriptor.Type.FLOAT;
+import static com.google.protobuf.Descriptors.FieldDescriptor.Type.GROUP;
+import static com.google.protobuf.Descriptors.FieldDescriptor.Type.MESSAGE;
+
 import com.google.protobuf.DescriptorProtos.DescriptorProto;
 import com.google.protobuf.DescriptorProtos.FileDescriptorProto;
 import com.google.protobuf.Descriptors.Descriptor;
 import com.google.protobuf.Descriptors.EnumDescriptor;
 import com.google.protobuf.Descriptors.EnumValueDescriptor;
 import com.google.protobuf.Descriptors.FieldDescriptor;
-import com.google.protobuf.Descriptors.FieldDescriptor.Type;
 import com.google.protobuf.Descriptors.FileDescriptor;
 import com.google.protobuf.Descriptors.GenericDescriptor;
 import io.mlog.formats.InvalidSchemaException;
@@ -26,8 +32,8 @@ import java.util.regex.Pattern;
 final class FileRules {
     private static final Pattern PACKAGE =
             Pattern.compile("([A-Za-z_]\\w*+(\\.[A-Za-z_]\\w*+)*+)?");
-    private static final Set<Type> NOT_KEYS =
-            EnumSet.of(Type.FLOAT, Type.DOUBLE, Type.BYTES, Type.ENUM, Type.MESSAGE, Type.GROUP);
+    private static final Set<FieldDescriptor.Type> NOT_KEYS =
+            EnumSet.of(FLOAT, DOUBLE, BYTES, ENUM, MESSAGE, GROUP);
 
     private FileRules() {}
 
@@ -105,8 +111,7 @@ final class FileRules {
                 fields.size() == 2
                         && fields.get(0).getNumber() == 1
                         && fields.get(1).getNumber() == 2
-                        && fields.stream()
-                                .noneMatch(f -> f.isRepeated() || f.getType() == Type.GROUP)
+                        && fields.stream().noneMatch(f -> f.isRepeated() || f.getType() == GROUP)
                         && entry.getRealOneofs().isEmpty(),
                 entry,
                 "a map entry must have the fields key = 1 and value = 2");
@@ -131,9 +136,9 @@ final class FileRules {
         if (proto3) {
             require(!field.isRequired(), field, "proto3 has no required fields");
             require(!field.hasDefaultValue(), field, "proto3 has no default values");
-            require(field.getType() != Type.GROUP, field, "proto3 has no groups");
+            require(field.getType() != GROUP, field, "proto3 has no groups");
         }
-        if (field.getType() == Type.GROUP) {
+        if (field.getType() == GROUP) {
             group(field, field.getMessageType());
         }
     }

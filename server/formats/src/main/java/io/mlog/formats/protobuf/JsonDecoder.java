@@ -1,9 +1,9 @@
 package io.mlog.formats.protobuf;
 
+import static com.google.protobuf.Descriptors.FieldDescriptor.Type.STRING;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
 import com.fasterxml.jackson.core.JsonGenerator;
-import com.google.protobuf.Descriptors.FieldDescriptor.Type;
 import io.mlog.formats.InvalidValueException;
 import io.mlog.formats.JsonTrees;
 import io.mlog.formats.protobuf.MessageView.Values;
@@ -128,7 +128,7 @@ final class JsonDecoder {
     }
 
     private void bytes(Field field, byte[] value) throws IOException {
-        if (field.type == Type.STRING) {
+        if (field.type == STRING) {
             json.writeUTF8String(value, 0, value.length);
         } else {
             json.writeBinary(value);

@@ -1,11 +1,12 @@
 package io.mlog.formats.protobuf;
 
+import static com.google.protobuf.Descriptors.FieldDescriptor.Type.BOOL;
+import static com.google.protobuf.Descriptors.FieldDescriptor.Type.STRING;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
 import com.fasterxml.jackson.core.JsonParser;
 import com.fasterxml.jackson.core.JsonProcessingException;
 import com.fasterxml.jackson.core.JsonToken;
-import com.google.protobuf.Descriptors.FieldDescriptor.Type;
 import com.google.protobuf.Descriptors.OneofDescriptor;
 import io.mlog.formats.InvalidValueException;
 import io.mlog.formats.JsonTrees;
@@ -197,11 +198,8 @@ final class JsonEncoder {
         } else if (field.isNumeric()) {
             number(field, readNumber(field), omitDefault);
         } else {
-            expect(
-                    JsonToken.VALUE_STRING,
-                    field.type == Type.STRING ? "a string" : "a base64 string");
-            byte[] bytes =
-                    field.type == Type.STRING ? utf8(json.getText()) : base64(json.getText());
+            expect(JsonToken.VALUE_STRING, field.type == STRING ? "a string" : "a base64 string");
+            byte[] bytes = field.type == STRING ? utf8(json.getText()) : base64(json.getText());
             if (bytes.length > 0 || !omitDefault) {
                 out.bytes(field, bytes);
             }
@@ -220,7 +218,7 @@ final class JsonEncoder {
         if (token == JsonToken.VALUE_NULL && field.isNullValue()) {
             return 0;
         }
-        if (field.type == Type.BOOL
+        if (field.type == BOOL
                 ? !token.isBoolean()
                 : !token.isNumeric() && token != JsonToken.VALUE_STRING) {
             throw mismatch(field.typeName());

@@ -1,6 +1,7 @@
 package io.mlog.formats.protobuf;
 
-import com.google.protobuf.Descriptors.FieldDescriptor.Type;
+import static com.google.protobuf.Descriptors.FieldDescriptor.Type.GROUP;
+
 import com.google.protobuf.Descriptors.OneofDescriptor;
 import com.google.protobuf.WireFormat;
 import java.nio.ByteBuffer;
@@ -153,7 +154,7 @@ final class MessageView {
             MessageView view = new MessageView(field.message(), payload, heldBytes);
             for (int i = from; i < to; i++) {
                 WireInput in = value(i);
-                if (field.type != Type.GROUP) {
+                if (field.type != GROUP) {
                     in.enter();
                 }
                 view.read(in);

@@ -1,8 +1,10 @@
 package io.mlog.formats.protobuf;
 
+import static com.google.protobuf.Descriptors.FieldDescriptor.Type.ENUM;
+import static com.google.protobuf.Descriptors.FieldDescriptor.Type.FLOAT;
+
 import com.google.protobuf.CodedInputStream;
 import com.google.protobuf.Descriptors.EnumValueDescriptor;
-import com.google.protobuf.Descriptors.FieldDescriptor.Type;
 import io.mlog.formats.InvalidValueException;
 import java.math.BigDecimal;
 import java.math.BigInteger;
@@ -48,7 +50,7 @@ final class Numbers {
 
     /** The value as .proto text spells it. */
     static String source(Field field, long value) {
-        return field.type == Type.ENUM ? text(field, value) : source(text(field, value));
+        return field.type == ENUM ? text(field, value) : source(text(field, value));
     }
 
     static String source(String number) {
@@ -126,12 +128,11 @@ final class Numbers {
                         yield text;
                     }
                 };
-        double value =
-                field.type == Type.FLOAT ? Float.parseFloat(number) : Double.parseDouble(number);
+        double value = field.type == FLOAT ? Float.parseFloat(number) : Double.parseDouble(number);
         if (Double.isInfinite(value) && !number.endsWith("Infinity")) {
             throw outOfRange(field, text);
         }
-        return field.type == Type.FLOAT
+        return field.type == FLOAT
                 ? Float.floatToIntBits((float) value)
                 : Double.doubleToLongBits(value);
     }

@@ -1,6 +1,8 @@
 package io.mlog.formats.protobuf;
 
-import com.google.protobuf.Descriptors.FieldDescriptor.Type;
+import static com.google.protobuf.Descriptors.FieldDescriptor.Type.BYTES;
+import static com.google.protobuf.Descriptors.FieldDescriptor.Type.STRING;
+
 import com.google.protobuf.InvalidProtocolBufferException;
 import com.google.protobuf.Message;
 import com.squareup.wire.schema.internal.parser.OptionElement;
@@ -111,31 +113,37 @@ final class OptionEncoder {
 
     private void write(WireOutput out, Field field, Object value, String scope, int depth) {
         requireDepth(depth);
-        if (value instanceof List<?> elements && field.repeated) {
-            elements.forEach(element -> write(out, field, element, scope, depth + 1));
-        } else if (value instanceof OptionPrimitive scalar && field.isNumeric()) {
-            out.tag(field.number, field.wireType);
-            out.number(field, Numbers.parse(field, scalar.getValue().toString()));
-        } else if (value instanceof String text && acceptsString(field, text)) {
-            out.bytes(field, Literals.bytes(text).toByteArray());
-        } else if (value instanceof OptionElement part && field.isMessage()) {
-            int start = out.open(field);
-            Field inner = member(field, part.getName(), part.isParenthesized(), scope);
-            write(out, inner, valueOf(part), scope, depth + 1);
-            out.close(field, start);
-        } else if (value instanceof Map<?, ?> members && field.isMessage()) {
-            int start = out.open(field);
-            for (Map.Entry<?, ?> member : members.entrySet()) {
-                String name = member.getKey().toString();
-                boolean extension = name.startsWith("[");
-                String bare = extension ? name.substring(1, name.length() - 1) : name;
-                Field inner = member(field, bare, extension, scope);
-                write(out, inner, member.getValue(), scope, depth + 1);
+        switch (value) {
+            case List<?> elements when field.repeated ->
+                    elements.forEach(element -> write(out, field, element, scope, depth + 1));
+            case OptionPrimitive scalar when field.isNumeric() -> {
+                out.tag(field.number, field.wireType);
+                out.number(field, Numbers.parse(field, scalar.getValue().toString()));
             }
-            out.close(field, start);
-        } else {
-            throw new InvalidValueException("", "expected " + field.typeName());
+            case String text when acceptsString(field, text) ->
+                    out.bytes(field, Literals.bytes(text).toByteArray());
+            case OptionElement part when field.isMessage() -> {
+                int start = out.open(field);
+                Field inner = member(field, part.getName(), part.isParenthesized(), scope);
+                write(out, inner, valueOf(part), scope, depth + 1);
+                out.close(field, start);
+            }
+            case Map<?, ?> members when field.isMessage() ->
+                    writeMembers(out, field, members, scope, depth);
+            default -> throw new InvalidValueException("", "expected " + field.typeName());
         }
+    }
+
+    private void writeMembers(
+            WireOutput out, Field field, Map<?, ?> members, String scope, int depth) {
+        int start = out.open(field);
+        for (Map.Entry<?, ?> member : members.entrySet()) {
+            String name = member.getKey().toString();
+            boolean extension = name.startsWith("[");
+            String bare = extension ? name.substring(1, name.length() - 1) : name;
+            write(out, member(field, bare, extension, scope), member.getValue(), scope, depth + 1);
+        }
+        out.close(field, start);
     }
 
     private Field member(Field parent, String name, boolean extension, String scope) {
@@ -147,8 +155,7 @@ final class OptionEncoder {
     }
 
     private static boolean acceptsString(Field field, String text) {
-        return field.type == Type.BYTES
-                || (field.type == Type.STRING && Literals.bytes(text).isValidUtf8());
+        return field.type == BYTES || (field.type == STRING && Literals.bytes(text).isValidUtf8());
     }
 
     private String source(OptionElement option, int depth) {

@@ -1,10 +1,11 @@
 package io.mlog.formats.protobuf;
 
+import static com.google.protobuf.Descriptors.FieldDescriptor.Type.GROUP;
+import static com.google.protobuf.Descriptors.FieldDescriptor.Type.STRING;
 import static com.google.protobuf.WireFormat.WIRETYPE_END_GROUP;
 import static com.google.protobuf.WireFormat.WIRETYPE_LENGTH_DELIMITED;
 import static io.mlog.formats.protobuf.WireInput.malformed;
 
-import com.google.protobuf.Descriptors.FieldDescriptor.Type;
 import io.mlog.formats.InvalidValueException;
 import java.nio.ByteBuffer;
 import java.util.BitSet;
@@ -97,9 +98,9 @@ final class PayloadValidator {
             packed(field, wireType);
         } else if (field.isNumeric()) {
             number(field);
-        } else if (field.type == Type.STRING) {
+        } else if (field.type == STRING) {
             in.skipString();
-        } else if (field.type == Type.GROUP) {
+        } else if (field.type == GROUP) {
             message(field.message(), depth + 1, field.number);
         } else {
             int outerLimit = in.enter();

@@ -12,7 +12,7 @@ final class SchemaBudget {
     static final int DECLARATIONS = 25_000;
 
     /** Wire compares each top-level declaration with all earlier ones. */
-    static final int TOP_LEVEL_BLOCKS = 5_000;
+    static final int TOP_LEVEL_BLOCKS = 3_000;
 
     /** The length of a name, including its package and enclosing messages. */
     static final int NAME_CHARS = 512;

@@ -1,12 +1,16 @@
 package io.mlog.formats.protobuf;
 
+import static com.google.protobuf.DescriptorProtos.FieldDescriptorProto.Type.TYPE_BYTES;
+import static com.google.protobuf.DescriptorProtos.FieldDescriptorProto.Type.TYPE_ENUM;
+import static com.google.protobuf.DescriptorProtos.FieldDescriptorProto.Type.TYPE_GROUP;
+import static com.google.protobuf.DescriptorProtos.FieldDescriptorProto.Type.TYPE_MESSAGE;
+
 import com.google.protobuf.DescriptorProtos.DescriptorProto;
 import com.google.protobuf.DescriptorProtos.EnumDescriptorProto;
 import com.google.protobuf.DescriptorProtos.EnumOptions;
 import com.google.protobuf.DescriptorProtos.EnumValueOptions;
 import com.google.protobuf.DescriptorProtos.FieldDescriptorProto;
 import com.google.protobuf.DescriptorProtos.FieldDescriptorProto.Label;
-import com.google.protobuf.DescriptorProtos.FieldDescriptorProto.Type;
 import com.google.protobuf.DescriptorProtos.FieldOptions;
 import com.google.protobuf.DescriptorProtos.FileDescriptorProto;
 import com.google.protobuf.DescriptorProtos.FileOptions;
@@ -50,15 +54,15 @@ import kotlin.ranges.IntRange;
 final class SourceConverter {
     private static final String PROTO2_HINT =
             "; without syntax = \"proto3\", a field starts with optional, required or repeated";
-    private static final Map<String, Type> SCALARS = new HashMap<>();
+    private static final Map<String, FieldDescriptorProto.Type> SCALARS = new HashMap<>();
 
     /** Wire keeps a list for each kind of declaration, but message indexes depend on the order. */
     private static final Comparator<Location> SOURCE_ORDER =
             Comparator.comparingInt(Location::getLine).thenComparingInt(Location::getColumn);
 
     static {
-        for (Type type : Type.values()) {
-            if (type != Type.TYPE_MESSAGE && type != Type.TYPE_ENUM && type != Type.TYPE_GROUP) {
+        for (FieldDescriptorProto.Type type : FieldDescriptorProto.Type.values()) {
+            if (type != TYPE_MESSAGE && type != TYPE_ENUM && type != TYPE_GROUP) {
                 SCALARS.put(type.name().substring("TYPE_".length()).toLowerCase(Locale.ROOT), type);
             }
         }
@@ -139,14 +143,11 @@ final class SourceConverter {
         source.getGroups().forEach(group -> members.put(group.getLocation(), group));
         source.getOneOfs().forEach(oneof -> members.put(oneof.getLocation(), oneof));
         for (Object member : members.values()) {
-            if (member instanceof MessageElement nested) {
-                message.addNestedType(message(nested, scope));
-            } else if (member instanceof EnumElement nested) {
-                message.addEnumType(enumeration(nested, scope));
-            } else if (member instanceof OneOfElement oneof) {
-                addOneof(message, oneof, scope);
-            } else {
-                message.addField(member(message, member, scope));
+            switch (member) {
+                case MessageElement nested -> message.addNestedType(message(nested, scope));
+                case EnumElement nested -> message.addEnumType(enumeration(nested, scope));
+                case OneOfElement oneof -> addOneof(message, oneof, scope);
+                default -> message.addField(member(message, member, scope));
             }
         }
         addOneofsOfOptionalFields(message);
@@ -250,7 +251,7 @@ final class SourceConverter {
         source.getFields().forEach(field -> type.addField(member(type, field, scope)));
         message.addNestedType(type);
         return field(source.getName().toLowerCase(Locale.ROOT), source.getTag(), source.getName())
-                .setType(Type.TYPE_GROUP)
+                .setType(TYPE_GROUP)
                 .setLabel(
                         source.getLabel() == null
                                 ? Label.LABEL_OPTIONAL
@@ -263,7 +264,7 @@ final class SourceConverter {
                         .setName(name)
                         .setNumber(number)
                         .setLabel(Label.LABEL_OPTIONAL);
-        Type scalar = SCALARS.get(type);
+        FieldDescriptorProto.Type scalar = SCALARS.get(type);
         return scalar == null ? field.setTypeName(type) : field.setType(scalar);
     }
 
@@ -281,7 +282,7 @@ final class SourceConverter {
         String value = source.getDefaultValue();
         if (value != null) {
             field.setDefaultValue(
-                    field.getType() == Type.TYPE_BYTES
+                    field.getType() == TYPE_BYTES
                             ? TextFormat.escapeBytes(Literals.bytes(value))
                             : Literals.text(value));
         }

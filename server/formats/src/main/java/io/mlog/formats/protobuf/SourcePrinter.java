@@ -1,5 +1,6 @@
 package io.mlog.formats.protobuf;
 
+import static com.google.protobuf.Descriptors.FieldDescriptor.Type.GROUP;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
 import com.google.protobuf.ByteString;
@@ -10,7 +11,6 @@ import com.google.protobuf.Descriptors.Descriptor;
 import com.google.protobuf.Descriptors.EnumDescriptor;
 import com.google.protobuf.Descriptors.EnumValueDescriptor;
 import com.google.protobuf.Descriptors.FieldDescriptor;
-import com.google.protobuf.Descriptors.FieldDescriptor.Type;
 import com.google.protobuf.Descriptors.FileDescriptor;
 import com.google.protobuf.Descriptors.GenericDescriptor;
 import com.google.protobuf.Descriptors.MethodDescriptor;
@@ -145,7 +145,7 @@ final class SourcePrinter {
         fields.stream()
                 .filter(SourcePrinter::declaresType)
                 .forEach(f -> implicit.add(f.getMessageType()));
-        if (sorted && fields.stream().noneMatch(field -> field.getType() == Type.GROUP)) {
+        if (sorted && fields.stream().noneMatch(field -> field.getType() == GROUP)) {
             fields.sort(Comparator.comparingInt(FieldDescriptor::getNumber));
         }
         Deque<Descriptor> nested = new ArrayDeque<>(message.getNestedTypes());
@@ -191,7 +191,7 @@ final class SourcePrinter {
     }
 
     private static boolean declaresType(FieldDescriptor field) {
-        return field.getType() == Type.GROUP || isMap(field);
+        return field.getType() == GROUP || isMap(field);
     }
 
     /** Java clients write a map as a repeated field of an explicit entry type, of any name. */
@@ -203,7 +203,7 @@ final class SourcePrinter {
     }
 
     private void field(FieldDescriptor field, GenericDescriptor scope) {
-        if (field.getType() == Type.GROUP) {
+        if (field.getType() == GROUP) {
             Descriptor group = field.getMessageType();
             line(label(field) + "group " + group.getName() + " = " + field.getNumber() + " {");
             depth++;

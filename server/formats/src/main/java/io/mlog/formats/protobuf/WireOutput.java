@@ -1,7 +1,10 @@
 package io.mlog.formats.protobuf;
 
+import static com.google.protobuf.Descriptors.FieldDescriptor.Type.GROUP;
+import static com.google.protobuf.Descriptors.FieldDescriptor.Type.SINT32;
+import static com.google.protobuf.Descriptors.FieldDescriptor.Type.SINT64;
+
 import com.google.protobuf.CodedOutputStream;
-import com.google.protobuf.Descriptors.FieldDescriptor.Type;
 import com.google.protobuf.WireFormat;
 import io.mlog.formats.InvalidValueException;
 import java.util.Arrays;
@@ -48,7 +51,7 @@ final class WireOutput {
     /** Writes a value in the form of {@link Numbers}, without a tag. */
     void number(Field field, long value) {
         if (field.wireType == WireFormat.WIRETYPE_VARINT) {
-            boolean zigzag = field.type == Type.SINT32 || field.type == Type.SINT64;
+            boolean zigzag = field.type == SINT32 || field.type == SINT64;
             varint(zigzag ? CodedOutputStream.encodeZigZag64(value) : value);
             return;
         }
@@ -69,7 +72,7 @@ final class WireOutput {
 
     /** Starts a message, a group or a packed list. The result is for {@link #close}. */
     int open(Field field) {
-        if (field.type == Type.GROUP) {
+        if (field.type == GROUP) {
             tag(field.number, WireFormat.WIRETYPE_START_GROUP);
         } else {
             tag(field.number, WireFormat.WIRETYPE_LENGTH_DELIMITED);
@@ -79,7 +82,7 @@ final class WireOutput {
     }
 
     void close(Field field, int start) {
-        if (field.type == Type.GROUP) {
+        if (field.type == GROUP) {
             tag(field.number, WireFormat.WIRETYPE_END_GROUP);
             return;
         }

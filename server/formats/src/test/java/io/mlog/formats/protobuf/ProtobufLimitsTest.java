@@ -50,7 +50,7 @@ class ProtobufLimitsTest {
                         "options",
                         "message M { bool a = 1 [" + "default=1,".repeat(50_000),
                         "1000 options"),
-                text("top level", each(50_000, "message M#{}"), "5000 top-level"),
+                text("top level", each(50_000, "message M#{}"), "3000 top-level"),
                 text(
                         "fields",
                         "message M {" + each(40_000, "bool f#=#;") + "}",
@@ -149,11 +149,11 @@ class ProtobufLimitsTest {
 
     static Stream<Named<String>> largeSchemas() {
         String chain =
-                IntStream.range(0, 4_000)
+                IntStream.range(0, 2_500)
                         .mapToObj(i -> "message M%d { M%d a = 1; M%<d b = 2; }".formatted(i, i + 1))
                         .collect(Collectors.joining());
         return Stream.of(
-                named("doubling chain", chain + "message M4000 {}"),
+                named("doubling chain", chain + "message M2500 {}"),
                 named("empty messages", "message M {" + each(5_000, "message N# {}") + "}"),
                 named("maps", "message M {" + each(2_000, "map<bool, M> f# = #;") + "}"),
                 named(

@@ -94,12 +94,12 @@ class ProtobufReaderPropertyTest {
                         .isTrue();
                 assertSameContent(schema, type, record);
             } else if (expected != null && isFullyKnown(expected)) {
-                // The library cuts tags and lengths to 32 bits, and checks required fields after
+                // The library ignores excess bits in varints, and checks required fields after
                 // merging.
                 assertThatThrownBy(() -> Examples.validate(schema, record))
                         .as(HexFormat.of().formatHex(record))
                         .hasMessageFindingMatch(
-                                "field number \\d{9,} is invalid|length is \\d{10,}|required field");
+                                "field number \\d{9,} is invalid|length is \\d{10,}|10 bytes|required field");
             } else {
                 decodeOrReject(schema, record);
             }
