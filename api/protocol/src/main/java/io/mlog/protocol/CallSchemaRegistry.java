@@ -30,5 +30,14 @@ public final class CallSchemaRegistry {
     }
 
     /** The HTTP status and the JSON body, also of an error. */
-    public record Response(int status, String body) implements RpcResponse {}
+    public record Response(int status, String body) implements RpcResponse {
+        /**
+         * Parses the body into maps, lists, strings, numbers and booleans. Nulls are omitted.
+         *
+         * @throws io.mlog.model.MlogException if the body is not JSON
+         */
+        public Object json() {
+            return JsonTree.parse(body);
+        }
+    }
 }

@@ -47,6 +47,21 @@ final class Json {
 
     private Json() {}
 
+    /**
+     * A factory for one text that contains users' documents, which may exceed the limits of our own
+     * messages. It is not shared, because a factory keeps the field names that it has seen.
+     */
+    static JsonFactory forOneDocument() {
+        return FACTORY.rebuild()
+                .streamReadConstraints(
+                        StreamReadConstraints.builder()
+                                .maxStringLength(Integer.MAX_VALUE)
+                                .maxNameLength(Integer.MAX_VALUE)
+                                .maxNumberLength(Integer.MAX_VALUE)
+                                .build())
+                .build();
+    }
+
     static void write(JsonGenerator generator, OptionalLong id, Message message)
             throws IOException {
         JsonWriter out = new JsonWriter(generator);

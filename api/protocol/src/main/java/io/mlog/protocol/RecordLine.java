@@ -1,7 +1,9 @@
 package io.mlog.protocol;
 
+import com.fasterxml.jackson.core.JsonFactory;
 import com.fasterxml.jackson.core.JsonParser;
 import com.fasterxml.jackson.core.JsonProcessingException;
+import com.fasterxml.jackson.core.exc.StreamConstraintsException;
 import io.mlog.model.MlogException;
 import java.io.IOException;
 import java.nio.ByteBuffer;
@@ -19,11 +21,14 @@ import org.jspecify.annotations.Nullable;
  * {"partition":0,"offset":5,"timestampMs":1764000000000,"key":"k","value":"text"}}. Unlike in
  * protocol messages, keys and values are plain text. Bytes that are not valid UTF-8 are
  * base64-encoded, in a field whose name ends in {@code Base64}. Unknown fields are rejected,
- * because a misspelled name would lose data.
+ * because a misspelled name would lose data. The fields that decoding adds are ignored, so that a
+ * copy has the stored bytes.
  *
  * @param partition the source or target partition; empty if the line has none
  */
 public record RecordLine(OptionalInt partition, NewRecord record) {
+    private static final int MAX_QUOTED_CHARS = 256;
+
     /**
      * Reads a line.
      *
@@ -31,8 +36,15 @@ public record RecordLine(OptionalInt partition, NewRecord record) {
      * @throws MlogException INVALID_REQUEST, naming the invalid field or position
      */
     public static Optional<RecordLine> read(Bytes line) {
-        try (JsonParser parser =
-                Json.FACTORY.createParser(line.array(), line.offset(), line.length())) {
+        try {
+            return read(line, Json.FACTORY);
+        } catch (IOException e) {
+            throw new IllegalStateException("reading from an array cannot fail", e);
+        }
+    }
+
+    private static Optional<RecordLine> read(Bytes line, JsonFactory factory) throws IOException {
+        try (JsonParser parser = factory.createParser(line.array(), line.offset(), line.length())) {
             JsonReader in = new JsonReader(parser);
             if (isUtf16(line)) {
                 throw in.refuse("the line is encoded in UTF-16: convert the input to UTF-8");
@@ -40,10 +52,12 @@ public record RecordLine(OptionalInt partition, NewRecord record) {
             try {
                 return parser.nextToken() == null ? Optional.empty() : Optional.of(read(in));
             } catch (JsonProcessingException e) {
+                if (e instanceof StreamConstraintsException && factory == Json.FACTORY) {
+                    // A decoded value may be nested deeply, or have long names and numbers.
+                    return read(line, Json.forOneDocument());
+                }
                 throw in.notJson(e);
             }
-        } catch (IOException e) {
-            throw new IllegalStateException("reading from an array cannot fail", e);
         }
     }
 
@@ -75,6 +89,7 @@ public record RecordLine(OptionalInt partition, NewRecord record) {
                 case "offset" -> in.int64(); // where it was; the log gives it another one
                 case "timestampMs" -> timestampMs = in.timestampMs();
                 case "headers" -> headers = in.list(() -> header(in));
+                case "decoded", "decodedKey", "decodeError", "decodeKeyError" -> in.skip();
                 default ->
                         throw unknown(
                                 field,
@@ -102,7 +117,8 @@ public record RecordLine(OptionalInt partition, NewRecord record) {
     }
 
     private static MlogException unknown(String field, String known, JsonReader in) {
-        return in.refuse("unknown field '" + field + "': the valid fields are " + known);
+        String quoted = field.substring(0, Math.min(field.length(), MAX_QUOTED_CHARS));
+        return in.refuse("unknown field '" + quoted + "': the valid fields are " + known);
     }
 
     /** A field that is text under its name, and base64 under the longer one. */

@@ -55,6 +55,28 @@ final class RecordLineTest {
     }
 
     @Test
+    void theFieldsOfDecodingAreIgnoredWhateverTheyContain() {
+        List<String> documents =
+                List.of(
+                        "null",
+                        "{\"value\":\"other\",\"key\":[1,{}]}",
+                        "[".repeat(300) + "]".repeat(300),
+                        "{\"" + "n".repeat(100_000) + "\":1}",
+                        "1234567890".repeat(200) + ".5");
+        for (String document : documents) {
+            String line =
+                    "{\"decoded\":%s,\"decodedKey\":%1$s,\"value\":\"a\",\"decodeError\":\"x\",\"decodeKeyError\":\"y\"}"
+                            .formatted(document);
+            assertThat(RecordLine.read(Bytes.utf8(line)))
+                    .contains(new RecordLine(OptionalInt.empty(), NewRecord.of("a")));
+        }
+        assertThatThrownBy(() -> RecordLine.read(Bytes.utf8("{\"decoded\":{\"a\":1}}")))
+                .hasMessageContaining("field 'value' is missing");
+        assertThatThrownBy(() -> RecordLine.read(Bytes.utf8("{\"decoded\":" + "[".repeat(100_000))))
+                .hasMessageContaining("nesting depth");
+    }
+
+    @Test
     void utf16IsNamed() {
         for (String line : List.of("\uFEFF{\"value\":\"a\"}", "{\"value\":\"a\"}")) {
             assertThatThrownBy(() -> RecordLine.read(Bytes.of(line.getBytes(UTF_16LE))))
