@@ -1,10 +1,12 @@
 package io.mlog.console;
 
+import io.mlog.console.registry.ValueEncoder;
 import io.mlog.model.KeyHash;
 import io.mlog.model.TopicPartition;
 import io.mlog.protocol.AlterTopic;
 import io.mlog.protocol.Bytes;
 import io.mlog.protocol.CreateTopic;
+import io.mlog.protocol.NewRecord;
 import io.mlog.protocol.PartitionOffset;
 import io.mlog.protocol.Produce;
 import io.mlog.protocol.RecordLine;
@@ -49,7 +51,7 @@ final class Commands {
         return topic;
     }
 
-    /** The body is a {@link RecordLine}. */
+    /** The body is a {@link RecordLine}; with the parameter {@code schema} its value is JSON. */
     static Produce.Response write(Visit visit, Query query) {
         String topic = query.text("topic");
         RecordLine line =
@@ -63,7 +65,25 @@ final class Commands {
                                 key == null
                                         ? ThreadLocalRandom.current().nextInt(partitions)
                                         : KeyHash.partition(key.toByteArray(), partitions));
-        return visit.admin().produce(new TopicPartition(topic, partition), line.record());
+        NewRecord record =
+                query.optional("schema").isPresent()
+                        ? encoded(visit, query, line.record())
+                        : line.record();
+        return visit.admin().produce(new TopicPartition(topic, partition), record);
+    }
+
+    private static NewRecord encoded(Visit visit, Query query, NewRecord record) {
+        ValueEncoder.Result result =
+                new ValueEncoder(
+                                visit.admin().schemas(),
+                                query.text("topic"),
+                                query.numberOrLatest("schema"),
+                                query.optional("message"))
+                        .encode(List.of(record));
+        if (result.problem().isPresent()) {
+            throw Query.refusal("the value does not match the schema: " + result.problem().get());
+        }
+        return result.records().getFirst();
     }
 
     /** The body has a line {@code TOPIC PARTITION OFFSET} for each; the answer is the way back. */

@@ -55,6 +55,10 @@ public final class Console implements Pages {
                     route("groups", Kind.READ, GroupViews::list),
                     route("group", Kind.READ, GroupViews::one),
                     route("plan", Kind.READ, GroupViews::plan),
+                    route("schemas", Kind.READ, SchemaViews::list),
+                    route("subject", Kind.READ, SchemaViews::subject),
+                    route("schema", Kind.READ, SchemaViews::byId),
+                    route("schema-diff", Kind.READ, SchemaViews::diff),
                     route("create-topic", Kind.COMMAND, Commands::createTopic),
                     route("alter-topic", Kind.COMMAND, Commands::alterTopic),
                     route("delete-topic", Kind.COMMAND, Commands::deleteTopic),
@@ -133,7 +137,11 @@ public final class Console implements Pages {
 
     private static int status(ErrorCode code) {
         return switch (code) {
-            case UNKNOWN_TOPIC_OR_PARTITION, GROUP_ID_NOT_FOUND, OFFSET_OUT_OF_RANGE -> 404;
+            case UNKNOWN_TOPIC_OR_PARTITION,
+                    GROUP_ID_NOT_FOUND,
+                    OFFSET_OUT_OF_RANGE,
+                    RESOURCE_NOT_FOUND ->
+                    404;
             case TOPIC_AUTHORIZATION_FAILED,
                     GROUP_AUTHORIZATION_FAILED,
                     CLUSTER_AUTHORIZATION_FAILED ->

@@ -1,5 +1,6 @@
 package io.mlog.console;
 
+import io.mlog.console.registry.NumberOrLatest;
 import io.mlog.model.ErrorCode;
 import io.mlog.model.MlogException;
 import io.mlog.services.Pages;
@@ -37,6 +38,15 @@ record Query(Pages.Request request) {
         return optional(name).stream()
                 .mapToInt(text -> (int) parse(name, text, Integer.MAX_VALUE))
                 .findFirst();
+    }
+
+    /** A version or a schema ID; the latest if the parameter is missing. */
+    NumberOrLatest numberOrLatest(String name) {
+        try {
+            return optional(name).map(NumberOrLatest::parse).orElse(NumberOrLatest.LATEST);
+        } catch (IllegalArgumentException e) {
+            throw refusal("invalid %s: %s".formatted(name, e.getMessage()));
+        }
     }
 
     /** Whether a name has the parameter {@code like} in it, in whatever case. */

@@ -7,6 +7,7 @@ import io.mlog.model.MlogException;
 import io.mlog.model.Plural;
 import io.mlog.model.TopicPartition;
 import io.mlog.protocol.Bytes;
+import io.mlog.protocol.DecodedRecord;
 import io.mlog.protocol.FetchedRecord;
 import io.mlog.protocol.RecordFilter;
 import io.mlog.protocol.Search;
@@ -42,8 +43,15 @@ final class RecordViews {
             long timestampMs,
             @Nullable Data key,
             @Nullable Data value,
-            List<Header> headers) {
+            List<Header> headers,
+            Decoded decoded) {
         static Shown of(Search.Match match) {
+            return of(
+                    match,
+                    Decoded.of(match.decoded().orElse(DecodedRecord.NONE), Integer.MAX_VALUE));
+        }
+
+        static Shown of(Search.Match match, Decoded decoded) {
             FetchedRecord record = match.record();
             return new Shown(
                     match.partition(),
@@ -53,7 +61,8 @@ final class RecordViews {
                     Data.of(record.value(), match.valueBytes()),
                     record.headers().stream()
                             .map(each -> new Header(each.key(), Data.of(each.value())))
-                            .toList());
+                            .toList(),
+                    decoded);
         }
     }
 
@@ -151,7 +160,8 @@ final class RecordViews {
                                 shown,
                                 record.headers()),
                         key == null ? 0 : key.length(),
-                        value == null ? 0 : value.length()));
+                        value == null ? 0 : value.length()),
+                Decoded.ask(visit.admin().schemas(), query.text("topic"), record, SHOWN_BYTES));
     }
 
     static Bytes value(Visit visit, Query query) {
@@ -221,7 +231,8 @@ final class RecordViews {
                 query.optional("header"),
                 query.optional("field"),
                 query.optionalLong("since"),
-                query.optionalLong("before"));
+                query.optionalLong("before"),
+                query.optional("raw").isEmpty());
     }
 
     private static Bytes hex(String key) {

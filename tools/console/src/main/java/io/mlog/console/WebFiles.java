@@ -18,7 +18,8 @@ import java.util.regex.Pattern;
 final class WebFiles {
     private static final Pattern FILE =
             Pattern.compile("/console/((?:lib/)?[a-z-]+\\.(js|css|svg))");
-    private static final Pattern PAGE = Pattern.compile("/|/(topics|groups|brokers)(/.*)?");
+    private static final Pattern PAGE =
+            Pattern.compile("/|/(topics|groups|brokers)(/.*)?|/console/schemas/?");
 
     private WebFiles() {}
 

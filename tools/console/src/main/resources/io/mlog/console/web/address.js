@@ -21,6 +21,10 @@ export const recordUrl = (topic, { partition, offset }) => url(`${topicPath(topi
 // Not in the path: a group may be called "..".
 export const groupUrl = name => url('/groups', { name });
 export const brokerUrl = name => url('/brokers', { name });
+// The path /schemas belongs to the registry's REST API.
+export const SCHEMAS_PATH = '/console/schemas';
+export const subjectUrl = (subject, version) => url(SCHEMAS_PATH, { subject, version });
+export const schemaUrl = id => url(SCHEMAS_PATH, { id });
 export const loginUrl = () => url('/login', { next: ownPath() + location.search });
 
 export const redraw = () => dispatchEvent(new Event('popstate'));

@@ -1,22 +1,24 @@
 // The frame around the pages, and which page an address means.
 import { html, render, Visitor } from './ui.js';
-import { PREFIX, go, loginUrl, ownPath, parameters, redraw, url } from './address.js';
+import { PREFIX, SCHEMAS_PATH, go, loginUrl, ownPath, parameters, redraw, url } from './address.js';
 import { useAnswer } from './api.js';
 import { inUtc, setUtc, zone } from './format.js';
 import { Broker, Brokers } from './brokers.js';
 import { Group, Groups } from './groups.js';
 import { Overview } from './overview.js';
+import { Schemas } from './schemas.js';
 import { setBroker } from './shell.js';
 import { Topic } from './topic.js';
 import { Topics } from './topics.js';
 
-const SECTIONS = { '': 'Overview', topics: 'Topics', groups: 'Consumer groups', brokers: 'Brokers' };
+const SECTIONS = { '/': 'Overview', '/topics': 'Topics', '/groups': 'Consumer groups', [SCHEMAS_PATH]: 'Schemas', '/brokers': 'Brokers' };
 
 function page(section, topic, tab = '') {
   const { name } = parameters();
   switch (section) {
     case 'topics': return topic ? html`<${Topic} key=${topic} topic=${topic} tab=${tab} />` : html`<${Topics} />`;
     case 'groups': return name ? html`<${Group} key=${name} group=${name} />` : html`<${Groups} />`;
+    case 'console': return html`<${Schemas} />`;
     case 'brokers': return name ? html`<${Broker} key=${name} node=${name} />` : html`<${Brokers} />`;
     default: return html`<${Overview} />`;
   }
@@ -42,7 +44,7 @@ function App() {
       <a class="skip" href="#main">Skip to content</a>
       <strong class="wide">mlog</strong>
       <nav aria-label="Sections">${Object.entries(SECTIONS).map(([section, label]) => html`
-        <a href=${url(`/${section}`)} aria-current=${section === path[0] ? 'page' : undefined}>${label}</a>`)}
+        <a href=${url(section)} aria-current=${section.split('/')[1] === path[0] ? 'page' : undefined}>${label}</a>`)}
       </nav>
       <${Account} ...${visitor} />
     </header>
@@ -57,7 +59,7 @@ function App() {
 function followLink(event) {
   const address = event.target.closest('a')?.getAttribute('href') ?? '';
   const modified = event.ctrlKey || event.metaKey || event.shiftKey || event.altKey;
-  const isPage = address.startsWith(PREFIX) && /^\/($|topics|groups|brokers)/.test(address.slice(PREFIX.length));
+  const isPage = address.startsWith(PREFIX) && /^\/($|topics|groups|brokers|console\/schemas)/.test(address.slice(PREFIX.length));
   if (modified || !isPage) return;
   event.preventDefault();
   go(address);

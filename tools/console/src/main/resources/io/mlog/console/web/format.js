@@ -62,13 +62,15 @@ export function indented(text) {
   });
 }
 
-/** A record as the line that `mlog producer connect --input json` takes. */
-export function recordLine({ key, value, headers, ...place }) {
+/** A record as the line that `mlog producer connect --input json` takes. Decoded JSON is not parsed, so long numbers keep their digits. */
+export function recordLine({ key, value, headers, decoded, ...place }) {
   const field = (name, data) => (data?.base64 ? { [`${name}Base64`]: data.base64 } : { [name]: data?.text ?? null });
-  return JSON.stringify({
+  const line = JSON.stringify({
     ...place,
     ...field('key', key),
     ...field('value', value),
     headers: headers.length ? headers.map(header => ({ key: header.key, ...field('value', header.value) })) : undefined,
   });
+  const added = (name, errorName, part) => (part ? `,"${part.json ? name : errorName}":${part.json ?? JSON.stringify(part.problem)}` : '');
+  return `${line.slice(0, -1)}${added('decodedKey', 'decodeKeyError', decoded?.key)}${added('decoded', 'decodeError', decoded?.value)}}`;
 }

@@ -1,6 +1,6 @@
 // One record. What it holds is only ever shown as text.
 import { html, useState } from './ui.js';
-import { parameters, recordUrl, url } from './address.js';
+import { parameters, recordUrl, schemaUrl, url } from './address.js';
 import { useAnswer } from './api.js';
 import { Action } from './dialog.js';
 import { bytes, hex, hexDump, indented, number, time } from './format.js';
@@ -15,32 +15,48 @@ const SHOWN_HEADERS = 100;
 /** The broker sends no more of a value than this. */
 const WHOLE_BYTES = 1 << 20;
 
-export function Preview({ of: data }) {
-  if (!data?.size) return html`<i class="quiet">${data ? 'empty' : 'null'}</i>`;
+/** The JSON of a key or value that was decoded, or else its stored bytes. */
+const readable = (stored, decoded) => (decoded?.json ? { text: decoded.json } : stored);
+
+export function Preview({ of: stored, decoded }) {
+  const data = readable(stored, decoded);
+  if (data === stored && !data?.size) return html`<i class="quiet">${data ? 'empty' : 'null'}</i>`;
   const text = data.text ?? hex(atob(data.base64).slice(0, PREVIEW_CHARS));
   const shown = text.length > PREVIEW_CHARS ? `${text.slice(0, PREVIEW_CHARS)}…` : text;
   return html`${data.base64 && html`<i class="quiet">hex </i>`}${shown}`;
 }
 
-function Value({ of: value }) {
-  const [raw, setRaw] = useState(false);
+function Value({ of: stored, decoded, raw, onRaw }) {
+  const value = raw ? stored : readable(stored, decoded.value);
   if (!value) return html`<p>The value is null. In a compacted topic, this record is a tombstone that deletes its key.</p>`;
   const cut = value.base64 ? value.size > SHOWN_BYTES : value.text.length > SHOWN_CHARS;
   const text = value.base64 ? hexDump(atob(value.base64).slice(0, SHOWN_BYTES)) : value.text.slice(0, SHOWN_CHARS);
   const neat = indented(text);
+  const isDecoded = Boolean(decoded.key?.json ?? decoded.value?.json);
+  const rest = value === stored ? `Download the value to get all ${bytes(value.size)}.` : 'Use mlog consume --decode to get all of the JSON.';
+  const [toRaw, fromRaw] = isDecoded ? ['Show raw bytes', 'Show decoded'] : ['Show raw', 'Show formatted'];
   return html`
     <div>
       <pre class="value" tabindex="0">${raw ? text : neat}</pre>
-      ${cut && html`<p class="quiet">Only the beginning is shown. Download the value to get all ${bytes(value.size)}.</p>`}
-      ${neat !== text && html`<button onClick=${() => setRaw(!raw)}>${raw ? 'Show formatted' : 'Show raw'}</button>`}
+      ${cut && html`<p class="quiet">Only the beginning is shown. ${rest}</p>`}
+      ${(isDecoded || neat !== text) && html`<button onClick=${() => onRaw(!raw)}>${raw ? fromRaw : toRaw}</button>`}
     </div>`;
 }
 
-const Facts = ({ record }) => html`
+const SchemaFact = ({ label, of: part }) => part && html`
+  <dt>${label}</dt>
+  <dd>
+    ${part.schemaId !== null && html`<a href=${schemaUrl(part.schemaId)}>ID ${part.schemaId}</a>`}
+    ${part.problem && html`<div class="late">Not decoded: ${part.problem}</div>`}
+  </dd>`;
+
+const Facts = ({ record, raw }) => html`
   <dl>
     <dt>Location</dt><dd>partition ${record.partition}, offset ${record.offset}</dd>
     <dt>Timestamp</dt><dd>${time(record.timestampMs)}</dd>
-    <dt>Key</dt><dd><${Preview} of=${record.key} /></dd>
+    <dt>Key</dt><dd><${Preview} of=${record.key} decoded=${raw ? null : record.decoded.key} /></dd>
+    <${SchemaFact} label="Key schema" of=${record.decoded.key} />
+    <${SchemaFact} label="Schema" of=${record.decoded.value} />
     ${record.headers.slice(0, SHOWN_HEADERS).map(header => html`
       <dt>Header</dt><dd>${header.key.slice(0, PREVIEW_CHARS)}=<${Preview} of=${header.value} /></dd>`)}
     ${record.headers.length > SHOWN_HEADERS && html`<dt>Headers</dt><dd>${number(record.headers.length)} in total</dd>`}
@@ -59,15 +75,19 @@ function Uses({ topic, record }) {
     </div>`;
 }
 
-export const Record = ({ topic, partition, offset }) => html`
-  <${Answered} answer=${useAnswer('record', { topic, partition, offset }, { once: true })}>${record => html`
-    ${record.offset !== Number(offset) && html`
-      <p class="finding note">There is no committed record at offset ${offset}. The next committed record is shown.</p>`}
-    <div class="record">
-      <div><${Facts} record=${record} /><${Uses} topic=${topic} record=${record} /></div>
-      <${Value} of=${record.value} />
-    </div>`}
-  <//>`;
+export function Record({ topic, partition, offset }) {
+  const [raw, setRaw] = useState(Boolean(parameters().raw));
+  return html`
+    <${Answered} answer=${useAnswer('record', { topic, partition, offset }, { once: true })}>${record => html`
+      ${record.offset !== Number(offset) && html`
+        <p class="finding note">There is no committed record at offset ${offset}. The next committed record is shown.</p>`}
+      ${record.decoded.problem && html`<p class="finding warning">Not decoded: ${record.decoded.problem}</p>`}
+      <div class="record">
+        <div><${Facts} record=${record} raw=${raw} /><${Uses} topic=${topic} record=${record} /></div>
+        <${Value} of=${record.value} decoded=${record.decoded} raw=${raw} onRaw=${setRaw} />
+      </div>`}
+    <//>`;
+}
 
 export function RecordPage({ topic }) {
   const { partition, offset } = parameters();

@@ -10,7 +10,7 @@ import { Volume } from './volume.js';
 
 const TEXTS = ['key', 'text', 'field', 'header', 'partition'];
 const TIMES = ['since', 'before'];
-const RARE = ['hex', 'header', 'partition', ...TIMES];
+const RARE = ['hex', 'raw', 'header', 'partition', ...TIMES];
 
 export function Records({ topic }) {
   const query = { ...parameters(), topic };
@@ -49,9 +49,9 @@ function progress(query, { records, passed, left, skipped, atMs, late, missed, b
   return `${found} so far in ${number(passed)} of ${plural(passed + left, 'offset')}${reach || ''}`;
 }
 
-function searchCommand({ topic, key, hex, text: contains, field, header, partition, since, before }) {
+function searchCommand({ topic, key, hex, raw, text: contains, field, header, partition, since, before }) {
   const byKey = hex ? { 'key-hex': key?.replaceAll(' ', '') } : { key };
-  return mlog('search', { topic, ...byKey, contains, field, header, partition, since: iso(since), before: iso(before) });
+  return mlog('search', { topic, ...byKey, contains, field, header, partition, since: iso(since), before: iso(before), decode: !raw });
 }
 
 function SearchForm({ query, onAgain }) {
@@ -60,14 +60,14 @@ function SearchForm({ query, onAgain }) {
     const fields = form.current.elements;
     for (const name of TEXTS) fields[name].value = query[name] ?? '';
     for (const name of TIMES) fields[name].value = toField(query[name]);
-    fields.hex.checked = Boolean(query.hex);
+    for (const name of ['hex', 'raw']) fields[name].checked = Boolean(query[name]);
     form.current.querySelector('details').open ||= RARE.some(name => query[name]);
   }, [location.search, zone()]);
 
   function show(follow) {
     const typed = Object.fromEntries(new FormData(form.current));
     const times = TIMES.map(name => [name, follow ? '' : fromField(typed[name])]);
-    const address = here({ hex: '', ...typed, ...Object.fromEntries(times), follow: follow ? 1 : '' });
+    const address = here({ hex: '', raw: '', ...typed, ...Object.fromEntries(times), follow: follow ? 1 : '' });
     if (address === here()) onAgain();
     else go(address);
   }
@@ -89,7 +89,7 @@ function SearchForm({ query, onAgain }) {
         </div>
       </div>
       <details>
-        <summary>More filters: header, time, partition, binary key</summary>
+        <summary>More filters: header, time, partition, binary key, raw bytes</summary>
         <div class="fields">
           <${Field} label="Header" name="header" placeholder="name=value" />
           <${Field} label="Since" name="since" type="datetime-local" step="any" />
@@ -97,6 +97,7 @@ function SearchForm({ query, onAgain }) {
           <${Field} label="Partition" name="partition" type="number" min="0" placeholder="all" />
         </div>
         <label class="check"><input type="checkbox" name="hex" /> Hexadecimal key</label>
+        <label class="check"><input type="checkbox" name="raw" /> Match and show raw bytes, without decoding</label>
         <${Shell}>${searchCommand(query)}<//>
       </details>
     </form>`;
@@ -130,15 +131,15 @@ function moveFocus(event) {
   rows[rows.indexOf(event.target) + by]?.focus();
 }
 
-function Row({ topic, record: { partition, offset, timestampMs, key, value } }) {
+function Row({ topic, record: { partition, offset, timestampMs, key, value, decoded } }) {
   const [open, setOpen] = useState(false);
   return html`
     <details onToggle=${event => setOpen(event.currentTarget.open)}>
       <summary class="row">
         <span class="quiet">${time(timestampMs)}</span>
         <span class="quiet">${partition}@${offset}</span>
-        <span><${Preview} of=${key} /></span>
-        <span><${Preview} of=${value} /></span>
+        <span><${Preview} of=${key} decoded=${decoded.key} /></span>
+        <span><${Preview} of=${value} decoded=${decoded.value} /></span>
       </summary>
       ${open && html`<${Record} topic=${topic} partition=${partition} offset=${offset} />`}
     </details>`;

@@ -1,9 +1,9 @@
 // Writing a record, a new one or an old one again. What is not edited keeps its bytes.
 import { html, useState } from './ui.js';
 import { go, parameters, recordUrl } from './address.js';
-import { command } from './api.js';
+import { command, useAnswer } from './api.js';
 import { Dialog, useForm } from './dialog.js';
-import { recordLine } from './format.js';
+import { indented, recordLine } from './format.js';
 import { afterInput, joined, split } from './line-endings.js';
 import { Field } from './parts.js';
 import { mlog, quotedJson } from './shell.js';
@@ -50,29 +50,55 @@ function Headers({ of: headers, onChange }) {
     <div><button type="button" onClick=${add}>Add header</button></div>`;
 }
 
+/** Whether an encoded Protobuf value is of the first message in its schema, whose index is one zero byte. */
+function isFirstMessage({ value, headers }) {
+  const guid = headers.findLast(header => header.key === '__value_schema_id');
+  return atob((guid ?? { value }).value?.base64 ?? '').charCodeAt(guid ? 17 : 5) === 0;
+}
+
+const MessageField = input => html`
+  <${Field} label="Protobuf message" placeholder=${input.required ? 'required' : 'first in the schema'} ...${input} />`;
+
+/** JSON does not name its message, so the user must if the edited record is not of the first one. */
+function EditedMessageField({ record, changed, ...input }) {
+  const { data } = useAnswer('schema', { id: record.decoded.value.schemaId }, { once: true });
+  return html`<${MessageField} required=${changed && data?.schema.type === 'PROTOBUF' && !isFirstMessage(record)} ...${input} />`;
+}
+
+/** A decoded value is edited as JSON, and is encoded again only if it or its schema was changed. */
 export function WriteRecord({ topic, record = { value: { text: '' }, headers: [] }, onClose }) {
+  const decoded = record.decoded?.value?.json && !record.decoded.value.cut ? record.decoded.value : undefined;
+  const [json] = useState(() => decoded && indented(decoded.json));
   const [key, setKey] = useState(editable(record.key));
-  const [value, setValue] = useState(editable(record.value));
+  const [value, setValue] = useState(editable(decoded ? { text: json } : record.value));
   const [headers, setHeaders] = useState(record.headers.map(header => ({ ...header, value: editable(header.value) })));
-  const [{ partition }, field] = useForm({ partition: record.partition ?? '' });
+  const [{ partition, schema, message }, field] = useForm({ partition: record.partition ?? '', schema: `${decoded?.schemaId ?? ''}`, message: '' });
+  const kept = decoded && edited(value)?.text === json && schema === `${decoded.schemaId}` && !message;
+  const encoding = kept || !schema.trim() ? {} : { schema: schema.trim(), message: message.trim() };
   const line = recordLine({
     partition: partition === '' ? undefined : Number(partition),
     key: edited(key),
-    value: edited(value),
+    value: kept ? record.value : edited(value),
     headers: headers.map(header => ({ ...header, value: edited(header.value) })),
   });
-  const producer = mlog('producer connect', { topic, input: 'json' });
+  const producer = mlog('producer connect', { topic, input: 'json', ...encoding });
   const shell = line.length > LONGEST_COMMAND ? `${producer} < record.jsonl` : `printf '%s\\n' ${quotedJson(line)} | ${producer}`;
 
   async function run() {
-    const written = await command('write', { topic }, line);
+    const written = await command('write', { topic, ...encoding }, line);
     if (!parameters().follow) go(recordUrl(topic, written));
   }
 
   return html`
     <${Dialog} title="Produce a record" verb="Produce" run=${run} shell=${shell} onClose=${onClose}>
       <${DataField} label="Key" of=${key} onChange=${setKey} />
-      <${DataField} label="Value" rows="5" of=${value} onChange=${setValue} />
+      <${DataField} label="Value" rows=${decoded ? 10 : 5} of=${value} onChange=${setValue} />
+      <div class="fields">
+        <${Field} label="Encode JSON with schema (latest or an ID)" placeholder="no encoding" ...${field('schema')} />
+        ${schema && (decoded
+          ? html`<${EditedMessageField} record=${record} changed=${!kept} ...${field('message')} />`
+          : html`<${MessageField} ...${field('message')} />`)}
+      </div>
       <${Headers} of=${headers} onChange=${setHeaders} />
       <${Field} label="Partition" type="number" min="0" placeholder="automatic" ...${field('partition')} />
     <//>`;

@@ -1,0 +1,48 @@
+package io.mlog.console;
+
+import io.mlog.client.Schemas;
+import io.mlog.console.registry.Unavailable;
+import io.mlog.model.MlogException;
+import io.mlog.protocol.DecodedRecord;
+import io.mlog.protocol.FetchedRecord;
+import java.util.List;
+import java.util.Optional;
+import java.util.OptionalInt;
+
+/**
+ * The decoding of a record for a page. A part is empty if it has no schema ID.
+ *
+ * @param problem why no broker could be asked
+ */
+record Decoded(Optional<Part> key, Optional<Part> value, Optional<String> problem) {
+    /** A key or value as JSON, or the problem; {@code cut} if the JSON was truncated here. */
+    record Part(
+            OptionalInt schemaId, Optional<String> json, boolean cut, Optional<String> problem) {
+        static Part of(DecodedRecord.Part part, int maxChars) {
+            return new Part(
+                    part.schemaId(),
+                    part.json().map(json -> json.substring(0, Math.min(json.length(), maxChars))),
+                    part.json().filter(json -> json.length() > maxChars).isPresent(),
+                    part.problem());
+        }
+    }
+
+    static Decoded of(DecodedRecord record, int maxChars) {
+        return new Decoded(
+                record.key().map(part -> Part.of(part, maxChars)),
+                record.value().map(part -> Part.of(part, maxChars)),
+                Optional.empty());
+    }
+
+    /** Decodes a record. It does not fail, because the page can still show the bytes. */
+    static Decoded ask(Schemas schemas, String topic, FetchedRecord record, int maxChars) {
+        try {
+            return of(schemas.decode(topic, List.of(record)).getFirst(), maxChars);
+        } catch (MlogException e) {
+            return new Decoded(
+                    Optional.empty(),
+                    Optional.empty(),
+                    Unavailable.isCauseOf(e) ? Optional.empty() : Optional.of(e.reason()));
+        }
+    }
+}

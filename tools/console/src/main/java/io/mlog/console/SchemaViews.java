@@ -1,0 +1,87 @@
+package io.mlog.console;
+
+import io.mlog.console.registry.LineDiff;
+import io.mlog.console.registry.NumberOrLatest;
+import io.mlog.console.registry.Registry;
+import io.mlog.console.registry.Schema;
+import io.mlog.console.registry.SubjectVersion;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+
+/** The subjects of the schema registry, their versions and the differences between versions. */
+final class SchemaViews {
+    // A browser is slow with more. The commands print everything.
+    private static final int SHOWN_CHARS = 200_000;
+    private static final int SHOWN_LINES = 5000;
+
+    private SchemaViews() {}
+
+    /** A schema; {@code cut} if only the beginning of its text is included. */
+    record Shown(int id, String type, List<Schema.Reference> references, String text, boolean cut) {
+        static Shown of(int id, Schema schema) {
+            String text = schema.schema();
+            return new Shown(
+                    id,
+                    schema.schemaType(),
+                    schema.references(),
+                    text.substring(0, Math.min(text.length(), SHOWN_CHARS)),
+                    text.length() > SHOWN_CHARS);
+        }
+    }
+
+    record Subject(List<Integer> versions, int version, Registry.Level level, Shown schema) {}
+
+    record Identified(Rows<Registry.Use> uses, Shown schema) {}
+
+    /** The lines of a unified diff; {@code cut} if only its beginning is included. */
+    record Diff(List<String> lines, boolean cut) {}
+
+    /** Asks for one subject at a time, so that only one schema's text is in memory. */
+    static Rows<SubjectVersion.Summary> list(Visit visit, Query query) {
+        Registry registry = registry(visit);
+        Rows<Optional<SubjectVersion.Summary>> page =
+                Rows.of(
+                        registry.subjects().stream().filter(query::likes).toList(),
+                        query,
+                        subject -> registry.latest(subject).map(SubjectVersion::summary));
+        return new Rows<>(page.all(), page.rows().stream().flatMap(Optional::stream).toList());
+    }
+
+    static Subject subject(Visit visit, Query query) {
+        Registry registry = registry(visit);
+        String subject = query.text("subject");
+        SubjectVersion shown = registry.version(subject, query.numberOrLatest("version"));
+        return new Subject(
+                registry.versions(subject),
+                shown.version(),
+                registry.level(Optional.of(subject)),
+                Shown.of(shown.id(), shown.schema()));
+    }
+
+    static Identified byId(Visit visit, Query query) {
+        Registry registry = registry(visit);
+        int id = (int) Query.parse("id", query.text("id"), Integer.MAX_VALUE);
+        Shown schema = Shown.of(id, registry.schema(id));
+        return new Identified(Rows.of(registry.uses(id), query, use -> use), schema);
+    }
+
+    static Diff diff(Visit visit, Query query) {
+        Schema from = schema(visit, query, query.numberOrLatest("from"));
+        Schema to = schema(visit, query, query.numberOrLatest("version"));
+        List<String> lines = new ArrayList<>();
+        for (LineDiff.Hunk hunk : to.changesSince(from)) {
+            lines.add(hunk.header());
+            lines.addAll(hunk.lines());
+        }
+        return new Diff(lines.stream().limit(SHOWN_LINES).toList(), lines.size() > SHOWN_LINES);
+    }
+
+    private static Schema schema(Visit visit, Query query, NumberOrLatest version) {
+        return registry(visit).version(query.text("subject"), version).schema();
+    }
+
+    private static Registry registry(Visit visit) {
+        return new Registry(visit.admin().schemas());
+    }
+}

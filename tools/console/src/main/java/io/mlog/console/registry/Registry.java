@@ -1,0 +1,255 @@
+package io.mlog.console.registry;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+
+import io.mlog.client.Schemas;
+import io.mlog.model.ErrorCode;
+import io.mlog.model.MlogException;
+import io.mlog.services.text.ClosestName;
+import io.mlog.services.text.JsonText;
+import java.net.URLEncoder;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.function.Consumer;
+
+/**
+ * Typed requests of the registry's REST API. Thread-safe. Every method blocks, and throws {@link
+ * MlogException} with the registry's message; the code is RESOURCE_NOT_FOUND for an unknown
+ * subject, version or ID.
+ */
+public final class Registry {
+    /** A page contains the schemas' texts, each of up to 1 MiB. */
+    private static final int PAGE = 20;
+
+    private static final int MAX_TYPING_ERRORS = 2;
+    private static final int MAX_COMPARED_CHARS = 300;
+
+    private final Schemas schemas;
+
+    /** Uses the connections of a client. */
+    public Registry(Schemas schemas) {
+        this.schemas = schemas;
+    }
+
+    /** A version that uses a schema. */
+    public record Use(String subject, int version) {}
+
+    /** A compatibility level, and whether it is set for the subject itself. */
+    public record Level(String name, boolean own) {}
+
+    /** Throws unless the broker has a registry that is enabled. */
+    public void requireEnabled() {
+        get("/schemas/types").result();
+    }
+
+    /** The subjects that the user may see, sorted. */
+    public List<String> subjects() {
+        return get("/subjects").result().list(JsonValue::text).stream().sorted().toList();
+    }
+
+    /** Passes the latest version of each subject with this prefix to {@code action}. */
+    public void forEachLatest(String prefix, Consumer<SubjectVersion> action) {
+        String uri =
+                "/schemas?latestOnly=true&limit="
+                        + PAGE
+                        + (prefix.isEmpty() ? "" : "&subjectPrefix=" + encoded(prefix));
+        List<SubjectVersion> page;
+        int offset = 0;
+        do {
+            page = get(uri + "&offset=" + offset).result().list(SubjectVersion::read);
+            page.forEach(action);
+            offset += PAGE;
+        } while (page.size() == PAGE);
+    }
+
+    /** The latest version with its stored text; empty if the subject has no versions. */
+    public Optional<SubjectVersion> latest(String subject) {
+        Reply reply = get(path(subject) + "/versions/latest");
+        return reply.is(Reply.NO_SUBJECT, Reply.NO_VERSION)
+                ? Optional.empty()
+                : Optional.of(SubjectVersion.read(reply.result()));
+    }
+
+    /** The version numbers of a subject, in ascending order. */
+    public List<Integer> versions(String subject) {
+        return about(subject, get(path(subject) + "/versions")).list(JsonValue::number);
+    }
+
+    /** A version with its indented text. */
+    public SubjectVersion version(String subject, NumberOrLatest version) {
+        return SubjectVersion.read(
+                about(subject, get(path(subject) + "/versions/" + version + "?format=pretty")));
+    }
+
+    /** A schema with its indented text. */
+    public Schema schema(int id) {
+        return Schema.read(get("/schemas/ids/" + id + "?format=pretty").result());
+    }
+
+    /** The versions that use a schema. */
+    public List<Use> uses(int id) {
+        return get("/schemas/ids/" + id + "/versions")
+                .result()
+                .list(use -> new Use(use.field("subject").text(), use.field("version").number()));
+    }
+
+    /** The version of a subject that has this schema. */
+    public Optional<SubjectVersion> find(String subject, Schema schema, boolean normalize) {
+        Reply reply = call("POST", path(subject) + normalized(normalize), JsonText.of(schema));
+        return reply.is(Reply.NO_SUBJECT, Reply.NO_SCHEMA)
+                ? Optional.empty()
+                : Optional.of(SubjectVersion.read(reply.result()));
+    }
+
+    /** Registers a schema, and returns its ID. */
+    public int register(String subject, Schema schema, boolean normalize) {
+        return call(
+                        "POST",
+                        path(subject) + "/versions" + normalized(normalize),
+                        JsonText.of(schema))
+                .result()
+                .field("id")
+                .number();
+    }
+
+    /**
+     * The reasons why a schema is not compatible; empty if it is.
+     *
+     * @param version empty for all versions that the subject's level requires
+     */
+    public List<String> incompatibilities(
+            String subject, Optional<NumberOrLatest> version, Schema schema) {
+        String uri =
+                "/compatibility%s/versions%s?verbose=true"
+                        .formatted(path(subject), version.map(one -> "/" + one).orElse(""));
+        JsonValue verdict = about(subject, call("POST", uri, JsonText.of(schema)));
+        if (verdict.field("is_compatible").isTrue()) {
+            return List.of();
+        }
+        List<String> reasons = verdict.list("messages", JsonValue::text);
+        return reasons.isEmpty() ? List.of("The registry gave no reason.") : reasons;
+    }
+
+    /**
+     * Deletes a subject, and returns the deleted versions.
+     *
+     * @param permanent whether to follow the soft delete, which may have happened before, with a
+     *     hard delete
+     */
+    public List<Integer> delete(String subject, boolean permanent) {
+        Reply reply = call("DELETE", path(subject), "");
+        if (permanent) {
+            if (!reply.is(Reply.SUBJECT_ALREADY_DELETED)) {
+                about(subject, reply);
+            }
+            reply = call("DELETE", path(subject) + "?permanent=true", "");
+        }
+        return about(subject, reply).list(JsonValue::number);
+    }
+
+    /** Deletes one version in the same way, and returns its number. */
+    public int delete(String subject, NumberOrLatest version, boolean permanent) {
+        String versions = path(subject) + "/versions/";
+        Reply soft = call("DELETE", versions + version, "");
+        if (!permanent) {
+            return about(subject, soft).number();
+        }
+        // After the soft delete, "latest" means another version.
+        int number =
+                soft.is(Reply.VERSION_ALREADY_DELETED) && version.number().isPresent()
+                        ? version.number().getAsInt()
+                        : about(subject, soft).number();
+        return about(subject, call("DELETE", versions + number + "?permanent=true", "")).number();
+    }
+
+    /** The level that applies to a subject, or the global level. */
+    public Level level(Optional<String> subject) {
+        Reply reply = get(configPath(subject));
+        boolean inherited = reply.is(Reply.NO_OWN_LEVEL, Reply.NO_SUBJECT);
+        Optional<JsonValue> own =
+                inherited ? Optional.empty() : reply.result().optional("compatibilityLevel");
+        return own.map(name -> new Level(name.text(), subject.isPresent()))
+                .orElseGet(() -> new Level(inheritedLevel(subject), false));
+    }
+
+    private String inheritedLevel(Optional<String> subject) {
+        return get(configPath(subject) + "?defaultToGlobal=true")
+                .result()
+                .field("compatibilityLevel")
+                .text();
+    }
+
+    /** Sets the level of a subject, or the global level. */
+    public void setLevel(Optional<String> subject, String level) {
+        call("PUT", configPath(subject), JsonText.of(Map.of("compatibility", level))).result();
+    }
+
+    /** Removes the configuration of a subject, or the global one, if there is any. */
+    public void resetLevel(Optional<String> subject) {
+        Reply reply = call("DELETE", configPath(subject), "");
+        if (!reply.is(Reply.NO_OWN_LEVEL, Reply.NO_SUBJECT)) {
+            reply.result();
+        }
+    }
+
+    /** A question such as {@code ; did you mean 'orders-value'?}, or nothing. */
+    public String suggestion(String typed) {
+        List<String> subjects = new ArrayList<>(subjects());
+        subjects.removeIf(name -> name.equals(typed) || name.length() > MAX_COMPARED_CHARS);
+        return subjects.stream()
+                .filter(name -> name.equalsIgnoreCase(typed))
+                .findFirst()
+                .or(() -> ClosestName.among(subjects, typed + "-value", MAX_TYPING_ERRORS))
+                .or(() -> ClosestName.among(subjects, typed, MAX_TYPING_ERRORS))
+                .map(name -> "; did you mean '" + name + "'?")
+                .orElse("");
+    }
+
+    /** The result of a request about a subject, with a better message if the subject is unknown. */
+    private JsonValue about(String subject, Reply reply) {
+        if (reply.is(Reply.NO_SUBJECT)) {
+            throw new MlogException(
+                    ErrorCode.RESOURCE_NOT_FOUND,
+                    "subject '" + subject + "' does not exist" + suggestion(subject));
+        }
+        return reply.result();
+    }
+
+    private Reply get(String uri) {
+        return call("GET", uri, "");
+    }
+
+    private Reply call(String method, String uri, String body) {
+        try {
+            return Reply.of(schemas.call(method, uri, body));
+        } catch (MlogException e) {
+            throw Unavailable.explained(e);
+        }
+    }
+
+    private static String normalized(boolean normalize) {
+        return normalize ? "?normalize=true" : "";
+    }
+
+    private static String path(String subject) {
+        return "/subjects/" + segment(subject);
+    }
+
+    private static String configPath(Optional<String> subject) {
+        return "/config" + subject.map(name -> "/" + segment(name)).orElse("");
+    }
+
+    /** An empty segment would name another route, such as that of the global level. */
+    private static String segment(String subject) {
+        if (subject.isEmpty()) {
+            throw new MlogException(ErrorCode.INVALID_REQUEST, "the subject name is empty");
+        }
+        return encoded(subject);
+    }
+
+    private static String encoded(String text) {
+        return URLEncoder.encode(text, UTF_8).replace("+", "%20");
+    }
+}

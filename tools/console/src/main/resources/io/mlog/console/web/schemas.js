@@ -1,0 +1,106 @@
+// The subjects of the schema registry, one subject with its versions, and one schema by its ID.
+import { html } from './ui.js';
+import { go, here, parameters, subjectUrl } from './address.js';
+import { useAnswer } from './api.js';
+import { plural } from './format.js';
+import { Answered, NameFilter, Paging, Shell, Table, Title } from './parts.js';
+import { mlog } from './shell.js';
+
+const RARELY = { everyMs: 10_000 };
+const TYPES = { AVRO: 'Avro', PROTOBUF: 'Protobuf', JSON: 'JSON Schema' };
+const CHANGES = { '+': 'added', '-': 'removed', '@': 'quiet' };
+
+const typeName = type => TYPES[type] ?? type;
+
+const COLUMNS = [
+  ['Subject', row => html`<a href=${subjectUrl(row.subject)}>${row.subject}</a>`, 'name'],
+  ['Type', row => typeName(row.schemaType), 'whole'],
+  ['Latest version', row => row.version, 'number'],
+  ['Schema ID', row => row.id, 'number wide'],
+];
+
+const USE_COLUMNS = [
+  ['Subject', use => html`<a href=${subjectUrl(use.subject, use.version)}>${use.subject}</a>`, 'name'],
+  ['Version', use => use.version, 'number'],
+];
+
+const REFERENCE_COLUMNS = [['Name', reference => reference.name, 'name'], ...USE_COLUMNS];
+
+const NoSchemas = () => html`
+  <p>No schemas yet. Set <code>schema.registry.url</code> in your serializer to a broker's address, or register a schema:</p>
+  <${Shell}>${mlog('schema register orders-value order.avsc')}<//>`;
+
+function Subjects() {
+  const none = parameters().like ? html`<p>No subject matches this filter.</p>` : html`<${NoSchemas} />`;
+  return html`
+    <${Title} text="Schemas" />
+    <${NameFilter} />
+    <${Answered} answer=${useAnswer('schemas', parameters(), RARELY)}>${subjects => (subjects.all === 0 ? none : html`
+      <${Table} label="Subjects" columns=${COLUMNS} rows=${subjects.rows} id=${row => row.subject} />
+      <${Paging} of=${subjects} />`)}
+    <//>`;
+}
+
+const Definition = ({ of: { text, cut, references } }) => html`
+  <h2>Schema</h2>
+  <pre class="schema" tabindex="0">${text}</pre>
+  ${cut && html`<p class="quiet">Only the beginning is shown. Use mlog schema show to get the whole schema.</p>`}
+  ${references.length > 0 && html`
+    <h2>References</h2>
+    <${Table} label="References" columns=${REFERENCE_COLUMNS} rows=${references} />`}`;
+
+const Differences = ({ subject, from, version }) => html`
+  <h2>Changes from version ${from} to version ${version}</h2>
+  <${Answered} answer=${useAnswer('schema-diff', { subject, from, version }, { once: true })}>${({ lines, cut }) => html`
+    ${lines.length
+      ? html`<pre class="schema diff" tabindex="0">${lines.map(line => html`<span class=${CHANGES[line[0]]}>${line}</span>`)}</pre>`
+      : html`<p>The two versions have the same text and references.</p>`}
+    ${cut && html`<p class="quiet">Only the beginning is shown. Use mlog schema diff to get all changes.</p>`}`}
+  <//>`;
+
+const VersionChoice = ({ label, versions, value, onChoose, children }) => html`
+  <label>
+    <span>${label}</span>
+    <select value=${value} onInput=${event => onChoose(event.target.value)}>
+      ${children}
+      ${versions.toReversed().map(version => html`<option value=${version}>Version ${version}</option>`)}
+    </select>
+  </label>`;
+
+/** Unless the address says otherwise, a version is compared with the one before it. */
+function Versions({ subject, versions, version, level, schema }) {
+  const from = parameters().from ?? versions.findLast(each => each < version) ?? 'none';
+  return html`
+    <p class="quiet">
+      ${typeName(schema.type)} · schema ID ${schema.id} · ${plural(versions.length, 'version')} · compatibility ${level.name}${!level.own && ' (global)'}
+    </p>
+    <div class="fields">
+      <${VersionChoice} label="Show" versions=${versions} value=${version} onChoose=${chosen => go(here({ version: chosen, from: '' }))} />
+      ${versions.length > 1 && html`
+        <${VersionChoice} label="Compare with" versions=${versions.filter(each => each !== version)} value=${from}
+          onChoose=${chosen => go(here({ version, from: chosen }))}><option value="none">No version</option><//>`}
+    </div>
+    ${from !== 'none' && html`<${Differences} key="${from} ${version}" subject=${subject} from=${from} version=${version} />`}
+    <${Definition} of=${schema} />`;
+}
+
+const Subject = ({ subject }) => html`
+  <${Title} text=${subject} />
+  <${Answered} answer=${useAnswer('subject', { subject, version: parameters().version }, RARELY)}>
+    ${found => html`<${Versions} subject=${subject} ...${found} />`}
+  <//>`;
+
+const Identified = ({ id }) => html`
+  <${Title} text="Schema ${id}" />
+  <${Answered} answer=${useAnswer('schema', { id, skip: parameters().skip }, RARELY)}>${({ uses, schema }) => html`
+    <p class="quiet">${typeName(schema.type)} · used by ${plural(uses.all, 'version')}</p>
+    ${uses.all > 0 && html`<${Table} label="Versions with this schema" columns=${USE_COLUMNS} rows=${uses.rows} />`}
+    <${Paging} of=${uses} />
+    <${Definition} of=${schema} />`}
+  <//>`;
+
+export function Schemas() {
+  const { subject, id } = parameters();
+  if (subject) return html`<${Subject} key=${subject} subject=${subject} />`;
+  return id ? html`<${Identified} key=${id} id=${id} />` : html`<${Subjects} />`;
+}
