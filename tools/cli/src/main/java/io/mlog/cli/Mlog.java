@@ -15,6 +15,7 @@ import io.mlog.cli.records.ConsumerCommand;
 import io.mlog.cli.records.ProduceCommand;
 import io.mlog.cli.records.ProducerCommand;
 import io.mlog.cli.records.SearchCommand;
+import io.mlog.cli.schema.SchemaCommand;
 import io.mlog.cli.security.SecurityCommand;
 import io.mlog.cli.server.ServerCommand;
 import io.mlog.cli.terminal.CommandTree;
@@ -72,6 +73,7 @@ public final class Mlog {
                     CommandTree.of(TrainCommandsCommand.class),
                     GroupCommand.tree(),
                     TransactionCommand.tree(),
+                    SchemaCommand.tree(),
                     ClusterCommand.tree(),
                     CommandTree.of(ConfigCommand.class),
                     SecurityCommand.tree(),

@@ -163,6 +163,17 @@ final class MlogTest {
                 "verison | Did you mean 'mlog version'?",
                 "consume t -o json | use --output json",
                 "consume t -g g --new | mlog group seek",
+                "consume t --decode --raw | --decode and --raw cannot be combined",
+                "produce t --schema newest | 'newest' is neither 'latest' nor a number",
+                "produce t --message Order | requires --schema",
+                "schema get s | Did you mean 'mlog schema show'?",
+                "schema show | the subject is missing",
+                "schema show s --version 0 | '0' is neither 'latest' nor a number",
+                "schema show s --id 1 | --id cannot be combined",
+                "schema check order.avsc | 'mlog schema check orders-value order.avsc'",
+                "schema register s order.txt | add --type avro, protobuf or json",
+                "schema register s a.proto --reference a=b:latest | is not NAME=SUBJECT:VERSION",
+                "schema compatibility --set strict | BACKWARD_TRANSITIVE",
                 "consumer connect t | one of --id and --group is needed",
                 "a\033[2Jb | unknown command 'a\\u001b[2Jb'"
             })

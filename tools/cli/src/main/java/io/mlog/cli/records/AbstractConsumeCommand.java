@@ -97,6 +97,20 @@ abstract class AbstractConsumeCommand implements Callable<Integer> {
                             + " default, reading stops at the last stable offset.")
     private boolean uncommitted;
 
+    @Option(
+            names = "--decode",
+            description =
+                    "Print keys and values that have a schema ID as JSON. With --output json, add"
+                            + " the fields decoded and decodedKey. This is the default of 'mlog"
+                            + " consume' on a terminal.")
+    private boolean decode;
+
+    @Option(names = "--raw", description = "Print the stored bytes, also on a terminal.")
+    private boolean raw;
+
+    /** Connected when the first record needs decoding. */
+    private Optional<AdminClient> admin = Optional.empty();
+
     @Override
     public Integer call() throws IOException {
         ConsumerConfig config = config();
@@ -105,6 +119,7 @@ abstract class AbstractConsumeCommand implements Callable<Integer> {
                 format.<RecordForm>map(given -> given)
                         .orElseGet(() -> RecordForm.of(output.orElse(Output.PLAIN)));
         RecordPrinter printer = new RecordPrinter(new FileOutputStream(FileDescriptor.out), form);
+        RecordDecoder decoder = decoder();
         try (ConsumerClient consumer = ConsumerClient.connect(config, flushing(printer))) {
             PrintLoop loop =
                     new PrintLoop(
@@ -114,13 +129,37 @@ abstract class AbstractConsumeCommand implements Callable<Integer> {
                             new PrintLoop.Task(
                                     most,
                                     place(),
-                                    untilEnd ? Optional.of(this::ends) : Optional.empty()),
+                                    untilEnd ? Optional.of(this::ends) : Optional.empty(),
+                                    decoder),
                             System::nanoTime);
             try (ProcessEnd.Watch _ = ProcessEnd.onSignal(PATIENCE_AT_INTERRUPT, loop::stop)) {
                 loop.run();
             }
+        } finally {
+            admin.ifPresent(AdminClient::close);
         }
-        return 0;
+        return decoder.isIncomplete() ? 1 : 0;
+    }
+
+    /** Whether records are decoded when neither {@code --decode} nor {@code --raw} is given. */
+    abstract boolean decodesByDefault();
+
+    private RecordDecoder decoder() {
+        RecordDecoder.Mode unasked =
+                !raw && decodesByDefault() ? RecordDecoder.Mode.AUTOMATIC : RecordDecoder.Mode.OFF;
+        return new RecordDecoder(
+                records -> admin().schemas().decode(topic.name(), records),
+                decode ? RecordDecoder.Mode.REQUIRED : unasked,
+                format.map(FieldFormat::hasKey).orElse(output.equals(Optional.of(Output.JSON))),
+                new DecodeNotices(spec.commandLine().getErr()),
+                System::nanoTime);
+    }
+
+    private AdminClient admin() {
+        if (admin.isEmpty()) {
+            admin = Optional.of(AdminClient.connect(connect.connection()));
+        }
+        return admin.get();
     }
 
     /**
@@ -144,8 +183,8 @@ abstract class AbstractConsumeCommand implements Callable<Integer> {
     }
 
     private LogEnds ends(Set<TopicPartition> partitions) {
-        try (AdminClient admin = AdminClient.connect(connect.connection())) {
-            return LogEnds.now(admin, partitions, uncommitted);
+        try (AdminClient once = AdminClient.connect(connect.connection())) {
+            return LogEnds.now(once, partitions, uncommitted);
         }
     }
 
@@ -183,6 +222,9 @@ abstract class AbstractConsumeCommand implements Callable<Integer> {
         }
         if (format.isPresent() && output.isPresent()) {
             throw wrong("--format and --output cannot be combined");
+        }
+        if (decode && raw) {
+            throw wrong("--decode and --raw cannot be combined");
         }
         if (max.filter(count -> count < 1).isPresent()) {
             throw wrong("--max must be at least 1, but is " + max.get());

@@ -1,5 +1,6 @@
 package io.mlog.cli.records;
 
+import io.mlog.cli.schema.NumberOrLatestWord;
 import io.mlog.cli.terminal.ConnectOptions;
 import io.mlog.cli.terminal.Failure;
 import io.mlog.cli.terminal.OutputOption;
@@ -7,8 +8,11 @@ import io.mlog.cli.terminal.Printable;
 import io.mlog.cli.terminal.ProcessEnd;
 import io.mlog.cli.terminal.Terminal;
 import io.mlog.cli.topic.TopicOption;
+import io.mlog.client.AdminClient;
 import io.mlog.client.ProducerClient;
 import io.mlog.client.ProducerConfig;
+import io.mlog.console.registry.NumberOrLatest;
+import io.mlog.console.registry.ValueEncoder;
 import io.mlog.model.Acks;
 import io.mlog.model.TopicPartition;
 import io.mlog.protocol.Bytes;
@@ -75,6 +79,23 @@ abstract class AbstractProduceCommand implements Callable<Integer> {
             description = "Remove the carriage return from lines that end in CRLF.")
     private boolean crlf;
 
+    @Option(
+            names = "--schema",
+            paramLabel = "latest|ID",
+            converter = NumberOrLatestWord.class,
+            description =
+                    "Read each value as JSON, and encode it with the latest schema of the subject"
+                            + " TOPIC-value, or with the schema that has this ID. Keys and"
+                            + " tombstones are not encoded. Blank lines are skipped.")
+    private Optional<NumberOrLatest> schema = Optional.empty();
+
+    @Option(
+            names = "--message",
+            paramLabel = "NAME",
+            description =
+                    "With --schema, the Protobuf message to encode (default: the first in the schema).")
+    private Optional<String> message = Optional.empty();
+
     private final String name;
 
     /**
@@ -102,6 +123,11 @@ abstract class AbstractProduceCommand implements Callable<Integer> {
         if (fault.isPresent()) {
             throw new ParameterException(spec.commandLine(), fault.get());
         }
+        if (message.isPresent() && schema.isEmpty()) {
+            throw new ParameterException(
+                    spec.commandLine(),
+                    "--message names a Protobuf message, and requires --schema; records are read from standard input");
+        }
         PrintWriter err = spec.commandLine().getErr();
         boolean typed = Terminal.is(Terminal.Stream.IN);
         SendProgress progress = new SendProgress(name, err, typed);
@@ -110,7 +136,11 @@ abstract class AbstractProduceCommand implements Callable<Integer> {
                 ProcessEnd.Watch _ =
                         ProcessEnd.onSignal(
                                 LIMIT_AT_INTERRUPT, () -> endAtOnce(producer, progress))) {
-            sendLines(producer, topicName, progress);
+            if (schema.isPresent()) {
+                sendEncodedLines(producer, topicName, progress, schema.get());
+            } else {
+                sendLines(producer, topicName, progress);
+            }
             producer.flush();
         }
         progress.finish(acks, output);
@@ -147,12 +177,50 @@ abstract class AbstractProduceCommand implements Callable<Integer> {
                 records.read(line.get())
                         .ifPresent(read -> send(producer, topicName, progress, read, number));
             } catch (RuntimeException e) {
-                progress.refused(
-                        number,
-                        Failure.describe(e) + "; this line and those after it are not sent");
+                reject(progress, number, Failure.describe(e));
                 return;
             }
         }
+    }
+
+    private void sendEncodedLines(
+            ProducerClient producer, String topicName, SendProgress progress, NumberOrLatest chosen)
+            throws IOException {
+        try (AdminClient admin = AdminClient.connect(connect.connection())) {
+            ValueEncoder encoder = new ValueEncoder(admin.schemas(), topicName, chosen, message);
+            // A CR is never part of a JSON value.
+            LineReader reader = new LineReader(System.in, LONGEST_LINE_BYTES, true);
+            EncodedLines lines = new EncodedLines(reader, records, encoder::encode);
+            while (!progress.isOver()) {
+                Optional<EncodedLines.Batch> batch = lines.next();
+                if (batch.isEmpty()) {
+                    return;
+                }
+                sendBatch(producer, topicName, progress, batch.get());
+            }
+        }
+    }
+
+    private void sendBatch(
+            ProducerClient producer,
+            String topicName,
+            SendProgress progress,
+            EncodedLines.Batch batch) {
+        for (EncodedLines.Line line : batch.lines()) {
+            if (progress.isOver()) {
+                return;
+            }
+            try {
+                send(producer, topicName, progress, line.record(), line.number());
+            } catch (RuntimeException e) {
+                reject(progress, line.number(), Failure.describe(e));
+            }
+        }
+        batch.rejection().ifPresent(line -> reject(progress, line.number(), line.reason()));
+    }
+
+    private static void reject(SendProgress progress, long number, String reason) {
+        progress.refused(number, reason + "; this line and those after it are not sent");
     }
 
     private void send(

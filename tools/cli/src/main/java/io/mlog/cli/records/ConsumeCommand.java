@@ -1,5 +1,6 @@
 package io.mlog.cli.records;
 
+import io.mlog.cli.terminal.Terminal;
 import io.mlog.client.StartAt;
 import java.util.Optional;
 import picocli.CommandLine.Command;
@@ -12,7 +13,9 @@ import picocli.CommandLine.Command;
             "The command starts at the beginning of the topic and waits for new records until you"
                     + " press Ctrl-C. With --group or --id it resumes at the committed offsets, and"
                     + " commits the printed records every second and when it ends. Records that"
-                    + " the reader of a pipe has not read are not committed."
+                    + " the reader of a pipe has not read are not committed.",
+            "On a terminal, keys and values that have a schema ID are printed as JSON. A pipe or a"
+                    + " file gets the stored bytes, unless you add --decode."
         },
         mixinStandardHelpOptions = true,
         footerHeading = "%nExamples:%n",
@@ -21,11 +24,17 @@ import picocli.CommandLine.Command;
             "  mlog consume orders --group billing",
             "  mlog consume orders --new --format '%%p %%o %%k: %%s\\n'",
             "  mlog consume orders --at -15m --output json",
+            "  mlog consume orders --decode --until-end | jq .ship.city",
             "  # Print the last 10 records of each partition and exit:",
             "  mlog consume orders --offset -10 --until-end"
         })
 public final class ConsumeCommand extends AbstractConsumeCommand {
     ConsumeCommand() {}
+
+    @Override
+    boolean decodesByDefault() {
+        return Terminal.is(Terminal.Stream.OUT);
+    }
 
     /**
      * As in Kafka's console consumer, {@code --from-beginning} does not rewind a group: it is where

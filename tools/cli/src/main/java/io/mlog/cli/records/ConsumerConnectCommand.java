@@ -7,7 +7,10 @@ import picocli.CommandLine.Command;
 /** Consumes from a position that the user must choose. */
 @Command(
         name = "connect",
-        description = "Like 'mlog consume', but --id, --group or a start position is required.",
+        description = {
+            "Like 'mlog consume', but --id, --group or a start position is required.",
+            "Records are decoded only with --decode."
+        },
         mixinStandardHelpOptions = true,
         footerHeading = "%nExamples:%n",
         footer = {
@@ -16,6 +19,11 @@ import picocli.CommandLine.Command;
             "  mlog consumer connect --topic lines --from-beginning --until-end | wc -l"
         })
 final class ConsumerConnectCommand extends AbstractConsumeCommand {
+    @Override
+    boolean decodesByDefault() {
+        return false;
+    }
+
     @Override
     Optional<StartAt> start(Optional<StartAt> given, boolean named, boolean member) {
         if (!named && given.isEmpty()) {

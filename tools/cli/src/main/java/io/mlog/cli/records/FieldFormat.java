@@ -2,6 +2,7 @@ package io.mlog.cli.records;
 
 import io.mlog.client.ConsumedRecord;
 import io.mlog.protocol.Bytes;
+import io.mlog.protocol.DecodedRecord;
 import io.mlog.protocol.RecordHeader;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
@@ -14,7 +15,8 @@ import picocli.CommandLine.TypeConversionException;
 
 /**
  * A text with fields of a record, such as {@code %p %o %k: %s\n}, as other tools have it. Keys and
- * values are printed byte by byte; there is no line end but the one in the text. Immutable.
+ * values are printed byte by byte unless they are decoded; there is no line end but the one in the
+ * text. Immutable.
  */
 final class FieldFormat implements RecordForm {
     /** For the help, which takes a double percent sign for one. */
@@ -99,13 +101,19 @@ final class FieldFormat implements RecordForm {
                 "'" + what + "' is not a format field; use " + HELP.replace("%%", "%"));
     }
 
+    /** Whether the key is printed. */
+    boolean hasKey() {
+        return parts.stream().anyMatch(part -> part.field() == 'k');
+    }
+
     @Override
-    public void print(ConsumedRecord record, RecordPrinter out) throws IOException {
+    public void print(ConsumedRecord record, DecodedRecord decoded, RecordPrinter out)
+            throws IOException {
         for (Part part : parts) {
             switch (part.field()) {
                 case TEXT -> out.write(part.text(), 0, part.text().length);
-                case 'k' -> write(record.key(), out);
-                case 's' -> write(record.value(), out);
+                case 'k' -> write(RecordForm.shown(decoded.key(), record.key()), out);
+                case 's' -> write(RecordForm.shown(decoded.value(), record.value()), out);
                 default -> write(Bytes.utf8(text(part.field(), record)), out);
             }
         }

@@ -57,6 +57,15 @@ final class LineReader {
         }
     }
 
+    /** Whether the next line has been read with its end, so that {@link #next} does not block. */
+    boolean hasWholeLine() {
+        int end = findLineEnd();
+        if (end >= 0) {
+            searched = end;
+        }
+        return end >= 0;
+    }
+
     /** Number of lines returned. */
     long lines() {
         return lines;

@@ -4,6 +4,7 @@ import io.mlog.client.ConsumedRecord;
 import io.mlog.client.ConsumerClient;
 import io.mlog.model.MlogException;
 import io.mlog.model.TopicPartition;
+import io.mlog.protocol.DecodedRecord;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.List;
@@ -27,6 +28,9 @@ import java.util.function.LongSupplier;
 final class PrintLoop {
     private static final long COMMIT_INTERVAL_NANOS = TimeUnit.SECONDS.toNanos(1);
     private static final int MOST_PER_POLL = 10_000;
+
+    /** Bounds the JSON in memory, which can be many times the size of the records. */
+    private static final int MOST_DECODED = 500;
 
     /** How long a reader that lives may take for the last records after a signal. */
     private static final long LAST_READ_NANOS = TimeUnit.MILLISECONDS.toNanos(500);
@@ -66,7 +70,11 @@ final class PrintLoop {
      * @param most number of records after which the loop ends
      * @param ends asks for the ends of partitions, for a loop that ends there
      */
-    record Task(long most, Place place, Optional<Function<Set<TopicPartition>, LogEnds>> ends) {}
+    record Task(
+            long most,
+            Place place,
+            Optional<Function<Set<TopicPartition>, LogEnds>> ends,
+            RecordDecoder decoder) {}
 
     /**
      * @param pipe that the printer writes to, if it is one
@@ -163,17 +171,25 @@ final class PrintLoop {
             committedNanos = clock.getAsLong();
         }
         uncommitted = task.place() != Place.FORGOTTEN;
-        for (ConsumedRecord record : records) {
-            printer.print(record);
-            if (pipe.isPresent() && uncommitted) {
-                offsets.printed(printer.position(), record.partition(), record.offset());
-            }
+        for (int from = 0; from < records.size(); from += MOST_DECODED) {
+            decodeAndPrint(records.subList(from, Math.min(records.size(), from + MOST_DECODED)));
         }
         if (pipe.isPresent() && uncommitted) {
             ConsumedRecord last = records.getLast();
             offsets.lastOfBatch(printer.position(), last.partition(), last.offset());
         }
         printed += records.size();
+    }
+
+    private void decodeAndPrint(List<ConsumedRecord> records) throws IOException {
+        List<DecodedRecord> decoded = task.decoder().decode(records);
+        for (int i = 0; i < records.size(); i++) {
+            ConsumedRecord record = records.get(i);
+            printer.print(record, decoded.get(i));
+            if (pipe.isPresent() && uncommitted) {
+                offsets.printed(printer.position(), record.partition(), record.offset());
+            }
+        }
     }
 
     /** Commits the rest once it is read: a reader that lives takes it, however slow it is. */

@@ -18,6 +18,8 @@ import picocli.CommandLine.Command;
             "  echo hello | mlog produce orders",
             "  echo 'alice:2 apples' | mlog produce orders --key-separator :",
             "  mlog produce orders --key alice --header source=shop < orders.txt",
+            "  # Encode JSON with the latest schema of the subject orders-value:",
+            "  echo '{\"apples\":2}' | mlog produce orders --schema latest",
             "  # Delete the key alice from a compacted topic:",
             "  echo alice: | mlog produce users --key-separator : --tombstones",
             "  # Copy a topic with its keys, headers, timestamps and partitions:",

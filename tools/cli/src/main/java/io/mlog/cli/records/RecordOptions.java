@@ -87,6 +87,11 @@ final class RecordOptions {
         return input == Output.JSON;
     }
 
+    /** Whether a line is empty and deletes the key that is given for every record. */
+    boolean isTombstone(Bytes line) {
+        return tombstones && key.isPresent() && line.length() == 0;
+    }
+
     /**
      * The record of a line, and the partition that the line names; empty for a blank line of JSON.
      *

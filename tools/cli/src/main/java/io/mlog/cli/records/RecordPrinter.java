@@ -1,7 +1,9 @@
 package io.mlog.cli.records;
 
+import io.mlog.cli.terminal.Printable;
 import io.mlog.client.ConsumedRecord;
 import io.mlog.protocol.Bytes;
+import io.mlog.protocol.DecodedRecord;
 import io.mlog.protocol.RecordHeader;
 import io.mlog.services.text.JsonText;
 import java.io.IOException;
@@ -17,7 +19,7 @@ import org.jspecify.annotations.Nullable;
  * before {@link #flush} or a full buffer. Owned by one thread.
  *
  * <p>In JSON a key, value or header is text if it is UTF-8; otherwise it is in base64, with {@code
- * Base64} added to its name. Missing values are null.
+ * Base64} added to its name. Missing values are null. Decoding adds fields and changes none.
  */
 final class RecordPrinter {
     private static final int BUFFER_BYTES = 256 << 10;
@@ -33,8 +35,8 @@ final class RecordPrinter {
         this.form = form;
     }
 
-    void print(ConsumedRecord record) throws IOException {
-        form.print(record, this);
+    void print(ConsumedRecord record, DecodedRecord decoded) throws IOException {
+        form.print(record, decoded, this);
     }
 
     /** Bytes of all printed records, the buffered ones too. */
@@ -76,7 +78,7 @@ final class RecordPrinter {
         filled = 0;
     }
 
-    static String json(ConsumedRecord record) {
+    static String json(ConsumedRecord record, DecodedRecord decoded) {
         StringBuilder line = new StringBuilder(200);
         line.append("{\"partition\":").append(record.partition().partition());
         line.append(",\"offset\":").append(record.offset());
@@ -97,7 +99,19 @@ final class RecordPrinter {
             }
             line.append(']');
         }
+        decoded.key().ifPresent(key -> appendDecoded(line, "decodedKey", "decodeKeyError", key));
+        decoded.value().ifPresent(value -> appendDecoded(line, "decoded", "decodeError", value));
         return line.append('}').toString();
+    }
+
+    private static void appendDecoded(
+            StringBuilder line, String name, String errorName, DecodedRecord.Part part) {
+        if (part.json().isPresent()) {
+            line.append(",\"").append(name).append("\":").append(Printable.of(part.json().get()));
+        } else {
+            line.append(",\"").append(errorName).append("\":");
+            JsonText.appendText(line, part.problem().orElse(""));
+        }
     }
 
     private static void appendBytes(StringBuilder line, String name, @Nullable Bytes bytes) {

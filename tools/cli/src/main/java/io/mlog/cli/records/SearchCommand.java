@@ -11,10 +11,12 @@ import io.mlog.client.AdminClient;
 import io.mlog.client.ConsumedRecord;
 import io.mlog.client.Inspector;
 import io.mlog.client.SearchProgress;
+import io.mlog.console.registry.Registry;
 import io.mlog.model.MlogException;
 import io.mlog.model.Plural;
 import io.mlog.model.TopicPartition;
 import io.mlog.protocol.Bytes;
+import io.mlog.protocol.DecodedRecord;
 import io.mlog.protocol.FetchedRecord;
 import io.mlog.protocol.RecordFilter;
 import io.mlog.protocol.Search;
@@ -48,6 +50,8 @@ import picocli.CommandLine.Spec;
         footer = {
             "  mlog search orders --key customer-17",
             "  mlog search orders --field ship.city=Lyon --since -2h",
+            "  # Match a field of Avro, Protobuf or JSON Schema records:",
+            "  mlog search orders --decode --field ship.city=Lyon",
             "  mlog search orders --contains refund --max 1000 --output json"
         })
 public final class SearchCommand implements Callable<Integer> {
@@ -125,6 +129,13 @@ public final class SearchCommand implements Callable<Integer> {
                             + " --input json' reads.")
     private Output output = Output.PLAIN;
 
+    @Option(
+            names = "--decode",
+            description =
+                    "Decode keys and values that have a schema ID, and match and print them as"
+                            + " JSON.")
+    private boolean decode;
+
     @Override
     public Integer call() {
         if (max < 1) {
@@ -133,6 +144,10 @@ public final class SearchCommand implements Callable<Integer> {
         String name = topic.name();
         RecordFilter filter = filter();
         try (AdminClient admin = AdminClient.connect(connect.connection())) {
+            if (decode) {
+                // Without a registry, the broker would compare bytes and silently find nothing.
+                new Registry(admin.schemas()).requireEnabled();
+            }
             return search(admin.inspect(), name, filter);
         }
     }
@@ -140,6 +155,8 @@ public final class SearchCommand implements Callable<Integer> {
     private int search(Inspector inspector, String name, RecordFilter filter) {
         // Records are UTF-8 whatever the terminal's locale is.
         PrintWriter out = new PrintWriter(System.out, false, UTF_8);
+        PrintWriter err = spec.commandLine().getErr();
+        DecodeNotices notices = new DecodeNotices(err);
         SearchProgress search =
                 inspector.search(
                         name, partition.map(OptionalInt::of).orElse(OptionalInt.empty()), filter);
@@ -152,12 +169,11 @@ public final class SearchCommand implements Callable<Integer> {
                             search,
                             (int) Math.min(max - found, Search.MAX_COUNT),
                             OptionalInt.empty());
-            search.matches().forEach(match -> out.println(line(match)));
+            search.matches().forEach(match -> out.println(line(match, notices)));
             found += search.matches().size();
             missed.putAll(search.missed());
         }
         out.flush();
-        PrintWriter err = spec.commandLine().getErr();
         missed.forEach((number, why) ->
                 err.printf("not searched: %s-%d, %s%n", name, number, Printable.of(why)));
         String end =
@@ -186,7 +202,8 @@ public final class SearchCommand implements Callable<Integer> {
                     header,
                     field,
                     ms(since),
-                    ms(before));
+                    ms(before),
+                    decode);
         } catch (MlogException e) {
             throw refused(e.reason());
         }
@@ -205,18 +222,22 @@ public final class SearchCommand implements Callable<Integer> {
         return time.stream().mapToLong(at -> Math.max(0, at.toEpochMilli())).findFirst();
     }
 
-    private String line(Search.Match match) {
+    private String line(Search.Match match, DecodeNotices notices) {
         FetchedRecord record = match.record();
+        TopicPartition source = new TopicPartition(topic.name(), match.partition());
+        DecodedRecord decoded = match.decoded().orElse(DecodedRecord.NONE);
+        notices.check(source, record.offset(), decoded);
         return switch (output) {
             case JSON ->
                     RecordPrinter.json(
                             new ConsumedRecord(
-                                    new TopicPartition(topic.name(), match.partition()),
+                                    source,
                                     record.offset(),
                                     record.timestampMs(),
                                     record.key(),
                                     record.value(),
-                                    record.headers()));
+                                    record.headers()),
+                            decoded);
             case PLAIN ->
                     "%s\t%d@%d\t%s\t%s"
                             .formatted(
@@ -225,8 +246,8 @@ public final class SearchCommand implements Callable<Integer> {
                                             : Instant.ofEpochMilli(record.timestampMs()),
                                     match.partition(),
                                     record.offset(),
-                                    text(record.key()),
-                                    text(record.value()));
+                                    text(RecordForm.shown(decoded.key(), record.key())),
+                                    text(RecordForm.shown(decoded.value(), record.value())));
         };
     }
 

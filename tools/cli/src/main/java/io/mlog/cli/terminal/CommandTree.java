@@ -26,7 +26,8 @@ public record CommandTree(Class<?> command, List<CommandTree> below) {
                     "remove", "rm",
                     "describe", "info",
                     "topic", "topics",
-                    "group", "groups");
+                    "group", "groups",
+                    "schema", "schemas");
 
     private static final Map<String, String> SHORT_FLAGS =
             Map.of("--topic", "-t", "--group", "-g", "--partition", "-p", "--output", "-o");

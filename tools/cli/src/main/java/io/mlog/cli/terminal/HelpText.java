@@ -70,7 +70,7 @@ public final class HelpText {
 
     /** The options that the command shares with others. */
     public String shared() {
-        return section("General options", options(each -> GENERAL.contains(each.longestName())))
+        return section("General options", options(HelpText::isGeneral))
                 + section("Connection options", options(HelpText::isConnection))
                 + section("TLS and authentication options", options(HelpText::isLogin));
     }
@@ -165,7 +165,12 @@ public final class HelpText {
     }
 
     private static boolean isShared(OptionSpec option) {
-        return GENERAL.contains(option.longestName()) || isConnection(option) || isLogin(option);
+        return isGeneral(option) || isConnection(option) || isLogin(option);
+    }
+
+    /** With a value, {@code --version} is a command's own option. */
+    private static boolean isGeneral(OptionSpec option) {
+        return GENERAL.contains(option.longestName()) && option.arity().max() == 0;
     }
 
     private static boolean isConnection(OptionSpec option) {

@@ -7,6 +7,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import io.mlog.client.ConsumedRecord;
 import io.mlog.model.TopicPartition;
 import io.mlog.protocol.Bytes;
+import io.mlog.protocol.DecodedRecord;
 import io.mlog.protocol.RecordHeader;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
@@ -50,7 +51,7 @@ final class FieldFormatTest {
     private static String printed(String format, ConsumedRecord record) throws IOException {
         ByteArrayOutputStream out = new ByteArrayOutputStream();
         RecordPrinter printer = new RecordPrinter(out, FieldFormat.parse(format));
-        printer.print(record);
+        printer.print(record, DecodedRecord.NONE);
         printer.flush();
         return out.toString(UTF_8);
     }

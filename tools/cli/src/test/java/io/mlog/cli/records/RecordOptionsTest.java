@@ -7,6 +7,7 @@ import io.mlog.client.ConsumedRecord;
 import io.mlog.model.Acks;
 import io.mlog.model.TopicPartition;
 import io.mlog.protocol.Bytes;
+import io.mlog.protocol.DecodedRecord;
 import io.mlog.protocol.NewRecord;
 import io.mlog.protocol.RecordHeader;
 import io.mlog.protocol.RecordLine;
@@ -73,7 +74,9 @@ final class RecordOptionsTest {
                         new RecordHeader("", null));
         for (Bytes bytes : new Bytes[] {Bytes.utf8(text), Bytes.of(noText), Bytes.EMPTY, null}) {
             String line =
-                    RecordPrinter.json(new ConsumedRecord(P3, 7, 1_000, bytes, bytes, headers));
+                    RecordPrinter.json(
+                            new ConsumedRecord(P3, 7, 1_000, bytes, bytes, headers),
+                            DecodedRecord.NONE);
             NewRecord record = new NewRecord(bytes, bytes, headers, OptionalLong.of(1_000));
             assertThat(options("--input=json").read(Bytes.utf8(line + "\r")))
                     .contains(new RecordLine(OptionalInt.of(3), record));

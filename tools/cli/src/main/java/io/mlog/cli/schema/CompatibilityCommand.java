@@ -1,0 +1,113 @@
+package io.mlog.cli.schema;
+
+import io.mlog.cli.terminal.ConnectOptions;
+import io.mlog.cli.terminal.OutputOption;
+import io.mlog.cli.terminal.Printable;
+import io.mlog.client.AdminClient;
+import io.mlog.console.registry.Registry;
+import java.io.PrintWriter;
+import java.util.Optional;
+import java.util.concurrent.Callable;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Model.CommandSpec;
+import picocli.CommandLine.Option;
+import picocli.CommandLine.ParameterException;
+import picocli.CommandLine.Parameters;
+import picocli.CommandLine.Spec;
+
+/** Shows or changes a compatibility level. */
+@Command(
+        name = "compatibility",
+        description = {
+            "Show or set the compatibility level of a subject, or the global level.",
+            "A subject without its own level uses the global level. A change applies to later"
+                    + " registrations only."
+        },
+        mixinStandardHelpOptions = true,
+        footerHeading = "%nExamples:%n",
+        footer = {
+            "  mlog schema compatibility orders-value",
+            "  mlog schema compatibility orders-value --set full_transitive",
+            "  # Set the global level:",
+            "  mlog schema compatibility --set forward"
+        })
+final class CompatibilityCommand implements Callable<Integer> {
+    @Spec private CommandSpec spec = CommandSpec.create();
+    @Mixin private ConnectOptions connect = new ConnectOptions();
+    @Mixin private OutputOption output = new OutputOption();
+
+    @Parameters(
+            arity = "0..1",
+            paramLabel = "SUBJECT",
+            description = "Name of the subject (default: the global level).")
+    private Optional<String> subject = Optional.empty();
+
+    @Option(
+            names = "--set",
+            paramLabel = "LEVEL",
+            description =
+                    "New level: none, backward, forward or full, or one of the last three followed"
+                            + " by _transitive.")
+    private Optional<Level> set = Optional.empty();
+
+    @Option(
+            names = "--reset",
+            description =
+                    "Remove the subject's own configuration, or restore the global default"
+                            + " (backward).")
+    private boolean reset;
+
+    /** The levels, as the REST API names them. */
+    enum Level {
+        NONE,
+        BACKWARD,
+        BACKWARD_TRANSITIVE,
+        FORWARD,
+        FORWARD_TRANSITIVE,
+        FULL,
+        FULL_TRANSITIVE
+    }
+
+    @Override
+    public Integer call() {
+        if (set.isPresent() && reset) {
+            throw new ParameterException(
+                    spec.commandLine(), "--set and --reset cannot be combined");
+        }
+        try (AdminClient admin = AdminClient.connect(connect.connection())) {
+            Registry registry = new Registry(admin.schemas());
+            set.ifPresent(level -> registry.setLevel(subject, level.name()));
+            if (reset) {
+                registry.resetLevel(subject);
+            }
+            Registry.Level level = registry.level(subject);
+            String source =
+                    level.own()
+                            ? "set for " + Printable.of(subject.orElseThrow())
+                            : "the global level";
+            output.tell(
+                    level.name() + " (" + source + ")",
+                    "subject",
+                    subject,
+                    "compatibility",
+                    level.name(),
+                    "source",
+                    level.own() ? "subject" : "global");
+            subject.ifPresent(name -> warnIfUnknown(registry, name));
+        }
+        return 0;
+    }
+
+    /** A level may be set before the first version, so a mistyped name is not an error. */
+    private void warnIfUnknown(Registry registry, String name) {
+        if (!registry.subjects().contains(name)) {
+            PrintWriter err = spec.commandLine().getErr();
+            err.println(
+                    Printable.of(
+                            "note: subject '%s' has no versions%s"
+                                    .formatted(name, registry.suggestion(name))));
+            err.flush();
+        }
+    }
+}

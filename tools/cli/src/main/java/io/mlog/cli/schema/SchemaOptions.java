@@ -1,0 +1,145 @@
+package io.mlog.cli.schema;
+
+import io.mlog.cli.terminal.Terminal;
+import io.mlog.console.registry.Schema;
+import io.mlog.model.ErrorCode;
+import io.mlog.model.MlogException;
+import java.io.FileInputStream;
+import java.io.FileNotFoundException;
+import java.io.IOException;
+import java.io.InputStream;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Locale;
+import java.util.Map;
+import java.util.Optional;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+import picocli.CommandLine.ITypeConverter;
+import picocli.CommandLine.Model.CommandSpec;
+import picocli.CommandLine.Option;
+import picocli.CommandLine.ParameterException;
+import picocli.CommandLine.Parameters;
+import picocli.CommandLine.Spec;
+import picocli.CommandLine.TypeConversionException;
+
+/** A subject and the schema that is proposed for it: its file, type and references. */
+final class SchemaOptions {
+    private static final String STDIN = "-";
+    private static final Map<String, Type> EXTENSIONS =
+            Map.of(
+                    "avsc", Type.AVRO,
+                    "proto", Type.PROTOBUF,
+                    "json", Type.JSON,
+                    "jsonschema", Type.JSON);
+
+    @Spec(Spec.Target.MIXEE)
+    private CommandSpec command = CommandSpec.create();
+
+    @Parameters(index = "0", paramLabel = "SUBJECT", description = SchemaCommand.SUBJECT)
+    private String subject = "";
+
+    @Parameters(
+            index = "1",
+            arity = "0..1",
+            paramLabel = "FILE",
+            description = "File with the schema (default: standard input).")
+    private Optional<String> file = Optional.empty();
+
+    @Option(
+            names = "--type",
+            paramLabel = "avro|protobuf|json",
+            description =
+                    "Type of the schema. Default: avro for a file named *.avsc, protobuf for"
+                            + " *.proto, and json (JSON Schema) for *.json.")
+    private Optional<Type> type = Optional.empty();
+
+    @Option(
+            names = "--reference",
+            paramLabel = "NAME=SUBJECT:VERSION",
+            converter = ReferenceWord.class,
+            description =
+                    "Registered schema that this schema uses. NAME is the full name of an Avro"
+                            + " type, the path of a Protobuf import, or the URL of a JSON Schema"
+                            + " reference. Can be repeated.")
+    private List<Schema.Reference> references = new ArrayList<>();
+
+    /** The formats, as the REST API names them. */
+    enum Type {
+        AVRO,
+        PROTOBUF,
+        JSON
+    }
+
+    String subject() {
+        return subject;
+    }
+
+    /** Reads the file or standard input. */
+    Schema read() throws IOException {
+        if (file.isEmpty() && extensionType(subject).isPresent() && type.isEmpty()) {
+            throw wrong(
+                    "the subject is missing: give it before the file, as in '%s orders-value %s'"
+                            .formatted(command.qualifiedName(), subject));
+        }
+        if (file.isEmpty() && Terminal.is(Terminal.Stream.IN)) {
+            throw wrong("the schema is missing: give a file after the subject, or - to type it");
+        }
+        String path = file.orElse(STDIN);
+        String name = path.equals(STDIN) ? "standard input" : path;
+        Type chosen =
+                type.or(() -> extensionType(path))
+                        .orElseThrow(() ->
+                                wrong(
+                                        "the schema type of %s is unknown: add --type avro, protobuf or json"
+                                                .formatted(name)));
+        try (InputStream in = path.equals(STDIN) ? System.in : new FileInputStream(path)) {
+            return new Schema(chosen.name(), references, SchemaText.read(in, name));
+        } catch (FileNotFoundException e) {
+            throw new IOException("cannot read " + e.getMessage(), e);
+        }
+    }
+
+    /** Adds a hint to the rejection of a file named *.json, which may also hold an Avro schema. */
+    MlogException explained(MlogException error) {
+        boolean guessed =
+                type.isEmpty()
+                        && file.flatMap(SchemaOptions::extensionType)
+                                .equals(Optional.of(Type.JSON));
+        return guessed && error.code() == ErrorCode.INVALID_REQUEST
+                ? new MlogException(
+                        error.code(),
+                        error.reason()
+                                + " (the file was read as JSON Schema; for Avro, add --type avro)")
+                : error;
+    }
+
+    private static Optional<Type> extensionType(String path) {
+        int dot = path.lastIndexOf('.');
+        return dot < 0
+                ? Optional.empty()
+                : Optional.ofNullable(
+                        EXTENSIONS.get(path.substring(dot + 1).toLowerCase(Locale.ROOT)));
+    }
+
+    private ParameterException wrong(String message) {
+        return new ParameterException(command.commandLine(), message);
+    }
+
+    /** Reads one reference. Its name and its subject may contain colons. */
+    static final class ReferenceWord implements ITypeConverter<Schema.Reference> {
+        private static final Pattern FORM = Pattern.compile("([^=]+)=(.+):([1-9][0-9]{0,8})");
+
+        @Override
+        public Schema.Reference convert(String text) {
+            Matcher parts = FORM.matcher(text);
+            if (!parts.matches()) {
+                throw new TypeConversionException(
+                        "'%s' is not NAME=SUBJECT:VERSION with a version number, such as address.proto=address:1"
+                                .formatted(text));
+            }
+            return new Schema.Reference(
+                    parts.group(1), parts.group(2), Integer.parseInt(parts.group(3)));
+        }
+    }
+}

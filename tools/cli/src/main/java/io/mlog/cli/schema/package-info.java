@@ -1,0 +1,5 @@
+/** The commands about the schema registry. */
+@NullMarked
+package io.mlog.cli.schema;
+
+import org.jspecify.annotations.NullMarked;
