@@ -18,6 +18,8 @@ export const key = (page, name) => page.keyboard.press(name);
 export const type = (page, text) => page.keyboard.type(text);
 export const tick = (page, label) => page.getByLabel(label).check();
 export const choose = (page, name, option) => page.getByRole('combobox', { name }).selectOption(option);
+/** A line of a schema's differences, which is "added" or "removed". */
+export const changed = (page, how, text) => page.locator(`.diff .${how}`, { hasText: text }).waitFor();
 export const closed = page => page.locator('dialog').waitFor({ state: 'detached' });
 export const disabled = (page, name) => page.getByRole('button', { name, exact: true, disabled: true }).waitFor();
 

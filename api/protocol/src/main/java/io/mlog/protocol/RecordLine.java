@@ -52,7 +52,7 @@ public record RecordLine(OptionalInt partition, NewRecord record) {
             try {
                 return parser.nextToken() == null ? Optional.empty() : Optional.of(read(in));
             } catch (JsonProcessingException e) {
-                if (e instanceof StreamConstraintsException && factory == Json.FACTORY) {
+                if (e instanceof StreamConstraintsException && factory.equals(Json.FACTORY)) {
                     // A decoded value may be nested deeply, or have long names and numbers.
                     return read(line, Json.forOneDocument());
                 }

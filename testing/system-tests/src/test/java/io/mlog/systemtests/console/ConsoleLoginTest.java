@@ -39,7 +39,7 @@ final class ConsoleLoginTest {
 
     /** They name nothing, and leave out what the user may not see. */
     private static final Set<String> LISTS =
-            Set.of("/api/visitor", "/api/overview", "/api/topics", "/api/groups");
+            Set.of("/api/visitor", "/api/overview", "/api/topics", "/api/groups", "/api/schemas");
 
     @Test
     void theConsoleActsAsTheBrowsersUser(@TempDir Path folder) throws Exception {
@@ -92,7 +92,7 @@ final class ConsoleLoginTest {
                                         URI.create(
                                                 site
                                                         + path
-                                                        + "?topic=salaries&group=payroll&offset=0&to=end&partitions=2&node=node-1"))
+                                                        + "?topic=salaries&group=payroll&offset=0&to=end&partitions=2&node=node-1&subject=salaries-value&id=1"))
                                 .header("Origin", site)
                                 .POST(
                                         HttpRequest.BodyPublishers.ofString(
@@ -122,6 +122,11 @@ final class ConsoleLoginTest {
             admin.produce(new TopicPartition("news", 0), NewRecord.of("for all to read"));
             admin.produce(new TopicPartition("salaries", 0), NewRecord.of("for few"));
             admin.commitOffset("payroll", new TopicPartition("salaries", 0), 0);
+            admin.schemas()
+                    .call(
+                            "POST",
+                            "/subjects/salaries-value/versions",
+                            "{\"schema\":\"\\\"long\\\"\"}");
             admin.setUser("alice", PASSWORD);
             admin.alterAcls(
                     List.of(

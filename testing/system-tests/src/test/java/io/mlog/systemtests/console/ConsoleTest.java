@@ -6,6 +6,8 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.mlog.client.AdminClient;
 import io.mlog.client.SearchProgress;
+import io.mlog.console.registry.Registry;
+import io.mlog.console.registry.Schema;
 import io.mlog.fixtures.Await;
 import io.mlog.model.InternalTopics;
 import io.mlog.model.TopicPartition;
@@ -444,6 +446,66 @@ class ConsoleTest {
     }
 
     @Test
+    void showsTheVersionsOfASubjectAndTheirDifferences() throws Exception {
+        String subject = "../<b>a&b</b>";
+        register(subject, parcelSchema(""));
+        register(subject, parcelSchema("<img src=x onerror='ran=1'>"));
+        register(subject, parcelSchema("third"));
+        register("other", "\"string\"");
+
+        visit("/")
+                .follow("Schemas")
+                .see("other")
+                .fill("Filter by name", "A&B")
+                .miss("other")
+                .accessible();
+        browser.follow(subject)
+                .see("3 versions · compatibility BACKWARD (global)")
+                .see("Changes from version 2 to version 3")
+                .play("changed", "removed", "onerror")
+                .play("changed", "added", "third")
+                .play("noMarkupRan")
+                .accessible();
+        browser.play("choose", "Show", "1").miss("Changes from").miss("third");
+        browser.play("choose", "Compare with", "3").play("changed", "removed", "third");
+        browser.open(site + "/console/schemas?subject=othr").see("did you mean 'other'?");
+    }
+
+    @Test
+    void recordsWithASchemaAreWrittenFoundAndEditedAsJson() throws Exception {
+        int id = register("parcels-value", parcelSchema(""));
+        write("parcels", NewRecord.of(Bytes.of(new byte[] {0, 0, 0, 0x7f, 0, 1})));
+        visit("/topics/parcels/record?offset=0").see("Not decoded:").see("00 00 00 7f 00 01");
+
+        browser.press("Produce record…")
+                .fill("Value", "{\"ship\":{\"city\":7}}")
+                .fill("Encode JSON with schema (latest or an ID)", "latest")
+                .press("Produce")
+                .see("field 'ship.city'")
+                .accessible();
+        browser.fill("Value", "{\"ship\":{\"city\":\"Lyon\"}}").press("Produce").see("offset 1");
+        browser.see("\"city\": \"Lyon\"")
+                .accessible()
+                .press("Show raw bytes")
+                .see("08 4c 79 6f 6e");
+        browser.press("Edit and resend…").fill("Value", "{\"ship\":{\"city\":\"Porto\"}}");
+        runShownCommand();
+
+        browser.press("Close").follow("Records").see("Porto");
+        browser.fill("JSON field", "ship.city=Lyon")
+                .press("Search")
+                .see("Search complete: 1 match in 3 offsets");
+        assertThat(download("Download matches"))
+                .content(UTF_8)
+                .contains("\"valueBase64\":", "\"decoded\":{\"ship\":{\"city\":\"Lyon\"}}}");
+        browser.unfold("Lyon")
+                .follow("ID " + id)
+                .see("Schema " + id)
+                .see("parcels-value")
+                .accessible();
+    }
+
+    @Test
     void aReadOnlyConsoleOffersAndTakesNoCommand() throws Exception {
         try (BrokerProcess guarded =
                 BrokerProcess.in(folder.resolve("guarded")).flag("--console", "read")) {
@@ -529,6 +591,19 @@ class ConsoleTest {
 
     private void write(String topic, NewRecord record) {
         admin.produce(new TopicPartition(topic, 0), record);
+    }
+
+    private static String parcelSchema(String doc) {
+        return """
+        {"type": "record", "name": "Parcel", "doc": "%s", "fields": [{"name": "ship", "type":
+          {"type": "record", "name": "Address", "fields": [{"name": "city", "type": "string"}]}}]}
+        """
+                .formatted(doc);
+    }
+
+    private int register(String subject, String avro) {
+        return new Registry(admin.schemas())
+                .register(subject, new Schema("AVRO", List.of(), avro), false);
     }
 
     private void place(String group, long offset, long inLastPartition) {

@@ -52,7 +52,7 @@ final class CheckSchemaCommand implements Callable<Integer> {
         try (AdminClient admin = AdminClient.connect(connect.connection())) {
             return check(new Registry(admin.schemas()), proposed.subject(), schema) ? 0 : 1;
         } catch (MlogException e) {
-            throw proposed.explained(e);
+            throw proposed.explained(e, schema);
         }
     }
 

@@ -48,7 +48,7 @@ final class RegisterSchemaCommand implements Callable<Integer> {
         try (AdminClient admin = AdminClient.connect(connect.connection())) {
             register(new Registry(admin.schemas()), proposed.subject(), schema);
         } catch (MlogException e) {
-            throw proposed.explained(e);
+            throw proposed.explained(e, schema);
         }
         return 0;
     }

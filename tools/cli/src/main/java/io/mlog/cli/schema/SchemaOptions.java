@@ -100,12 +100,12 @@ final class SchemaOptions {
         }
     }
 
-    /** Adds a hint to the rejection of a file named *.json, which may also hold an Avro schema. */
-    MlogException explained(MlogException error) {
+    /** Adds a hint to the rejection of a file named *.json that looks like an Avro record. */
+    MlogException explained(MlogException error, Schema schema) {
         boolean guessed =
                 type.isEmpty()
-                        && file.flatMap(SchemaOptions::extensionType)
-                                .equals(Optional.of(Type.JSON));
+                        && schema.schemaType().equals(Type.JSON.name())
+                        && schema.schema().contains("\"fields\"");
         return guessed && error.code() == ErrorCode.INVALID_REQUEST
                 ? new MlogException(
                         error.code(),

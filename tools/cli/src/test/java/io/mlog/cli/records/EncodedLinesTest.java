@@ -13,6 +13,7 @@ import java.io.InputStream;
 import java.io.SequenceInputStream;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Objects;
 import java.util.Optional;
 import org.junit.jupiter.api.Test;
 import picocli.CommandLine;
@@ -83,7 +84,9 @@ class EncodedLinesTest {
     private ValueEncoder.Result encode(List<NewRecord> records) {
         requestSizes.add(records.size());
         List<NewRecord> valid =
-                records.stream().takeWhile(each -> !Bytes.utf8("{").equals(each.value())).toList();
+                records.stream()
+                        .takeWhile(each -> !Objects.equals(each.value(), Bytes.utf8("{")))
+                        .toList();
         return new ValueEncoder.Result(
                 valid, valid.size() < records.size() ? Optional.of("not JSON") : Optional.empty());
     }

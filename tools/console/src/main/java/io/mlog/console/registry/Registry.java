@@ -198,11 +198,12 @@ public final class Registry {
     public String suggestion(String typed) {
         List<String> subjects = new ArrayList<>(subjects());
         subjects.removeIf(name -> name.equals(typed) || name.length() > MAX_COMPARED_CHARS);
+        int errors = Math.min(MAX_TYPING_ERRORS, typed.length() / 3);
         return subjects.stream()
                 .filter(name -> name.equalsIgnoreCase(typed))
                 .findFirst()
-                .or(() -> ClosestName.among(subjects, typed + "-value", MAX_TYPING_ERRORS))
-                .or(() -> ClosestName.among(subjects, typed, MAX_TYPING_ERRORS))
+                .or(() -> ClosestName.among(subjects, typed + "-value", errors))
+                .or(() -> ClosestName.among(subjects, typed, errors))
                 .map(name -> "; did you mean '" + name + "'?")
                 .orElse("");
     }

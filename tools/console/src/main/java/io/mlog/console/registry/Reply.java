@@ -13,7 +13,6 @@ record Reply(int status, JsonValue body) {
     static final int SUBJECT_ALREADY_DELETED = 40404;
     static final int VERSION_ALREADY_DELETED = 40406;
     static final int NO_OWN_LEVEL = 40408;
-    static final int INVALID_SCHEMA = 42201;
 
     static Reply of(CallSchemaRegistry.Response response) {
         return new Reply(response.status(), new JsonValue(response.json()));
