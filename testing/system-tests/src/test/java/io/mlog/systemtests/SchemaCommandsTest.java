@@ -180,15 +180,10 @@ class SchemaCommandsTest {
     }
 
     @Test
-    void aListHasEverySubjectOfSeveralPages() throws Exception {
-        List<String> subjects =
-                IntStream.range(10, 55).mapToObj(number -> "page-" + number).toList();
-        subjects.forEach(subject ->
-                admin.schemas()
-                        .call(
-                                "POST",
-                                "/subjects/" + subject + "/versions",
-                                "{\"schema\":\"\\\"long\\\"\"}"));
+    void aListHasEverySubjectEvenIfTheirSchemasExceedOneResponse() throws Exception {
+        String large = file("large.avsc", AVRO.formatted(NOTE.formatted(", \"doc\": \"" + "x".repeat(500_000) + "\"")));
+        List<String> subjects = IntStream.range(10, 22).mapToObj(number -> "page-" + number).toList();
+        subjects.forEach(subject -> register(subject, large));
 
         assertThat(schema("list", "--prefix", "page-").ok().out().lines().skip(1))
                 .map(line -> line.substring(0, line.indexOf(' ')))
@@ -279,6 +274,26 @@ class SchemaCommandsTest {
         run(mlog("produce", "copy", "--input", "json").from(lines)).ok();
         assertThat(IntStream.range(0, 4).mapToObj(offset -> stored("copy", offset).value()))
                 .isEqualTo(values);
+    }
+
+    @Test
+    void withTheRegistryOffOnlyCommandsThatAskForItFail(@TempDir Path data) throws Exception {
+        try (BrokerProcess off = BrokerProcess.in(data).flag("--schema-registry", "off")) {
+            off.start();
+            Bytes value = framed(1, 'a');
+            try (AdminClient client = AdminClient.connect(off.address())) {
+                client.produce(new TopicPartition("t", 0), NewRecord.of(value));
+            }
+            Launch mlog = Launch.bin("mlog", "-b", off.address()).env("MLOG_JVM_OPTS", TERMINAL);
+
+            Ran automatic = run(mlog.with("consume", "t", "-e")).ok();
+            assertThat(automatic.out() + automatic.err()).isEqualTo(value.utf8() + "\n");
+            for (Launch asking : List.of(mlog.with("consume", "t", "-e", "--decode"), mlog.with("search", "t", "--decode"))) {
+                Ran ran = run(asking);
+                assertThat(ran.exit()).isEqualTo(1);
+                assertThat(ran.err()).contains("the schema registry is off");
+            }
+        }
     }
 
     private static String order(int number, String city) {

@@ -79,7 +79,9 @@ final class RecordDecoder {
     private List<DecodedRecord> ask(List<FetchedRecord> records) {
         if (records.stream().anyMatch(DecodedRecord::mayHaveSchema) && !isPaused()) {
             try {
-                return broker.apply(records);
+                List<DecodedRecord> decoded = broker.apply(records);
+decoded.forEach(Unavailable::check);
+return decoded;
             } catch (MlogException e) {
                 failure = Optional.of(Unavailable.explained(e));
                 failedNanos = clock.getAsLong();

@@ -20,9 +20,7 @@ import java.util.function.Consumer;
  * subject, version or ID.
  */
 public final class Registry {
-    /** A page contains the schemas' texts, each of up to 1 MiB. */
-    private static final int PAGE = 20;
-
+    private static final int PAGE = 100;
     private static final int MAX_TYPING_ERRORS = 2;
     private static final int MAX_COMPARED_CHARS = 300;
 
@@ -51,17 +49,23 @@ public final class Registry {
 
     /** Passes the latest version of each subject with this prefix to {@code action}. */
     public void forEachLatest(String prefix, Consumer<SubjectVersion> action) {
-        String uri =
-                "/schemas?latestOnly=true&limit="
-                        + PAGE
-                        + (prefix.isEmpty() ? "" : "&subjectPrefix=" + encoded(prefix));
-        List<SubjectVersion> page;
+        String uri = "/schemas?latestOnly=true" + (prefix.isEmpty() ? "" : "&subjectPrefix=" + encoded(prefix));
         int offset = 0;
-        do {
-            page = get(uri + "&offset=" + offset).result().list(SubjectVersion::read);
+        int limit = PAGE;
+        while (true) {
+            Reply reply = get(uri + "&offset=" + offset + "&limit=" + limit);
+            if (reply.is(Reply.TOO_LARGE) && limit > 1) {
+                // A page contains the schemas' texts, and the broker limits its size.
+                limit /= 2;
+                continue;
+            }
+            List<SubjectVersion> page = reply.result().list(SubjectVersion::read);
             page.forEach(action);
-            offset += PAGE;
-        } while (page.size() == PAGE);
+            if (page.size() < limit) {
+                return;
+            }
+            offset += limit;
+        }
     }
 
     /** The latest version with its stored text; empty if the subject has no versions. */

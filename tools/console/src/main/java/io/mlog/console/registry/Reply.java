@@ -13,6 +13,7 @@ record Reply(int status, JsonValue body) {
     static final int SUBJECT_ALREADY_DELETED = 40404;
     static final int VERSION_ALREADY_DELETED = 40406;
     static final int NO_OWN_LEVEL = 40408;
+    static final int TOO_LARGE = 42209;
 
     static Reply of(CallSchemaRegistry.Response response) {
         return new Reply(response.status(), new JsonValue(response.json()));
@@ -41,6 +42,7 @@ record Reply(int status, JsonValue body) {
         return switch (status) {
             case 401, 403 -> ErrorCode.TOPIC_AUTHORIZATION_FAILED;
             case 404 -> ErrorCode.RESOURCE_NOT_FOUND;
+            case 501 -> ErrorCode.POLICY_VIOLATION;
             default -> status >= 500 ? ErrorCode.BROKER_NOT_AVAILABLE : ErrorCode.INVALID_REQUEST;
         };
     }

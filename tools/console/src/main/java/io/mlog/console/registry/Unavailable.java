@@ -2,15 +2,31 @@ package io.mlog.console.registry;
 
 import io.mlog.model.ErrorCode;
 import io.mlog.model.MlogException;
+import io.mlog.protocol.DecodedRecord;
+import java.util.Optional;
 
 /** Recognizes the errors of a broker that has no schema registry. */
 public final class Unavailable {
+    /** The setting that a broker names in each error while its registry is off. */
+    private static final String OFF = "schema-registry=off";
+
     private Unavailable() {}
 
     /** Whether the broker is too old to have a registry, or its registry is turned off. */
     public static boolean isCauseOf(MlogException error) {
-        return error.code() == ErrorCode.UNKNOWN_TYPE
-                || error.code() == ErrorCode.UNSUPPORTED_VERSION;
+        return error.code() == ErrorCode.UNKNOWN_TYPE || error.reason().contains(OFF);
+    }
+
+    /** Throws if a broker has not decoded a record because its registry is off. */
+    public static void check(DecodedRecord record) {
+        Optional<String> off =
+                record.value()
+                        .filter(part -> part.schemaId().isEmpty())
+                        .flatMap(DecodedRecord.Part::problem)
+                        .filter(problem -> problem.contains(OFF));
+        if (off.isPresent()) {
+            throw new MlogException(ErrorCode.POLICY_VIOLATION, off.get());
+        }
     }
 
     /** The error, with a message that names the cause if the broker is too old. */
