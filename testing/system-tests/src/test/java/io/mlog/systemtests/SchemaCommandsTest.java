@@ -181,8 +181,13 @@ class SchemaCommandsTest {
 
     @Test
     void aListHasEverySubjectEvenIfTheirSchemasExceedOneResponse() throws Exception {
-        String large = file("large.avsc", AVRO.formatted(NOTE.formatted(", \"doc\": \"" + "x".repeat(500_000) + "\"")));
-        List<String> subjects = IntStream.range(10, 22).mapToObj(number -> "page-" + number).toList();
+        String large =
+                file(
+                        "large.avsc",
+                        AVRO.formatted(
+                                NOTE.formatted(", \"doc\": \"" + "x".repeat(500_000) + "\"")));
+        List<String> subjects =
+                IntStream.range(10, 22).mapToObj(number -> "page-" + number).toList();
         subjects.forEach(subject -> register(subject, large));
 
         assertThat(schema("list", "--prefix", "page-").ok().out().lines().skip(1))
@@ -288,7 +293,10 @@ class SchemaCommandsTest {
 
             Ran automatic = run(mlog.with("consume", "t", "-e")).ok();
             assertThat(automatic.out() + automatic.err()).isEqualTo(value.utf8() + "\n");
-            for (Launch asking : List.of(mlog.with("consume", "t", "-e", "--decode"), mlog.with("search", "t", "--decode"))) {
+            for (Launch asking :
+                    List.of(
+                            mlog.with("consume", "t", "-e", "--decode"),
+                            mlog.with("search", "t", "--decode"))) {
                 Ran ran = run(asking);
                 assertThat(ran.exit()).isEqualTo(1);
                 assertThat(ran.err()).contains("the schema registry is off");

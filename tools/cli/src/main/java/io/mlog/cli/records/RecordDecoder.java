@@ -80,8 +80,8 @@ final class RecordDecoder {
         if (records.stream().anyMatch(DecodedRecord::mayHaveSchema) && !isPaused()) {
             try {
                 List<DecodedRecord> decoded = broker.apply(records);
-decoded.forEach(Unavailable::check);
-return decoded;
+                decoded.forEach(Unavailable::check);
+                return decoded;
             } catch (MlogException e) {
                 failure = Optional.of(Unavailable.explained(e));
                 failedNanos = clock.getAsLong();

@@ -49,7 +49,9 @@ public final class Registry {
 
     /** Passes the latest version of each subject with this prefix to {@code action}. */
     public void forEachLatest(String prefix, Consumer<SubjectVersion> action) {
-        String uri = "/schemas?latestOnly=true" + (prefix.isEmpty() ? "" : "&subjectPrefix=" + encoded(prefix));
+        String uri =
+                "/schemas?latestOnly=true"
+                        + (prefix.isEmpty() ? "" : "&subjectPrefix=" + encoded(prefix));
         int offset = 0;
         int limit = PAGE;
         while (true) {
