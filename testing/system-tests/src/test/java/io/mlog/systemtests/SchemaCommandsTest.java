@@ -26,11 +26,13 @@ import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestInstance;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.Arguments;
 import org.junit.jupiter.params.provider.MethodSource;
 
 /**
@@ -81,26 +83,36 @@ class SchemaCommandsTest {
         broker.close();
     }
 
-    static Stream<List<String>> formats() {
+    static Stream<Arguments> formats() {
         return Stream.of(
-                List.of("avsc", AVRO.formatted("")),
-                List.of("proto", PROTOBUF),
-                List.of("json", JSON_SCHEMA));
+                Arguments.of("avsc", AVRO.formatted("")),
+                Arguments.of("proto", PROTOBUF),
+                Arguments.of("json", JSON_SCHEMA));
     }
 
     @ParameterizedTest
     @MethodSource("formats")
-    void aSearchFindsADecodedFieldAmongAHundredThousandRecords(List<String> format)
+    void aSearchFindsADecodedField(String extension, String text) throws Exception {
+        searchAmong(2500, extension, text);
+    }
+
+    @Tag("slow")
+    @ParameterizedTest
+    @MethodSource("formats")
+    void aSearchFindsADecodedFieldAmongAHundredThousandRecords(String extension, String text)
             throws Exception {
-        String topic = "many-" + format.getFirst();
-        schema("register", topic + "-value", file("order." + format.getFirst(), format.getLast()))
-                .ok();
+        searchAmong(100_000, extension, text);
+    }
+
+    private void searchAmong(int count, String extension, String text) throws Exception {
+        String topic = extension + "-" + count;
+        register(topic + "-value", file("order." + extension, text));
         Path orders =
                 Files.write(
                         folder.resolve("orders.jsonl"),
-                        IntStream.rangeClosed(1, 100_000)
+                        IntStream.rangeClosed(1, count)
                                 .mapToObj(
-                                        number -> order(number, number == 4711 ? "Lyon" : "Lyons"))
+                                        number -> order(number, number == 1711 ? "Lyon" : "Lyons"))
                                 .toList());
         run(mlog("produce", topic, "--schema", "latest").from(orders)).ok();
 
@@ -109,8 +121,8 @@ class SchemaCommandsTest {
         assertThat(found.out().lines())
                 .singleElement()
                 .asString()
-                .endsWith("\t0@4710\t-\t" + order(4711, "Lyon"));
-        assertThat(found.err()).isEqualTo("1 found; searched 100000 offsets\n");
+                .endsWith("\t0@1710\t-\t" + order(1711, "Lyon"));
+        assertThat(found.err()).isEqualTo("1 found; searched " + count + " offsets\n");
     }
 
     @Test
