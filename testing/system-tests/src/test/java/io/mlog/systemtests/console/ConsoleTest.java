@@ -291,6 +291,10 @@ class ConsoleTest {
                     .fill("Value", "hello")
                     .press("Produce")
                     .see("offset 0");
+            Await.until(LIMIT, "another whole listing", () -> threads.addAll(empty.threadNames()));
+            assertThat(threads)
+                    .as("viewing records starts no registry")
+                    .doesNotContain("mlog-schemas");
             browser.follow("Overview").see("No issues found");
             empty.kill9();
             browser.see("The broker is not responding").miss("No issues found").see("1 record (");
