@@ -38,6 +38,7 @@
     <module>server/cluster</module>
     <module>api/client</module>
     <module>tools/console</module>
+    <module>tools/rest</module>
     <module>server/broker</module>
     <module>tools/cli</module>
     <module>tools/embedded</module>
@@ -233,6 +234,7 @@
       <dependency><groupId>io.mlog</groupId><artifactId>mlog-kafka</artifactId><version>${project.version}</version></dependency>
       <dependency><groupId>io.mlog</groupId><artifactId>mlog-cluster</artifactId><version>${project.version}</version></dependency>
       <dependency><groupId>io.mlog</groupId><artifactId>mlog-client</artifactId><version>${project.version}</version></dependency>
+      <dependency><groupId>io.mlog</groupId><artifactId>mlog-rest</artifactId><version>${project.version}</version></dependency>
       <dependency><groupId>io.mlog</groupId><artifactId>mlog-console</artifactId><version>${project.version}</version></dependency>
       <dependency><groupId>io.mlog</groupId><artifactId>mlog-codegen</artifactId><version>${project.version}</version></dependency>
       <dependency><groupId>io.mlog</groupId><artifactId>mlog-metrics</artifactId><version>${project.version}</version></dependency>

@@ -49,6 +49,10 @@
     </dependency>
     <dependency>
       <groupId>io.mlog</groupId>
+      <artifactId>mlog-rest</artifactId>
+    </dependency>
+    <dependency>
+      <groupId>io.mlog</groupId>
       <artifactId>mlog-broker</artifactId>
     </dependency>
     <dependency>

@@ -379,6 +379,11 @@ public final class AdminClient implements AutoCloseable {
         return new Inspector(caller);
     }
 
+    /** Returns access to single produce and fetch requests. */
+    public Records records() {
+        return new Records(caller);
+    }
+
     /** Returns access to the schema registry, and to decoding and encoding records. */
     public Schemas schemas() {
         return new Schemas(caller);

@@ -131,9 +131,17 @@ final class ClusterCaller implements AutoCloseable {
     /** Sends the request to the leader of a partition. */
     <R extends RpcResponse> CompletableFuture<R> leader(
             TopicPartition partition, RpcRequest<R> request, Deadline deadline) {
+        return leader(partition, request, RetryPolicy.ALWAYS, deadline);
+    }
+
+    <R extends RpcResponse> CompletableFuture<R> leader(
+            TopicPartition partition,
+            RpcRequest<R> request,
+            RetryPolicy retryPolicy,
+            Deadline deadline) {
         return start(
                 new RetryingCall<>(
-                        this, request, new Route.Leader(partition), RetryPolicy.ALWAYS, deadline));
+                        this, request, new Route.Leader(partition), retryPolicy, deadline));
     }
 
     /** Sends the request to a node that holds a replica of a partition. */

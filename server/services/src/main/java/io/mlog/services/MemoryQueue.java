@@ -6,6 +6,7 @@ import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Deque;
 import java.util.List;
+import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 
@@ -41,6 +42,17 @@ public final class MemoryQueue {
             lease.granted.complete(false);
         }
         return lease;
+    }
+
+    /** Takes memory only if it is free now. */
+    public synchronized Optional<Lease> tryLease(long bytes) {
+        if (!waiting.isEmpty() || leasedBytes + bytes > limitBytes) {
+            return Optional.empty();
+        }
+        Lease lease = new Lease(bytes);
+        lease.count(bytes);
+        lease.granted.complete(true);
+        return Optional.of(lease);
     }
 
     private synchronized boolean enqueue(Lease lease) {
@@ -91,6 +103,15 @@ public final class MemoryQueue {
                 count(bytes);
             }
             grant();
+        }
+
+        /**
+         * Raises a granted lease to at least this size, which delays later requests. Never waits.
+         */
+        public void grow(long bytes) {
+            synchronized (MemoryQueue.this) {
+                count(Math.max(heldBytes, bytes));
+            }
         }
 
         private void count(long bytes) {

@@ -242,7 +242,7 @@ final class ProgramExchange {
                         && (received || (body.isDeclaredSmall() && !awaitsContinue));
         HttpLogins.Identity identity = who;
         writer.send(
-                response,
+                ProgramSite.forEventSource(request, response),
                 keepAlive,
                 () -> identity != null && identity.isValid().getAsBoolean(),
                 this::responded);

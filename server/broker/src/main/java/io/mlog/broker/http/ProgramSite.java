@@ -124,6 +124,24 @@ final class ProgramSite {
                                 .formatted(type, String.join(", ", REGISTRY_TYPES))));
     }
 
+    /**
+     * An EventSource gives up after any error status, but reconnects when a stream ends. One that
+     * is resuming therefore gets a temporary error as the only event of a stream.
+     */
+    static Response forEventSource(HttpRequest request, Response response) {
+        if (response.status() != 503 || !request.headers().contains("last-event-id")) {
+            return response;
+        }
+        // The ID is repeated because some clients forget it after a stream that has none.
+        return Response.of(
+                200,
+                "text/event-stream",
+                "retry: 1000\nid: %s\nevent: problem\ndata: %s\n\n"
+                        .formatted(
+                                request.headers().get("last-event-id"),
+                                UTF_8.decode(response.body()).toString().strip()));
+    }
+
     CompletableFuture<Response> call(ProgramApi api, RecordApi.Request request, Caller caller) {
         return switch (api) {
             case REGISTRY -> callRegistry(request, caller);

@@ -114,7 +114,9 @@ final class ResponseWriter {
                 .ifPresent(origin ->
                         head.headers()
                                 .set("access-control-allow-origin", origin)
-                                .set("access-control-expose-headers", "Mlog-Next, Retry-After")
+                                .set(
+                                        "access-control-expose-headers",
+                                        "Mlog-Next, Mlog-Caught-Up, Retry-After")
                                 .set("vary", "origin"));
         if (!keepAlive || !request.protocolVersion().isKeepAliveDefault()) {
             head.headers().set("connection", keepAlive ? "keep-alive" : "close");

@@ -10,6 +10,7 @@ import io.mlog.cli.terminal.FileOwner;
 import io.mlog.cli.terminal.ProcessAge;
 import io.mlog.cli.terminal.ProcessEnd;
 import io.mlog.console.Console;
+import io.mlog.rest.RestApi;
 import java.nio.file.Path;
 import java.security.Security;
 import java.time.Duration;
@@ -118,15 +119,7 @@ public final class ServerCommand implements Callable<Integer> {
                             .formatted(dataDir, FileOwner.sentence(others.get())));
             return 1;
         }
-        try (BrokerServer broker =
-                        BrokerServer.startWithFrontends(
-                                config,
-                                new BrokerServer.Frontends(
-                                        Console::new,
-                                        (_, _) -> {
-                                            throw new UnsupportedOperationException(
-                                                    "records over HTTP");
-                                        }));
+        try (BrokerServer broker = BrokerServer.startWithFrontends(config, frontends());
                 ProcessEnd.Watch _ = ProcessEnd.onSignal(LONGEST_STOP, () -> stop(broker, log))) {
             broker.onConfig(now -> LogSetup.change(now.logLevel()));
             System.out.print(
@@ -160,5 +153,11 @@ public final class ServerCommand implements Callable<Integer> {
         log.info("stopping");
         broker.close();
         return OptionalInt.empty();
+    }
+
+    /** Lambdas, because a constructor reference would load the class before its first use. */
+    private static BrokerServer.Frontends frontends() {
+        return new BrokerServer.Frontends(
+                network -> new Console(network), (network, memory) -> new RestApi(network, memory));
     }
 }

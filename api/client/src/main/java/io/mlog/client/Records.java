@@ -1,0 +1,121 @@
+package io.mlog.client;
+
+import io.mlog.model.Acks;
+import io.mlog.model.TopicPartition;
+import io.mlog.protocol.DescribeTopic;
+import io.mlog.protocol.FetchBatch;
+import io.mlog.protocol.ListOffsets;
+import io.mlog.protocol.NewRecord;
+import io.mlog.protocol.ProduceBatch;
+import java.time.Duration;
+import java.util.List;
+import java.util.Optional;
+import java.util.OptionalInt;
+import java.util.OptionalLong;
+import java.util.concurrent.CompletableFuture;
+
+/**
+ * Sends single requests for records to partition leaders, without the buffers and state of {@link
+ * ProducerClient} and {@link ConsumerClient}. It suits programs that serve other clients. Created
+ * by {@link AdminClient#records} and uses that client's connections. Reads see only committed
+ * records.
+ *
+ * <p>Thread-safe. Futures complete on the client's I/O thread, which must not be blocked, and fail
+ * with {@link io.mlog.model.MlogException}. A produce or fetch request is not repeated if its
+ * response is lost; it fails with REQUEST_TIMED_OUT.
+ */
+public final class Records {
+    private static final int COUNTING_FETCH_BYTES = 128 << 10;
+
+    private final ClusterCaller caller;
+
+    Records(ClusterCaller caller) {
+        this.caller = caller;
+    }
+
+    /**
+     * Describes a topic. Creates it first if it is unknown and the broker creates topics on use.
+     */
+    public CompletableFuture<DescribeTopic.Response> describeOrCreate(String topic) {
+        return caller.topic(topic, true, caller.requestDeadline());
+    }
+
+    /**
+     * Appends the records as one batch.
+     *
+     * @param acks LEADER or ALL
+     */
+    public CompletableFuture<ProduceBatch.Response> produce(
+            TopicPartition partition, List<NewRecord> records, Acks acks) {
+        if (acks == Acks.NONE) {
+            throw new IllegalArgumentException("acks NONE has no response: use LEADER or ALL");
+        }
+        Deadline deadline = caller.requestDeadline();
+        return caller.leader(
+                partition,
+                new ProduceBatch.Request(
+                        partition.topic(),
+                        records,
+                        OptionalInt.of(partition.partition()),
+                        acks,
+                        Optional.empty(),
+                        Math.toIntExact(deadline.allowedMs()),
+                        Optional.empty()),
+                RetryPolicy.IF_NOT_SENT,
+                deadline);
+    }
+
+    /**
+     * Reads records from an offset on. The first record is returned even if it exceeds {@code
+     * maxBytes}.
+     *
+     * @param maxWait how long the leader waits for a record; less than the request timeout
+     */
+    public CompletableFuture<FetchBatch.Response> fetch(
+            TopicPartition partition, long offset, int maxCount, int maxBytes, Duration maxWait) {
+        return caller.leader(
+                partition,
+                new FetchBatch.Request(
+                        partition.topic(),
+                        partition.partition(),
+                        offset,
+                        maxCount,
+                        maxBytes,
+                        Math.toIntExact(maxWait.toMillis()),
+                        false),
+                RetryPolicy.IF_NOT_SENT,
+                caller.requestDeadline());
+    }
+
+    /** Looks up an offset. The result is empty if no record is at or after the requested time. */
+    public CompletableFuture<OptionalLong> listOffset(TopicPartition partition, ListOffsets.At at) {
+        return caller.leader(
+                        partition,
+                        new ListOffsets.Request(
+                                partition.topic(), partition.partition(), at, false),
+                        caller.requestDeadline())
+                .thenApply(ListOffsets.Response::offset);
+    }
+
+    /**
+     * Finds the offset at which the last {@code count} records begin. It reads them, because
+     * compaction and transactions leave gaps between offsets.
+     */
+    public CompletableFuture<Long> offsetOfLast(TopicPartition partition, int count) {
+        Limits.atLeast("count", count, 1);
+        return listOffset(partition, new ListOffsets.At.Earliest())
+                .thenCompose(start ->
+                        listOffset(partition, new ListOffsets.At.Latest())
+                                .thenCompose(end ->
+                                        new LastRecords(
+                                                        offset ->
+                                                                fetch(
+                                                                        partition,
+                                                                        offset,
+                                                                        1000,
+                                                                        COUNTING_FETCH_BYTES,
+                                                                        Duration.ZERO),
+                                                        start.orElseThrow())
+                                                .begin(end.orElseThrow(), count)));
+    }
+}

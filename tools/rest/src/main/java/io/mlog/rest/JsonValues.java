@@ -1,0 +1,104 @@
+package io.mlog.rest;
+
+import com.fasterxml.jackson.core.JsonFactory;
+import com.fasterxml.jackson.core.JsonGenerator;
+import com.fasterxml.jackson.core.JsonParser;
+import com.fasterxml.jackson.core.JsonProcessingException;
+import com.fasterxml.jackson.core.JsonToken;
+import com.fasterxml.jackson.core.json.JsonWriteFeature;
+import io.mlog.protocol.Bytes;
+import java.io.ByteArrayOutputStream;
+import java.io.IOException;
+import java.util.Optional;
+
+/** Reads the JSON in one request's body, without building trees. Invalid JSON throws a 400. */
+final class JsonValues {
+    /** Not shared between requests, because a factory keeps the field names that it has seen. */
+    private final JsonFactory factory =
+            JsonFactory.builder()
+                    .disable(JsonFactory.Feature.INTERN_FIELD_NAMES)
+                    .disable(JsonFactory.Feature.CHARSET_DETECTION)
+                    .enable(JsonWriteFeature.COMBINE_UNICODE_SURROGATES_IN_UTF8)
+                    .build();
+
+    /** Reads a value from its first token to its last. */
+    interface Reading<T> {
+        T from(JsonParser parser) throws IOException;
+    }
+
+    /** Reads a text that must be exactly one JSON value. */
+    <T> T read(Bytes text, Reading<T> reading) {
+        Bytes json = withoutBom(text);
+        try (JsonParser parser = factory.createParser(json.array(), json.offset(), json.length())) {
+            if (parser.nextToken() == null) {
+                throw Problem.invalid("expected JSON, but the text is empty");
+            }
+            T result = reading.from(parser);
+            if (parser.nextToken() != null) {
+                throw Problem.invalid(
+                        "there is more than one JSON value; curl -d @FILE removes line breaks, so use --data-binary @FILE");
+            }
+            return result;
+        } catch (JsonProcessingException e) {
+            throw Problem.invalid("invalid JSON: " + e.getOriginalMessage());
+        } catch (IOException e) {
+            throw Problem.invalid("invalid JSON: " + e.getMessage());
+        }
+    }
+
+    static Bytes withoutBom(Bytes text) {
+        Bytes bom = Bytes.utf8("\uFEFF");
+        return text.length() >= bom.length()
+                        && Bytes.of(text.array(), text.offset(), bom.length()).equals(bom)
+                ? Bytes.of(text.array(), text.offset() + bom.length(), text.length() - bom.length())
+                : text;
+    }
+
+    void check(Bytes json) {
+        read(json, JsonParser::skipChildren);
+    }
+
+    /** The text of the string, number or boolean at a path such as {@code ship.city}. */
+    Optional<String> field(Bytes json, String path) {
+        return read(json, parser -> find(parser, path + "."));
+    }
+
+    /** Every name in {@code path} ends with a dot. A name in the JSON may contain dots too. */
+    private static Optional<String> find(JsonParser parser, String path) throws IOException {
+        JsonToken token = parser.currentToken();
+        if (path.isEmpty() || token != JsonToken.START_OBJECT) {
+            parser.skipChildren();
+            return path.isEmpty() && token.isScalarValue() && token != JsonToken.VALUE_NULL
+                    ? Optional.of(parser.getText())
+                    : Optional.empty();
+        }
+        Optional<String> found = Optional.empty();
+        for (String name = parser.nextFieldName(); name != null; name = parser.nextFieldName()) {
+            parser.nextToken();
+            if (found.isEmpty() && path.startsWith(name + ".")) {
+                found = find(parser, path.substring(name.length() + 1));
+            } else {
+                parser.skipChildren();
+            }
+        }
+        return found;
+    }
+
+    /** The parser's present value without white space. Numbers keep their digits. */
+    Bytes compact(JsonParser parser) throws IOException {
+        ByteArrayOutputStream bytes = new ByteArrayOutputStream();
+        try (JsonGenerator out = factory.createGenerator(bytes)) {
+            int depth = 0;
+            do {
+                JsonToken token = parser.currentToken();
+                if (token.isNumeric()) {
+                    out.writeNumber(parser.getText());
+                } else {
+                    out.copyCurrentEvent(parser);
+                }
+                depth += token.isStructStart() ? 1 : token.isStructEnd() ? -1 : 0;
+            } while (depth > 0 && parser.nextToken() != null);
+        }
+        return Bytes.of(bytes.toByteArray());
+    }
+}

@@ -1,0 +1,135 @@
+package io.mlog.rest;
+
+import io.mlog.model.ErrorCode;
+import io.mlog.model.MlogException;
+import io.mlog.services.RecordApi;
+import java.util.LinkedHashMap;
+import java.util.Map;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ExecutionException;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/** An error response in the form of RFC 9457. It has no stack trace, because it is expected. */
+final class Problem extends RuntimeException {
+    private static final Logger LOG = LoggerFactory.getLogger(Problem.class);
+    private static final long serialVersionUID = 1L;
+    private static final int MAX_DETAIL_CHARS = 2000;
+
+    private final int status;
+    private final ErrorCode code;
+    private final Map<String, Object> members = new LinkedHashMap<>();
+
+    Problem(int status, ErrorCode code, String detail) {
+        super(
+                detail.length() <= MAX_DETAIL_CHARS
+                        ? detail
+                        : detail.substring(0, MAX_DETAIL_CHARS) + "...",
+                null,
+                false,
+                false);
+        this.status = status;
+        this.code = code;
+        members.put("code", code.name());
+    }
+
+    static Problem invalid(String detail) {
+        return new Problem(400, ErrorCode.INVALID_REQUEST, detail);
+    }
+
+    static Problem tooLarge(String detail) {
+        return new Problem(413, ErrorCode.RECORD_LIST_TOO_LARGE, detail);
+    }
+
+    static Problem busy(String detail) {
+        return new Problem(503, ErrorCode.REQUEST_TIMED_OUT, detail);
+    }
+
+    /** Logs an internal error. */
+    static Problem of(Throwable failure) {
+        return switch (MlogException.causeOf(failure)) {
+            case Problem problem -> problem;
+            case MlogException error ->
+                    new Problem(statusOf(error.code()), error.code(), error.reason());
+            case InterruptedException _ -> busy("the broker is stopping");
+            default -> {
+                LOG.error("an HTTP request for records failed", failure);
+                yield new Problem(
+                        500,
+                        ErrorCode.UNKNOWN_SERVER_ERROR,
+                        "internal error; see the broker's log for details");
+            }
+        };
+    }
+
+    /** Waits for the result, or throws its failure as a problem. */
+    static <T> T await(CompletableFuture<T> future) {
+        try {
+            return future.get();
+        } catch (ExecutionException e) {
+            throw of(e.getCause() == null ? e : e.getCause());
+        } catch (InterruptedException e) {
+            throw interrupted(e);
+        }
+    }
+
+    static Problem interrupted(InterruptedException interruption) {
+        Thread.currentThread().interrupt();
+        return of(interruption);
+    }
+
+    private static int statusOf(ErrorCode code) {
+        return switch (code) {
+            case TOPIC_AUTHORIZATION_FAILED,
+                    GROUP_AUTHORIZATION_FAILED,
+                    CLUSTER_AUTHORIZATION_FAILED ->
+                    403;
+            case UNKNOWN_TOPIC_OR_PARTITION, RESOURCE_NOT_FOUND -> 404;
+            case NON_EMPTY_GROUP, UNKNOWN_MEMBER_ID -> 409;
+            case OFFSET_OUT_OF_RANGE -> 410;
+            case MESSAGE_TOO_LARGE, RECORD_LIST_TOO_LARGE -> 413;
+            case INVALID_RECORD, INVALID_TIMESTAMP -> 422;
+            case UNKNOWN_SERVER_ERROR, CORRUPT_MESSAGE, SASL_AUTHENTICATION_FAILED, TLS_FAILED ->
+                    500;
+            case BROKER_NOT_AVAILABLE -> 503;
+            default -> code.retriable() ? 503 : 400;
+        };
+    }
+
+    int status() {
+        return status;
+    }
+
+    ErrorCode code() {
+        return code;
+    }
+
+    String detail() {
+        return String.valueOf(getMessage());
+    }
+
+    /** Adds a member to the JSON object. */
+    Problem with(String name, Object value) {
+        members.put(name, value);
+        return this;
+    }
+
+    /**
+     * The same error for one record of a request, which is counted from 0, on a line of its body.
+     */
+    Problem at(int index, int line) {
+        String place = line > 0 ? "line " + line : "record " + index;
+        Problem located = new Problem(status, code, place + ": " + detail()).with("index", index);
+        return line > 0 ? located.with("line", line) : located;
+    }
+
+    String json() {
+        return RecordApi.problem(status, detail(), members);
+    }
+
+    RecordApi.Response response() {
+        RecordApi.Response response =
+                RecordApi.Response.of(status, RecordApi.PROBLEM_TYPE, json() + "\n");
+        return status == 503 ? response.with("retry-after", "1") : response;
+    }
+}

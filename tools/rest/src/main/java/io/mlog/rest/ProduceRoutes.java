@@ -1,0 +1,145 @@
+package io.mlog.rest;
+
+import io.mlog.client.AdminClient;
+import io.mlog.model.Acks;
+import io.mlog.protocol.Bytes;
+import io.mlog.services.MemoryQueue;
+import io.mlog.services.RecordApi;
+import io.mlog.services.RecordApi.Response;
+import io.mlog.services.text.JsonText;
+import java.nio.ByteBuffer;
+import java.util.List;
+import java.util.Locale;
+import java.util.Optional;
+import java.util.concurrent.atomic.AtomicInteger;
+
+/**
+ * The routes that write records. The whole body is parsed and encoded before the topic is created
+ * or a record is written. Blocks; any thread.
+ */
+final class ProduceRoutes {
+    private final Clients clients;
+    private final RestMemory memory;
+    private final AtomicInteger keylessTurn = new AtomicInteger();
+
+    private record Options(
+            String topic, BodyFormat format, Optional<ValueSchema> schema, Acks acks) {}
+
+    ProduceRoutes(Clients clients, RestMemory memory) {
+        this.clients = clients;
+        this.memory = memory;
+    }
+
+    Response produce(RecordApi.Request request, Query query) {
+        Options options =
+                new Options(
+                        query.variable("topic"),
+                        new PostedBody(query, mediaType(request)),
+                        ValueSchema.of(query),
+                        acks(query));
+        String offsets = write(request, options, "");
+        return Response.of(
+                200,
+                "application/json",
+                "{\"topic\":" + JsonText.of(options.topic()) + ",\"offsets\":" + offsets + "}\n");
+    }
+
+    /** Any failed record fails the request, because some clients ignore the errors of records. */
+    Response produceAsRestProxy(RecordApi.Request request, Query query) {
+        try {
+            Options options =
+                    new Options(
+                            query.variable("topic"),
+                            new RestProxyBody(mediaType(request)),
+                            Optional.empty(),
+                            Acks.ALL);
+            String offsets = write(request, options, ",\"error_code\":null,\"error\":null");
+            return Response.of(
+                    200,
+                    "application/vnd.kafka.v2+json",
+                    "{\"offsets\":"
+                            + offsets
+                            + ",\"key_schema_id\":null,\"value_schema_id\":null}");
+        } catch (RuntimeException e) {
+            Problem problem = Problem.of(e);
+            throw problem.with("error_code", problem.status() * 100 + 1)
+                    .with("message", problem.detail());
+        }
+    }
+
+    private String write(RecordApi.Request request, Options options, String moreFields) {
+        ByteBuffer body = request.body();
+        long bytes =
+                (long) PostedRecord.BODY_FACTOR * body.remaining()
+                        + PostedRecord.OVERHEAD_BYTES * options.format().maxObjects(body);
+        return clients.forRequest(
+                request.client(),
+                session ->
+                        memory.forWrite(
+                                bytes,
+                                lease -> {
+                                    List<PostedRecord> records =
+                                            records(session.admin(), body, options, lease, bytes);
+                                    return deliver(session.admin(), records, options)
+                                            .offsetsJson(moreFields);
+                                }));
+    }
+
+    private List<PostedRecord> records(
+            AdminClient admin,
+            ByteBuffer body,
+            Options options,
+            MemoryQueue.Lease lease,
+            long leasedBytes) {
+        byte[] copy = new byte[body.remaining()];
+        body.duplicate().get(copy);
+        List<PostedRecord> records = options.format().parse(Bytes.of(copy));
+        if (records.isEmpty()) {
+            throw Problem.invalid("the body has no records");
+        }
+        if (options.schema().isEmpty()) {
+            return records;
+        }
+        return options.schema()
+                .get()
+                .encode(
+                        admin.schemas(),
+                        options.topic(),
+                        records,
+                        encodedBytes -> {
+                            memory.checkFits(leasedBytes + encodedBytes);
+                            lease.grow(leasedBytes + encodedBytes);
+                        });
+    }
+
+    private Delivery deliver(AdminClient admin, List<PostedRecord> records, Options options) {
+        TopicLayout topic =
+                TopicLayout.of(Problem.await(admin.records().describeOrCreate(options.topic())));
+        Delivery delivery =
+                new Delivery(
+                        topic,
+                        records,
+                        Math.floorMod(keylessTurn.getAndIncrement(), topic.partitions()));
+        delivery.send(admin.records(), options.acks());
+        return delivery;
+    }
+
+    private static String mediaType(RecordApi.Request request) {
+        return request.headers()
+                .getOrDefault("content-type", "")
+                .split(";", 2)[0]
+                .strip()
+                .toLowerCase(Locale.ROOT);
+    }
+
+    private static Acks acks(Query query) {
+        String word = query.word("acks").orElse("all");
+        return switch (word) {
+            case "all", "-1" -> Acks.ALL;
+            case "leader", "1" -> Acks.LEADER;
+            default ->
+                    throw Query.invalid(
+                            "acks", word, "all or leader, because the response has the offsets");
+        };
+    }
+}

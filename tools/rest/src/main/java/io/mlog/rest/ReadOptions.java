@@ -1,0 +1,143 @@
+package io.mlog.rest;
+
+import io.mlog.protocol.Bytes;
+import io.mlog.protocol.RecordFilter;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.HexFormat;
+import java.util.Optional;
+import java.util.OptionalInt;
+import java.util.OptionalLong;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+
+/** The parameters of a request that reads a topic. */
+record ReadOptions(
+        String topic,
+        OptionalInt partition,
+        From from,
+        Optional<String> group,
+        Optional<Long> limit,
+        Duration maxWait,
+        RecordFilter filter) {
+    static final int MAX_LIMIT = 10_000;
+    static final Duration MAX_WAIT = Duration.ofSeconds(60);
+
+    private static final Pattern WAIT = Pattern.compile("(\\d{1,9})(ms|s|m)?");
+
+    /** Where reading begins. */
+    sealed interface From {
+        record Start() implements From {}
+
+        record End() implements From {}
+
+        /** The last records of each partition. */
+        record Last(int count) implements From {}
+
+        record Time(long timestampMs) implements From {}
+
+        record At(Cursor cursor) implements From {}
+    }
+
+    /**
+     * A reconnecting EventSource repeats its URL, so its last event's ID overrides {@code from}.
+     */
+    static ReadOptions of(Query query, Optional<String> lastEventId, Instant now) {
+        RecordFilter filter = filter(query, now);
+        From from =
+                lastEventId
+                        .filter(id -> !id.isEmpty())
+                        .<From>map(id ->
+                                new From.At(
+                                        Cursor.parse(id)
+                                                .orElseThrow(() ->
+                                                        Query.invalid(
+                                                                "Last-Event-ID",
+                                                                id,
+                                                                "the ID of an event"))))
+                        .or(() -> query.text("from").map(text -> from(text, now)))
+                        .orElseGet(() ->
+                                filter.sinceMs().isPresent()
+                                        ? new From.Time(filter.sinceMs().getAsLong())
+                                        : new From.Start());
+        return new ReadOptions(
+                query.variable("topic"),
+                query.partition(),
+                from,
+                query.text("group"),
+                query.number("limit", 1, MAX_LIMIT),
+                query.word("wait").map(ReadOptions::maxWait).orElse(Duration.ZERO),
+                filter);
+    }
+
+    private static From from(String text, Instant now) {
+        if (text.equalsIgnoreCase("start")) {
+            return new From.Start();
+        }
+        if (text.equalsIgnoreCase("end")) {
+            return new From.End();
+        }
+        if (text.matches("-\\d+")) {
+            return new From.Last((int) -Query.number("from", text, -MAX_LIMIT, -1));
+        }
+        return Times.parse(text, now)
+                .<From>map(From.Time::new)
+                .or(() -> Cursor.parse(text).map(From.At::new))
+                .orElseThrow(() ->
+                        Query.invalid(
+                                "from",
+                                text,
+                                "start, end, -N for the last N records, "
+                                        + Times.FORMS
+                                        + ", or a cursor from the Mlog-Next header"));
+    }
+
+    private static Duration maxWait(String text) {
+        Matcher parts = WAIT.matcher(text);
+        if (parts.matches()) {
+            long unitMs =
+                    switch (String.valueOf(parts.group(2))) {
+                        case "ms" -> 1;
+                        case "m" -> 60_000;
+                        default -> 1000;
+                    };
+            Duration wait = Duration.ofMillis(Long.parseLong(parts.group(1)) * unitMs);
+            if (wait.compareTo(MAX_WAIT) <= 0) {
+                return wait;
+            }
+        }
+        throw Query.invalid("wait", text, "a duration of at most 60 seconds, such as 30s or 500ms");
+    }
+
+    private static RecordFilter filter(Query query, Instant now) {
+        query.rejectTogether("key", "key-hex");
+        try {
+            return new RecordFilter(
+                    query.bytes("key").or(() -> query.text("key-hex").map(ReadOptions::hex)),
+                    query.text("contains"),
+                    query.text("header"),
+                    query.text("field"),
+                    time(query, "since", now),
+                    time(query, "before", now),
+                    query.flag("decode"));
+        } catch (IllegalArgumentException e) {
+            throw Problem.invalid(String.valueOf(e.getMessage()));
+        }
+    }
+
+    private static Bytes hex(String text) {
+        try {
+            return Bytes.of(HexFormat.of().parseHex(text));
+        } catch (IllegalArgumentException e) {
+            throw Query.invalid("key-hex", text, "pairs of hexadecimal digits, such as 00ff");
+        }
+    }
+
+    private static OptionalLong time(Query query, String name, Instant now) {
+        return query.text(name).stream()
+                .mapToLong(text ->
+                        Times.parse(text, now)
+                                .orElseThrow(() -> Query.invalid(name, text, Times.FORMS)))
+                .findFirst();
+    }
+}

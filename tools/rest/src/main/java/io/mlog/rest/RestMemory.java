@@ -1,0 +1,151 @@
+package io.mlog.rest;
+
+import io.mlog.protocol.Frame;
+import io.mlog.services.MemoryBudget;
+import io.mlog.services.MemoryKind;
+import io.mlog.services.MemoryQueue;
+import io.mlog.services.MemoryQueue.Lease;
+import io.mlog.services.RecordApi;
+import java.util.concurrent.Semaphore;
+import java.util.concurrent.TimeUnit;
+import java.util.function.Function;
+
+/**
+ * The parts of the broker's memory budget that the record routes use. Each is only a part of its
+ * kind's share, because the requests that these routes send to the broker need the rest. The
+ * methods that take work block until the memory is free. Any thread.
+ */
+final class RestMemory {
+    /** A request's thread, parameters and metadata. */
+    private static final long REQUEST_BYTES = 8 << 10;
+
+    private static final long FOLLOWER_BYTES = 2 << 10;
+    private static final long FOLLOWED_PARTITION_BYTES = 128;
+    private static final long WATCHER_BYTES = 2 << 10;
+    private static final long CLIENT_BYTES = 12 << 10;
+
+    /** Bodies that need less are parsed without waiting for large ones. */
+    private static final long SMALL_WORK_BYTES = 32 << 10;
+
+    private static final long MIN_READ_BYTES = 512 << 10;
+    private static final long MAX_WAIT_MS = 30_000;
+    private static final long POLL_MS = 200;
+
+    private final MemoryBudget budget;
+    private final MemoryQueue requests;
+    private final MemoryQueue followers;
+    private final MemoryQueue smallWrites;
+    private final MemoryQueue writes;
+    private final MemoryQueue reads;
+
+    RestMemory(MemoryBudget budget) {
+        this.budget = budget;
+        this.requests = new MemoryQueue(budget, MemoryKind.WAITING_REQUESTS, 15);
+        this.followers = new MemoryQueue(budget, MemoryKind.WAITING_REQUESTS, 60);
+        this.smallWrites = new MemoryQueue(budget, MemoryKind.WORK, 10);
+        this.writes = new MemoryQueue(budget, MemoryKind.WORK, 30);
+        this.reads = new MemoryQueue(budget, MemoryKind.WORK, 40);
+    }
+
+    /** Runs the active part of a request, which does not include waiting for new records. */
+    <T> T forRequest(Clients.Session session, Function<Lease, T> work) {
+        return withPermit(session.requests(), requests, REQUEST_BYTES, work);
+    }
+
+    /** Runs work that holds the parsed records of a body. */
+    <T> T forWrite(long bytes, Function<Lease, T> work) {
+        checkFits(bytes);
+        return withLease(bytes <= SMALL_WORK_BYTES ? smallWrites : writes, bytes, work);
+    }
+
+    void checkFits(long writeBytes) {
+        long limit = budget.totalBytes() / 2;
+        if (writeBytes > limit) {
+            throw Problem.tooLarge(
+                    "the records need about %d bytes of memory, and the limit is %d: send fewer per request, or raise MLOG_HEAP"
+                            .formatted(writeBytes, limit));
+        }
+    }
+
+    /** Runs work that holds fetched records. It resizes the lease when it knows their size. */
+    <T> T forRead(Clients.Session session, long maxBatchBytes, Function<Lease, T> work) {
+        long bytes = Math.max(MIN_READ_BYTES, Math.min(maxBatchBytes, maxFrameBytes()) / 2);
+        return withPermit(session.reads(), reads, bytes, work);
+    }
+
+    /** Waits until other clients have read their responses or were disconnected. */
+    static void awaitRoomForRecords(RecordApi.Client client) {
+        for (long waitedMs = 0; !client.hasRoomForRecords(); waitedMs += POLL_MS) {
+            if (waitedMs >= MAX_WAIT_MS || client.finished().isDone()) {
+                throw Problem.busy("too many clients are not reading their responses; try again");
+            }
+            pause(POLL_MS);
+        }
+    }
+
+    static void pause(long ms) {
+        try {
+            Thread.sleep(ms);
+        } catch (InterruptedException e) {
+            throw Problem.interrupted(e);
+        }
+    }
+
+    /**
+     * The memory of a request that waits for new records. Does not wait, since none may end soon.
+     */
+    Lease forFollower(int partitions) {
+        return leaseNow(FOLLOWER_BYTES + partitions * FOLLOWED_PARTITION_BYTES);
+    }
+
+    /** The same for a partition that has followers. */
+    Lease forWatcher() {
+        return leaseNow(WATCHER_BYTES);
+    }
+
+    private Lease leaseNow(long bytes) {
+        return followers
+                .tryLease(bytes)
+                .orElseThrow(() ->
+                        Problem.busy(
+                                "too many HTTP clients are waiting for records on this broker: use another broker, or raise MLOG_HEAP"));
+    }
+
+    void countClients(int change) {
+        budget.add(MemoryKind.WAITING_REQUESTS, change * CLIENT_BYTES);
+    }
+
+    /** The size of a stream's next part, such that all followers can stall without a shortage. */
+    int chunkBytes(int followerCount) {
+        long forAll = budget.shareBytes(MemoryKind.RESPONSE_BUFFERS) / 8;
+        return Math.clamp(forAll / Math.max(1, followerCount), 4 << 10, 128 << 10);
+    }
+
+    /** The largest request or response between these routes and a broker. */
+    int maxFrameBytes() {
+        return Math.clamp(budget.totalBytes() / 8, 2 << 20, Frame.DEFAULT_MAX_BYTES);
+    }
+
+    private static <T> T withPermit(
+            Semaphore permits, MemoryQueue queue, long bytes, Function<Lease, T> work) {
+        try {
+            if (!permits.tryAcquire(MAX_WAIT_MS, TimeUnit.MILLISECONDS)) {
+                throw Problem.busy("too many requests of this user are in progress; try again");
+            }
+        } catch (InterruptedException e) {
+            throw Problem.interrupted(e);
+        }
+        try {
+            return withLease(queue, bytes, work);
+        } finally {
+            permits.release();
+        }
+    }
+
+    private static <T> T withLease(MemoryQueue queue, long bytes, Function<Lease, T> work) {
+        try (Lease lease = queue.request(bytes)) {
+            Problem.await(lease.granted());
+            return work.apply(lease);
+        }
+    }
+}

@@ -1,0 +1,59 @@
+package io.mlog.rest;
+
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+
+/** The routes, with the query parameters that each accepts. {@code openapi.json} describes them. */
+enum Route {
+    PRODUCE(
+            "POST",
+            "/v1/topics/{topic}/records",
+            "key key-field partition header schema message acks input"),
+    CONSUME(
+            "GET",
+            "/v1/topics/{topic}/records",
+            "from partition limit wait group decode key key-hex contains header field since before"),
+    VALUE("GET", "/v1/topics/{topic}/partitions/{partition}/records/{offset}", ""),
+    COMMIT("POST", "/v1/groups/{group}/offsets", ""),
+    TOPICS("GET", "/v1/topics", ""),
+    TOPIC("GET", "/v1/topics/{topic}", ""),
+    OPENAPI("GET", "/v1/openapi.json", ""),
+    REST_PROXY("POST", "/topics/{topic}", "");
+
+    final String method;
+    final String template;
+
+    /** Separated by spaces. */
+    private final String parameters;
+
+    Route(String method, String template, String parameters) {
+        this.method = method;
+        this.template = template;
+        this.parameters = parameters;
+    }
+
+    List<String> parameters() {
+        return parameters.isEmpty() ? List.of() : List.of(parameters.split(" "));
+    }
+
+    /** The still encoded values of the template's variables; empty if the path does not match. */
+    Optional<Map<String, String>> match(String path) {
+        List<String> wanted = List.of(template.split("/"));
+        List<String> given = List.of(path.split("/"));
+        if (wanted.size() != given.size()) {
+            return Optional.empty();
+        }
+        Map<String, String> variables = new HashMap<>();
+        for (int i = 0; i < wanted.size(); i++) {
+            String segment = wanted.get(i);
+            if (segment.startsWith("{") && !given.get(i).isEmpty()) {
+                variables.put(segment.substring(1, segment.length() - 1), given.get(i));
+            } else if (!segment.equals(given.get(i))) {
+                return Optional.empty();
+            }
+        }
+        return Optional.of(variables);
+    }
+}

@@ -1,0 +1,96 @@
+package io.mlog.rest;
+
+import io.mlog.client.Schemas;
+import io.mlog.model.ErrorCode;
+import io.mlog.protocol.Bytes;
+import io.mlog.protocol.EncodeValues;
+import io.mlog.protocol.NewRecord;
+import java.util.ArrayList;
+import java.util.Iterator;
+import java.util.List;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.OptionalInt;
+import java.util.function.LongConsumer;
+
+/**
+ * The schema with which a request's JSON values are encoded.
+ *
+ * @param id empty for the latest version of the topic's value subject
+ * @param message the name of a Protobuf message
+ */
+record ValueSchema(OptionalInt id, Optional<String> message) {
+    /** Few at a time, because a schema's defaults can make a value much larger than its JSON. */
+    private static final int VALUES_AT_ONCE = 100;
+
+    static Optional<ValueSchema> of(Query query) {
+        Optional<String> schema = query.word("schema");
+        Optional<String> message = query.text("message");
+        if (schema.isEmpty() && message.isPresent()) {
+            throw Problem.invalid("the parameter 'message' requires 'schema'");
+        }
+        return schema.map(text -> new ValueSchema(idOf(text), message));
+    }
+
+    private static OptionalInt idOf(String text) {
+        if (text.equals("latest")) {
+            return OptionalInt.empty();
+        }
+        if (!text.matches("\\d+")) {
+            throw Query.invalid("schema", text, "latest or a schema ID");
+        }
+        return OptionalInt.of((int) Query.number("schema", text, 0, Integer.MAX_VALUE));
+    }
+
+    /**
+     * Encodes all values with the same schema. Tombstones stay as they are.
+     *
+     * @param encodedBytes is told the size of the values that are encoded so far
+     */
+    List<PostedRecord> encode(
+            Schemas schemas, String topic, List<PostedRecord> records, LongConsumer encodedBytes) {
+        List<PostedRecord> all = new ArrayList<>(records.size());
+        OptionalInt chosen = id;
+        long bytes = 0;
+        while (all.size() < records.size()) {
+            List<PostedRecord> some =
+                    records.subList(
+                            all.size(), Math.min(records.size(), all.size() + VALUES_AT_ONCE));
+            List<Bytes> documents =
+                    some.stream()
+                            .map(each -> each.record().value())
+                            .filter(Objects::nonNull)
+                            .map(JsonValues::withoutBom)
+                            .toList();
+            EncodeValues.Response response = schemas.encode(topic, chosen, message, documents);
+            chosen = OptionalInt.of(response.schemaId());
+            Iterator<EncodeValues.Encoded> values = response.values().iterator();
+            for (PostedRecord posted : some) {
+                all.add(
+                        posted.record().value() == null
+                                ? posted
+                                : withValue(posted, values.next()));
+                bytes += all.getLast().record().sizeBytes();
+            }
+            encodedBytes.accept(bytes);
+        }
+        return all;
+    }
+
+    private static PostedRecord withValue(PostedRecord posted, EncodeValues.Encoded encoded) {
+        Bytes value =
+                encoded.bytes()
+                        .orElseThrow(() ->
+                                posted.locate(
+                                        new Problem(
+                                                422,
+                                                ErrorCode.INVALID_RECORD,
+                                                encoded.problem().orElseThrow())));
+        NewRecord record = posted.record();
+        return new PostedRecord(
+                posted.index(),
+                posted.line(),
+                posted.partition(),
+                new NewRecord(record.key(), value, record.headers(), record.timestampMs()));
+    }
+}
