@@ -51,7 +51,7 @@ public interface RecordApi extends AutoCloseable {
     }
 
     /** The rest of a response that has no fixed length. */
-    interface Stream {
+    interface BodyStream {
         /**
          * The next bytes, or empty at the end. Called when the previous bytes have been written to
          * the socket.
@@ -65,7 +65,7 @@ public interface RecordApi extends AutoCloseable {
             String contentType,
             Map<String, String> headers,
             ByteBuffer body,
-            Optional<Stream> stream) {
+            Optional<BodyStream> stream) {
         /** A complete response without further headers. */
         public static Response of(int status, String contentType, String body) {
             return new Response(

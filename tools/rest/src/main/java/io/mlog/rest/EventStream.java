@@ -15,7 +15,7 @@ import java.util.function.IntSupplier;
  * only when the socket has taken the previous one, so a stalled client has no thread and causes no
  * fetches. Temporary errors are retried; any other error is the last event.
  */
-final class EventStream implements RecordApi.Stream {
+final class EventStream implements RecordApi.BodyStream {
     static final String CONTENT_TYPE = "text/event-stream";
 
     /** The longest silence, and the interval at which the topic is described again. */

@@ -1,5 +1,6 @@
 package io.mlog.rest;
 
+import io.mlog.model.MlogException;
 import io.mlog.protocol.Bytes;
 import io.mlog.protocol.RecordFilter;
 import java.time.Duration;
@@ -120,8 +121,8 @@ record ReadOptions(
                     time(query, "since", now),
                     time(query, "before", now),
                     query.flag("decode"));
-        } catch (IllegalArgumentException e) {
-            throw Problem.invalid(String.valueOf(e.getMessage()));
+        } catch (MlogException e) {
+            throw Problem.of(e);
         }
     }
 

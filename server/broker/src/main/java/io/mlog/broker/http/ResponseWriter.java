@@ -5,6 +5,7 @@ import io.mlog.services.RecordApi.Response;
 import io.netty.buffer.ByteBuf;
 import io.netty.buffer.Unpooled;
 import io.netty.channel.ChannelHandlerContext;
+import io.netty.channel.ChannelOption;
 import io.netty.handler.codec.http.DefaultFullHttpResponse;
 import io.netty.handler.codec.http.DefaultHttpContent;
 import io.netty.handler.codec.http.DefaultHttpResponse;
@@ -24,6 +25,9 @@ import java.util.function.BooleanSupplier;
  * taken the previous bytes. Owned by the connection's event loop.
  */
 final class ResponseWriter {
+    /** By default the kernel buffers megabytes for each stalled follower. */
+    private static final int STREAM_SEND_BUFFER_BYTES = 64 << 10;
+
     private final ChannelHandlerContext context;
     private final ProgramSite site;
     private final HttpRequest request;
@@ -58,12 +62,13 @@ final class ResponseWriter {
         if (response.stream().isEmpty() || isHead()) {
             write(new DefaultLastHttpContent(body), sent);
         } else {
-            RecordApi.Stream stream = response.stream().get();
+            RecordApi.BodyStream stream = response.stream().get();
+            context.channel().config().setOption(ChannelOption.SO_SNDBUF, STREAM_SEND_BUFFER_BYTES);
             write(new DefaultHttpContent(body), () -> pull(stream, authenticated, sent));
         }
     }
 
-    private void pull(RecordApi.Stream stream, BooleanSupplier authenticated, Runnable sent) {
+    private void pull(RecordApi.BodyStream stream, BooleanSupplier authenticated, Runnable sent) {
         var _ =
                 stream.next()
                         .whenCompleteAsync(

@@ -117,6 +117,16 @@ class ProgramHandlerTest {
     }
 
     @Test
+    void aResumingEventSourceIsAskedToReconnectInsteadOfGivingUp() {
+        fixture.readiness.become(Readiness.Phase.STARTING, "recovering");
+
+        assertThat(ask(head("GET /v1/topics/a/records", "last-event-id: AQ")))
+                .startsWith("HTTP/1.1 200")
+                .contains("text/event-stream", "id: AQ\nevent: problem\ndata: {\"status\":503")
+                .endsWith("}\n\n");
+    }
+
+    @Test
     void largeAndChunkedBodiesKeepTheConnection() {
         String large = "x".repeat(100_000);
 

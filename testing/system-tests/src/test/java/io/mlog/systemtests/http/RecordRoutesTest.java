@@ -1,0 +1,417 @@
+package io.mlog.systemtests.http;
+
+import static io.mlog.systemtests.http.Web.NDJSON;
+import static io.mlog.systemtests.http.Web.records;
+import static java.nio.charset.StandardCharsets.US_ASCII;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import io.mlog.client.AdminClient;
+import io.mlog.fixtures.Await;
+import io.mlog.model.KeyHash;
+import io.mlog.services.text.JsonText;
+import io.mlog.systemtests.harness.BrokerProcess;
+import io.mlog.systemtests.harness.Checkout;
+import io.mlog.systemtests.harness.Commands;
+import io.mlog.systemtests.harness.JsonRpc;
+import io.mlog.systemtests.harness.Launch;
+import io.mlog.systemtests.harness.Tools;
+import java.io.BufferedReader;
+import java.io.InputStreamReader;
+import java.net.InetAddress;
+import java.net.Socket;
+import java.net.http.HttpClient;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.Collections;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.Callable;
+import java.util.concurrent.ExecutorService;
+import java.util.concurrent.Executors;
+import java.util.concurrent.Future;
+import java.util.regex.MatchResult;
+import java.util.regex.Pattern;
+import java.util.stream.Collectors;
+import java.util.stream.IntStream;
+import org.apache.kafka.clients.consumer.KafkaConsumer;
+import org.apache.kafka.clients.producer.KafkaProducer;
+import org.apache.kafka.clients.producer.ProducerRecord;
+import org.apache.kafka.common.serialization.StringDeserializer;
+import org.apache.kafka.common.serialization.StringSerializer;
+import org.junit.jupiter.api.AfterAll;
+import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.io.TempDir;
+
+/** The record routes of one broker without security. Each test has its own topics. */
+@Timeout(120)
+final class RecordRoutesTest {
+    private static final Pattern EXAMPLE =
+            Pattern.compile("```sh\n(.*?)```\n\n```text\n(.*?)```\n", Pattern.DOTALL);
+
+    private static BrokerProcess broker;
+    private static AdminClient admin;
+    private static Web web;
+
+    @BeforeAll
+    static void start(@TempDir Path directory) throws Exception {
+        broker = BrokerProcess.in(directory).environment("MLOG_HEAP", "256m");
+        broker.start();
+        admin = AdminClient.connect(broker.address());
+        web = Web.of(HttpClient.newHttpClient(), broker.address());
+    }
+
+    @AfterAll
+    static void stop() {
+        try (BrokerProcess stopped = broker) {
+            web.client().shutdownNow();
+            admin.close();
+            assertThat(stopped.process().output()).doesNotContain("ERROR");
+        }
+    }
+
+    @Test
+    void theManualsExamplesPrintWhatItShows(@TempDir Path directory) throws Exception {
+        Tools.requireOrSkip("curl");
+        String page =
+                Files.readString(Checkout.root().resolve("docs/guides/http.md"))
+                        .replace("127.0.0.1:9094", broker.address());
+        List<MatchResult> examples = EXAMPLE.matcher(page).results().toList();
+        String script =
+                examples.stream()
+                        .map(example -> example.group(1))
+                        .collect(
+                                Collectors.joining(
+                                        "echo ===\n", "set -e -o pipefail; cd \"$1\"\n", ""));
+
+        String printed =
+                Commands.run(
+                                Duration.ofSeconds(100),
+                                Launch.of("bash", "-c", script, "-", directory.toString())
+                                        .env("no_proxy", "127.0.0.1"))
+                        .ok()
+                        .out();
+
+        assertThat(examples).hasSize(page.split("```sh\n", -1).length - 1);
+        assertThat(List.of(printed.split("===\n")).stream().map(RecordRoutesTest::comparable))
+                .isEqualTo(examples.stream().map(example -> comparable(example.group(2))).toList());
+    }
+
+    private static String comparable(String output) {
+        return output.replaceAll("\"timestampMs\":\\d+", "TIME")
+                .replaceAll("id: \\S+", "ID")
+                .strip();
+    }
+
+    @Test
+    void responsesHaveTheFieldsOfTheOpenApiDocument() throws Exception {
+        JsonNode schemas = web.get("/v1/openapi.json").expect(200).json().at("/components/schemas");
+        JsonNode produced = web.post(records("described", "key=%ff&header=a=b"), "x").json();
+        Web.Reply page = web.get(records("described", ""));
+
+        conforms(produced, schemas.path("Produced"));
+        conforms(page.json(), schemas.path("Record"));
+        conforms(
+                web.post("/v1/groups/described/offsets", page.header("Mlog-Next")).json(),
+                schemas.path("Committed"));
+        conforms(web.get("/v1/topics").json(), schemas.path("Topics"));
+        conforms(web.get("/v1/topics/described").json(), schemas.path("Topic"));
+        conforms(
+                web.post(records("described", ""), "{", NDJSON).expect(400).json(),
+                schemas.path("Problem"));
+    }
+
+    private static void conforms(JsonNode value, JsonNode schema) {
+        assertThat(schema.path("type").toString())
+                .as("the type of %s", value)
+                .contains(
+                        value.isTextual()
+                                ? "string"
+                                : value.isNumber()
+                                        ? "integer"
+                                        : value.isArray() ? "array" : "object");
+        schema.path("required").forEach(name -> value.required(name.asText()));
+        value.properties()
+                .forEach(field ->
+                        conforms(field.getValue(), schema.path("properties").path(field.getKey())));
+        if (value.isArray()) {
+            value.forEach(element -> conforms(element, schema.path("items")));
+        }
+    }
+
+    @Test
+    void pagesReturnEveryRecordOnceAndNoPartitionStarves() throws Exception {
+        admin.createTopic("paged", 4, 1, Map.of("max.message.bytes", "2000"));
+        List<String> values = IntStream.range(0, 500).mapToObj(i -> "{\"id\":" + i + "}").toList();
+        JsonNode offsets =
+                web.post(records("paged", "key-field=id"), String.join("\n", values), NDJSON)
+                        .expect(200)
+                        .json()
+                        .path("offsets");
+
+        List<JsonNode> read = new ArrayList<>();
+        String from = "start";
+        for (boolean caughtUp = false; !caughtUp; ) {
+            Web.Reply page =
+                    web.get(
+                            records(
+                                    "paged",
+                                    "limit=" + (read.size() < 4 ? 1 : 77) + "&from=" + from));
+            read.addAll(page.records());
+            from = page.header("Mlog-Next");
+            caughtUp = Boolean.parseBoolean(page.header("Mlog-Caught-Up"));
+        }
+
+        assertThat(read.subList(0, 4).stream().map(record -> record.path("partition").asInt()))
+                .containsExactly(0, 1, 2, 3);
+        assertThat(read.stream().map(record -> record.path("value").asText()))
+                .containsExactlyInAnyOrderElementsOf(values);
+        for (JsonNode record : read) {
+            JsonNode answered = offsets.path(record.path("key").asInt());
+            assertThat(record.path("offset")).isEqualTo(answered.path("offset"));
+            assertThat(record.path("partition").asInt())
+                    .isEqualTo(answered.path("partition").asInt())
+                    .isEqualTo(
+                            KeyHash.partition(record.path("key").asText().getBytes(US_ASCII), 4));
+        }
+        admin.addPartitions("paged", 5);
+        web.post(records("paged", "partition=4"), "late").expect(200);
+        assertThat(web.get(records("paged", "from=" + from)).values()).containsExactly("late");
+    }
+
+    @Test
+    void consumedLinesCanBeProducedAgainExactly() throws Exception {
+        String lines =
+                "{\"keyBase64\":\"/w==\",\"value\":null,\"timestampMs\":5,\"headers\":[{\"key\":\"h\",\"value\":null}]}\n{\"value\":\"é\\n\"}";
+        web.post(records("original", "input=json"), lines).expect(200);
+        String original = web.get(records("original", "")).body();
+
+        web.post(records("copy", "input=json"), original).expect(200);
+
+        assertThat(web.get(records("copy", "")).body())
+                .isEqualTo(original)
+                .contains("\"timestampMs\":5,\"keyBase64\":\"/w==\"");
+        web.get("/v1/topics/copy/partitions/0/records/0").expect(204);
+        assertThat(web.get("/v1/topics/copy/partitions/0/records/1").body()).isEqualTo("é\n");
+        web.get("/v1/topics/copy/partitions/0/records/9").expect(404);
+        assertThat(web.get(records("copy", "from=-1h")).values()).containsExactly("é\n");
+    }
+
+    @Test
+    void anInvalidLineWritesNothingAndAFailedBatchListsWhatWasStored() throws Exception {
+        web.post(records("unwritten", ""), "1\n{", NDJSON).expect(400);
+        web.get(records("unwritten", "")).expect(404);
+
+        admin.createTopic("compacted", 2, 1, Map.of("cleanup.policy", "compact"));
+        String lines =
+                "{\"partition\":0,\"key\":\"a\",\"value\":\"1\"}\n\n{\"partition\":1,\"key\":\"b\",\"value\":\"2\"}\n{\"partition\":1,\"value\":\"3\"}";
+        JsonNode problem = web.post(records("compacted", "input=json"), lines).expect(422).json();
+
+        assertThat(problem.toString())
+                .contains(
+                        "\"index\":2,\"line\":4",
+                        "\"stored\":[{\"index\":0,\"partition\":0,\"offset\":0}]");
+        web.post(records("compacted", "key=a&partition=2"), "x").expect(404);
+        web.post(records("compacted", "key=a"), "x".repeat(2 << 20)).expect(413);
+        web.post(records("no%2Fslash", ""), "x").expect(400);
+        web.post(
+                        "/topics/compacted",
+                        "{\"records\":[{\"value\":1}]}",
+                        "content-type",
+                        "application/vnd.kafka.json.v2+json")
+                .expect(422);
+    }
+
+    @Test
+    void deletedRecordsAndTopicsAreGoneRatherThanSkipped() throws Exception {
+        web.post(records("deleted", ""), "1\n2\n3", NDJSON).expect(200);
+        String cursor = web.get(records("deleted", "limit=1")).header("Mlog-Next");
+
+        assertThat(
+                        JsonRpc.call(
+                                broker.rpcPort(),
+                                "{\"id\":1,\"type\":\"DeleteRecords\",\"topic\":\"deleted\",\"partition\":0,\"beforeOffset\":2}"))
+                .doesNotContain("Error");
+        web.get(records("deleted", "from=" + cursor)).expect(410);
+        web.get("/v1/topics/deleted/partitions/0/records/0").expect(410);
+        assertThat(web.get(records("deleted", "")).values()).containsExactly("3");
+
+        try (Web.Events events = web.follow(records("deleted", "from=end"))) {
+            admin.deleteTopic("deleted");
+            assertThat(events.next().path("status").asInt()).isEqualTo(404);
+            assertThat(events.next().isMissingNode()).isTrue();
+        }
+        web.post(records("deleted", ""), "4\n5", NDJSON).expect(200);
+        web.get(records("deleted", "from=" + cursor)).expect(410);
+        web.post("/v1/groups/deleted/offsets", cursor).expect(410);
+    }
+
+    @Test
+    void followingResumesAfterTheLastEvent() throws Exception {
+        admin.createTopic("followed", 3, 1, Map.of());
+        web.post(records("followed", ""), "old").expect(200);
+        String lastId;
+        try (Web.Events events = web.follow(records("followed", "from=end&contains=new"))) {
+            web.post(records("followed", "partition=2&input=lines"), "other\nnew 1").expect(200);
+            assertThat(events.nextValue()).isEqualTo("new 1");
+            lastId = events.lastId();
+        }
+        web.post(records("followed", "partition=1"), "new 2").expect(200);
+
+        try (Web.Events events =
+                web.follow(records("followed", "from=end&contains=new"), "last-event-id", lastId)) {
+            assertThat(events.nextValue()).isEqualTo("new 2");
+        }
+    }
+
+    @Test
+    void aWaitingRequestSeesOnlyCommittedRecords() throws Exception {
+        admin.createTopic("transactional");
+        Map<String, Object> settings =
+                Map.of("bootstrap.servers", broker.address(), "transactional.id", "http");
+        try (var producer =
+                        new KafkaProducer<>(
+                                settings, new StringSerializer(), new StringSerializer());
+                ExecutorService threads = Executors.newVirtualThreadPerTaskExecutor()) {
+            producer.initTransactions();
+            producer.beginTransaction();
+            producer.send(new ProducerRecord<>("transactional", "aborted")).get();
+            producer.abortTransaction();
+            producer.beginTransaction();
+            producer.send(new ProducerRecord<>("transactional", "committed")).get();
+            Future<Web.Reply> waiting =
+                    threads.submit(() -> web.get(records("transactional", "wait=60s")));
+            assertThat(web.get(records("transactional", "wait=200ms")).values()).isEmpty();
+
+            producer.commitTransaction();
+
+            assertThat(waiting.get().values()).containsExactly("committed");
+            assertThat(web.get(records("transactional", "from=-1")).values())
+                    .containsExactly("committed");
+        }
+    }
+
+    @Test
+    void aGroupWithMembersRejectsACommit() throws Exception {
+        web.post(records("shared", ""), "x").expect(200);
+        String cursor = web.get(records("shared", "")).header("Mlog-Next");
+        Map<String, Object> settings =
+                Map.of(
+                        "bootstrap.servers",
+                        broker.address(),
+                        "group.id",
+                        "a/b",
+                        "group.protocol",
+                        "consumer");
+        try (var consumer =
+                new KafkaConsumer<>(settings, new StringDeserializer(), new StringDeserializer())) {
+            consumer.subscribe(List.of("shared"));
+            Await.eventually(() -> {
+                consumer.poll(Duration.ofMillis(20));
+                return !consumer.groupMetadata().memberId().isEmpty()
+                        && consumer.groupMetadata().generationId() > 0;
+            });
+
+            web.post("/v1/groups/a%2Fb/offsets", cursor).expect(409);
+        }
+    }
+
+    @Test
+    void aWideTopicIsReadByPartition() throws Exception {
+        admin.createTopic("wide", 257, 1, Map.of());
+        web.post(records("wide", "partition=256"), "last").expect(200);
+
+        assertThat(web.get(records("wide", "")).expect(400).body()).contains("'partition'");
+        String cursor =
+                web.get(records("wide", "partition=256&from=-5&contains=other"))
+                        .header("Mlog-Next");
+        web.post(records("wide", "partition=256"), "later").expect(200);
+        assertThat(web.get(records("wide", "from=" + cursor)).values()).containsExactly("later");
+    }
+
+    @Test
+    void valuesAreEncodedValidatedAndDecodedWithTheirSchema() throws Exception {
+        String schema =
+                "{\"type\":\"record\",\"name\":\"Order\",\"fields\":[{\"name\":\"city\",\"type\":\"string\"},{\"name\":\"count\",\"type\":\"int\"}]}";
+        admin.createTopic("typed", 1, 1, Map.of("schema.validation", "full"));
+        web.post(records("typed", "schema=latest"), "{}").expect(404);
+        int id =
+                web.post("/subjects/typed-value/versions", JsonText.of(Map.of("schema", schema)))
+                        .expect(200)
+                        .json()
+                        .path("id")
+                        .asInt();
+        String lyon = "{\"city\":\"Lyon\",\"count\":1}";
+
+        web.post(
+                        records("typed", "schema=latest&key-field=city"),
+                        lyon + "\n{\"city\":\"Nice\",\"count\":2}",
+                        NDJSON)
+                .expect(200);
+        assertThat(
+                        web.post(
+                                        records("typed", "schema=" + id),
+                                        lyon + "\n{\"city\":\"Metz\"}",
+                                        NDJSON)
+                                .expect(422)
+                                .body())
+                .contains("INVALID_RECORD", "\"line\":2", "count");
+
+        assertThat(web.get(records("typed", "field=city=Lyon")).records()).isEmpty();
+        Web.Reply found = web.get(records("typed", "field=city=Lyon&decode"));
+        assertThat(found.records())
+                .singleElement()
+                .extracting(record -> record.path("decoded").toString())
+                .isEqualTo(lyon);
+
+        String truncated = found.body().replace("Lyon\\u0002\"", "Lyon\"");
+        assertThat(
+                        web.post(records("typed", "input=json"), found.body() + truncated)
+                                .expect(422)
+                                .body())
+                .contains("INVALID_RECORD", "\"index\":1,\"line\":2", "count", "\"stored\":[]");
+        web.post(records("untyped", "input=json"), truncated).expect(200);
+        assertThat(web.get(records("untyped", "decode=true")).json().path("decodeError").asText())
+                .contains("count");
+    }
+
+    @Test
+    void fiftyConnectionsPostLargeBodiesWithoutRejectionOrReconnecting() throws Exception {
+        admin.createTopic("busy");
+        byte[] request =
+                ("POST /v1/topics/busy/records HTTP/1.1\r\nHost: localhost\r\nContent-Length: 100000\r\n\r\n"
+                                + "x".repeat(100_000))
+                        .getBytes(US_ASCII);
+        Callable<Long> connection =
+                () -> {
+                    try (Socket socket =
+                            new Socket(InetAddress.getLoopbackAddress(), broker.rpcPort())) {
+                        BufferedReader in =
+                                new BufferedReader(
+                                        new InputStreamReader(socket.getInputStream(), US_ASCII));
+                        long accepted = 0;
+                        for (int i = 0; i < 5; i++) {
+                            socket.getOutputStream().write(request);
+                            accepted +=
+                                    in.lines()
+                                            .takeWhile(line -> !line.startsWith("{"))
+                                            .filter("HTTP/1.1 200 OK"::equals)
+                                            .count();
+                        }
+                        return accepted;
+                    }
+                };
+
+        try (ExecutorService threads = Executors.newVirtualThreadPerTaskExecutor()) {
+            assertThat(
+                            threads.invokeAll(Collections.nCopies(50, connection)).stream()
+                                    .map(Future::resultNow))
+                    .containsOnly(5L);
+        }
+        assertThat(web.get("/v1/topics/busy").body()).contains("\"endOffset\":250");
+    }
+}

@@ -1,0 +1,174 @@
+package io.mlog.systemtests.http;
+
+import static io.mlog.systemtests.http.Web.records;
+import static java.nio.charset.StandardCharsets.UTF_8;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.mlog.client.AdminClient;
+import io.mlog.fixtures.Await;
+import io.mlog.model.Acl;
+import io.mlog.model.Operation;
+import io.mlog.model.QuotaEntity;
+import io.mlog.model.QuotaKey;
+import io.mlog.model.ResourceType;
+import io.mlog.systemtests.harness.BrokerProcess;
+import io.mlog.systemtests.harness.SecureFiles;
+import java.net.http.HttpClient;
+import java.nio.file.Path;
+import java.util.Base64;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.concurrent.Callable;
+import org.junit.jupiter.api.AfterAll;
+import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.io.TempDir;
+
+/** The record routes under TLS, authentication, ACLs and quotas. Each test has its own user. */
+@Timeout(120)
+final class SecureRecordRoutesTest {
+    private static final String PASSWORD = "a password for HTTP";
+
+    private static BrokerProcess broker;
+    private static AdminClient admin;
+    private static HttpClient client;
+    private static Web superUser;
+
+    @BeforeAll
+    static void start(@TempDir Path directory) throws Exception {
+        broker = BrokerProcess.in(directory.resolve("data"));
+        SecureFiles files = SecureFiles.secure(directory.resolve("security"), broker);
+        broker.start();
+        admin = AdminClient.connect(files.connection(SecureFiles.ADMIN).build());
+        client = HttpClient.newBuilder().sslContext(files.trust()).build();
+        superUser = as(SecureFiles.ADMIN, files.password(SecureFiles.ADMIN));
+    }
+
+    @AfterAll
+    static void stop() {
+        try (BrokerProcess stopped = broker) {
+            client.shutdownNow();
+            admin.close();
+            assertThat(stopped.process().output()).doesNotContain("ERROR", PASSWORD);
+        }
+    }
+
+    @Test
+    void everyRouteChecksTheAclsAndDenialsAreAudited() throws Exception {
+        superUser.post(records("salaries", ""), "secret").expect(200);
+        String cursor = superUser.get(records("salaries", "")).header("Mlog-Next");
+        Web alice = user("alice");
+
+        new Web(client, alice.site(), List.of()).get("/v1/topics").expect(401);
+        assertThat(alice.get("/v1/topics").expect(200).body()).doesNotContain("salaries");
+        alice.get("/v1/topics/salaries").expect(403);
+        alice.post(records("created", ""), "x").expect(403);
+
+        admin.alterAcls(List.of(acl("alice", Operation.DESCRIBE, "salaries")), List.of());
+        alice.get("/v1/topics/salaries").expect(200);
+        alice.get(records("salaries", "")).expect(403);
+        alice.get(records("salaries", "from=end"), "accept", "text/event-stream").expect(403);
+        alice.get("/v1/topics/salaries/partitions/0/records/0").expect(403);
+        alice.post(records("salaries", ""), "x").expect(403);
+        alice.post(
+                        "/topics/salaries",
+                        "{\"records\":[{\"value\":1}]}",
+                        "content-type",
+                        "application/vnd.kafka.json.v2+json")
+                .expect(403);
+
+        admin.alterAcls(List.of(acl("alice", Operation.READ, "salaries")), List.of());
+        assertThat(alice.get(records("salaries", "")).values()).containsExactly("secret");
+        alice.get(records("salaries", "group=payroll")).expect(403);
+        alice.post("/v1/groups/payroll/offsets", cursor).expect(403);
+        Await.eventually(() ->
+                broker.process()
+                        .output()
+                        .contains(
+                                "\"who\":\"User:alice\",\"from\":\"127.0.0.1\",\"what\":\"WRITE\",\"on\":\"topic salaries\""));
+    }
+
+    @Test
+    void aStreamEndsWithItsPermissionAndWithItsPassword() throws Exception {
+        admin.createTopic("news");
+        Web bob = user("bob");
+        List<Acl> read = List.of(acl("bob", Operation.READ, "news"));
+        admin.alterAcls(read, List.of());
+        try (Web.Events events = bob.follow(records("news", ""))) {
+            superUser.post(records("news", ""), "first").expect(200);
+            assertThat(events.nextValue()).isEqualTo("first");
+
+            admin.alterAcls(List.of(), read);
+            superUser.post(records("news", ""), "second").expect(200);
+            assertThat(events.next().path("status").asInt()).isEqualTo(403);
+        }
+
+        admin.alterAcls(read, List.of());
+        try (Web.Events events = bob.follow(records("news", "from=end"))) {
+            admin.setUser("bob", "another password");
+            bob.get(records("news", "")).expect(401);
+            superUser.post(records("news", ""), "third").expect(200);
+            assertThat(events.next().isMissingNode()).isTrue();
+        }
+    }
+
+    @Test
+    void quotasThrottleProducingAndConsuming() throws Exception {
+        admin.createTopic("metered");
+        Web cem = user("cem");
+        admin.alterAcls(
+                List.of(
+                        acl("cem", Operation.WRITE, "metered"),
+                        acl("cem", Operation.READ, "metered")),
+                List.of());
+        QuotaEntity entity = new QuotaEntity(Optional.of("cem"), Optional.empty());
+
+        admin.alterQuota(entity, Map.of(QuotaKey.PRODUCER_BYTE_RATE, 100_000.0), List.of());
+        repeatUntilThrottled(() -> cem.post(records("metered", ""), "x".repeat(50_000)));
+
+        admin.alterQuota(
+                entity,
+                Map.of(QuotaKey.CONSUMER_BYTE_RATE, 100_000.0),
+                List.of(QuotaKey.PRODUCER_BYTE_RATE));
+        repeatUntilThrottled(() -> cem.get(records("metered", "limit=1")));
+    }
+
+    private static void repeatUntilThrottled(Callable<Web.Reply> request) throws Exception {
+        String before = quotaPauses();
+        Await.eventually(
+                "a quota pause",
+                () ->
+                        !request.call().expect(200).body().isEmpty()
+                                && !quotaPauses().equals(before));
+    }
+
+    private static String quotaPauses() throws Exception {
+        return superUser
+                .get("/metrics")
+                .body()
+                .lines()
+                .filter(line -> line.startsWith("mlog_quota_pauses"))
+                .findFirst()
+                .orElseThrow();
+    }
+
+    private static Acl acl(String user, Operation operation, String topic) {
+        return new Acl(ResourceType.TOPIC, topic, false, "User:" + user, Acl.ANY, operation, true);
+    }
+
+    private static Web user(String name) {
+        admin.setUser(name, PASSWORD);
+        return as(name, PASSWORD);
+    }
+
+    private static Web as(String user, String password) {
+        String credentials =
+                Base64.getEncoder().encodeToString((user + ":" + password).getBytes(UTF_8));
+        return new Web(
+                client,
+                "https://" + broker.address(),
+                List.of("authorization", "Basic " + credentials));
+    }
+}
