@@ -193,6 +193,8 @@ class SettingsTest {
         given.put("balance-offline-ms", "60000");
         given.put("balance-settle-ms", "10000");
         given.put("balance-disk-percent", "90");
+        given.put("schema-registry", "read");
+        given.put("schemas-topic", "registry");
         given.put("group-min-session-timeout-ms", "5000");
         given.put("group-max-session-timeout-ms", "600000");
         given.put("group-initial-rebalance-delay-ms", "100");

@@ -3,6 +3,7 @@ package io.mlog.core.metadata;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.mlog.core.metadata.image.MetadataLevel;
 import io.mlog.core.metadata.image.PartitionImage;
 import io.mlog.core.metadata.image.ResolvedConfig;
 import io.mlog.core.metadata.image.TopicConfig;
@@ -43,7 +44,21 @@ class TopicConfigsTest {
                                 TopicSettings.Compression.PRODUCER,
                                 TimestampType.CREATE_TIME,
                                 1,
-                                Durability.GROUP));
+                                Durability.GROUP,
+                                TopicSettings.Validation.OFF));
+    }
+
+    @Test
+    void anyStoredValueOfSchemaValidationReplaysAndOnlyValidOnesHaveAnEffect() {
+        Map<String, String> earlier = Map.of("schema.validation", "yes please");
+
+        assertThat(TopicConfigs.check(earlier, MetadataLevel.SECURITY)).isEqualTo(earlier);
+        assertThat(TopicSettings.of(topic(1, earlier), Map.of()).validation())
+                .isEqualTo(TopicSettings.Validation.OFF);
+        assertThat(
+                        TopicSettings.of(topic(1, Map.of("schema.validation", "id")), Map.of())
+                                .validation())
+                .isEqualTo(TopicSettings.Validation.ID);
     }
 
     @Test

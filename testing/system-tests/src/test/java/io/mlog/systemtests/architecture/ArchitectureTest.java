@@ -60,10 +60,15 @@ final class ArchitectureTest {
                                     "protocol",
                                     "inspection")),
                     Map.entry("protocol", List.of("model")),
+                    Map.entry("formats", List.of("services")),
+                    Map.entry(
+                            "schemas",
+                            List.of("model", "records", "services", "protocol", "formats")),
                     Map.entry("groups", List.of("model", "services")),
                     Map.entry("kafka", List.of("model", "records", "core", "services")),
                     Map.entry("cluster", List.of("model", "core")),
                     Map.entry("client", List.of("model", "protocol")),
+                    Map.entry("rest", List.of("model", "services", "protocol", "client")),
                     Map.entry("console", List.of("model", "services", "protocol", "client")),
                     Map.entry(
                             "broker",
@@ -80,7 +85,8 @@ final class ArchitectureTest {
                                     "metrics",
                                     "partitions",
                                     "inspection",
-                                    "rpc")),
+                                    "rpc",
+                                    "schemas")),
                     Map.entry(
                             "cli",
                             List.of(
@@ -92,6 +98,7 @@ final class ArchitectureTest {
                                     "client",
                                     "services",
                                     "console",
+                                    "rest",
                                     "broker",
                                     "protocol")),
                     Map.entry(
@@ -236,7 +243,20 @@ final class ArchitectureTest {
                         "io.mlog.broker.net..",
                         "io.mlog.broker.http..",
                         "io.mlog.client.."),
-                onlyIn("com.fasterxml.jackson..", "io.mlog.protocol.."),
+                onlyIn(
+                        "com.fasterxml.jackson..",
+                        "io.mlog.protocol..",
+                        "io.mlog.formats..",
+                        "io.mlog.schemas..",
+                        "io.mlog.rest.."),
+                onlyIn(
+                        "com.fasterxml.jackson.databind..",
+                        "io.mlog.formats..",
+                        "io.mlog.schemas.."),
+                onlyIn("org.apache.avro..", "io.mlog.formats.avro.."),
+                onlyIn("com.squareup.wire..", "io.mlog.formats.protobuf.."),
+                onlyIn("com.google.protobuf..", "io.mlog.formats.protobuf.."),
+                onlyIn("com.networknt..", "io.mlog.formats.json.."),
                 onlyIn("io.prometheus..", "io.mlog.metrics.."),
                 onlyIn("org.jose4j..", "io.mlog.broker.security.."),
                 onlyIn("picocli..", "io.mlog.cli.."),
