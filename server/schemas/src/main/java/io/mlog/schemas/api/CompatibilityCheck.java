@@ -112,7 +112,7 @@ final class CompatibilityCheck {
                     compare(old, candidate.parsed(), false),
                     problems);
         }
-        return problems;
+        return List.copyOf(problems);
     }
 
     private List<Incompatibility> compare(
