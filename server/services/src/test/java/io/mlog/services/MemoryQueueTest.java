@@ -30,6 +30,17 @@ class MemoryQueueTest {
     }
 
     @Test
+    void aLeaseWithoutWaitingNeverExceedsTheLimit() {
+        assertThat(queue.tryLease(limit + 1)).isEmpty();
+        MemoryQueue.Lease held = queue.tryLease(1).orElseThrow();
+
+        held.grow(limit);
+        held.grow(1);
+
+        assertThat(queue.tryLease(1)).isEmpty();
+    }
+
+    @Test
     void aClosedRequestStopsWaitingAndHoldsNothing() {
         MemoryQueue.Lease first = queue.request(1);
         MemoryQueue.Lease abandoned = queue.request(limit);

@@ -71,7 +71,7 @@ final class Clients implements AutoCloseable {
 
     /** The same for a request's own work, which also waits for the memory of a request. */
     <T> T forRequest(RecordApi.Client caller, Function<Session, T> work) {
-        return with(caller, session -> memory.forRequest(session, _ -> work.apply(session)));
+        return with(caller, session -> memory.forRequest(session, () -> work.apply(session)));
     }
 
     /** A new client with the broker's own permissions, which the caller closes. */

@@ -18,6 +18,9 @@ import java.util.concurrent.atomic.AtomicInteger;
  * or a record is written. Blocks; any thread.
  */
 final class ProduceRoutes {
+    /** The response for more records is large enough to wait for memory. */
+    private static final int FEW_RECORDS = 500;
+
     private final Clients clients;
     private final RestMemory memory;
     private final AtomicInteger keylessTurn = new AtomicInteger();
@@ -69,9 +72,13 @@ final class ProduceRoutes {
 
     private String write(RecordApi.Request request, Options options, String moreFields) {
         ByteBuffer body = request.body();
+        long objects = options.format().maxObjects(body);
         long bytes =
                 (long) PostedRecord.BODY_FACTOR * body.remaining()
-                        + PostedRecord.OVERHEAD_BYTES * options.format().maxObjects(body);
+                        + PostedRecord.OVERHEAD_BYTES * objects;
+        if (objects > FEW_RECORDS) {
+            RestMemory.awaitRoomForRecords(request.client());
+        }
         return clients.forRequest(
                 request.client(),
                 session ->

@@ -9,6 +9,7 @@ import io.mlog.services.RecordApi;
 import java.util.concurrent.Semaphore;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Function;
+import java.util.function.Supplier;
 
 /**
  * The parts of the broker's memory budget that the record routes use. Each is only a part of its
@@ -48,8 +49,8 @@ final class RestMemory {
     }
 
     /** Runs the active part of a request, which does not include waiting for new records. */
-    <T> T forRequest(Clients.Session session, Function<Lease, T> work) {
-        return withPermit(session.requests(), requests, REQUEST_BYTES, work);
+    <T> T forRequest(Clients.Session session, Supplier<T> work) {
+        return withPermit(session.requests(), requests, REQUEST_BYTES, _ -> work.get());
     }
 
     /** Runs work that holds the parsed records of a body. */
