@@ -94,10 +94,12 @@ final class PostedBody implements BodyFormat {
 
     @Override
     public List<PostedRecord> parse(Bytes body) {
-        if (input == Input.VALUE) {
-            return List.of(record(0, 0, body));
-        }
-        Bytes text = JsonValues.withoutBom(body);
+        return input == Input.VALUE
+                ? List.of(record(0, 0, body))
+                : lines(JsonValues.withoutBom(body));
+    }
+
+    private List<PostedRecord> lines(Bytes text) {
         List<PostedRecord> records = new ArrayList<>();
         int start = 0;
         for (int number = 1; start < text.length(); number++) {
