@@ -8,6 +8,9 @@ import static org.assertj.core.api.Assertions.assertThat;
 import com.fasterxml.jackson.databind.JsonNode;
 import io.mlog.client.AdminClient;
 import io.mlog.fixtures.Await;
+import io.mlog.model.TopicPartition;
+import io.mlog.protocol.Bytes;
+import io.mlog.protocol.NewRecord;
 import io.mlog.systemtests.harness.BrokerProcess;
 import io.mlog.systemtests.harness.ClusterProcesses;
 import java.io.IOException;
@@ -195,6 +198,26 @@ final class RecordRoutesUnderFaultsTest {
             for (Socket socket : stalled) {
                 socket.close();
             }
+        }
+    }
+
+    @Test
+    void aRecordThatIsTooLargeForTheHeapIsAnErrorAndTheNextIsReadable(@TempDir Path directory)
+            throws Exception {
+        try (BrokerProcess broker = BrokerProcess.in(directory).environment("MLOG_HEAP", "256m");
+                AdminClient admin = AdminClient.connect(broker.address())) {
+            broker.start();
+            Web web = Web.of(client, broker.address());
+            admin.createTopic("large", 1, 1, Map.of("max.message.bytes", "20000000"));
+            admin.produce(
+                    new TopicPartition("large", 0), NewRecord.of(Bytes.of(new byte[16 << 20])));
+            String largestBody = "x".repeat(8 << 20);
+            web.post(records("large", ""), largestBody).expect(200);
+
+            assertThat(web.get(records("large", "")).expect(500).body())
+                    .contains("MESSAGE_TOO_LARGE");
+            assertThat(web.get("/v1/topics/large/partitions/0/records/1").expect(200).body())
+                    .hasSameSizeAs(largestBody);
         }
     }
 
