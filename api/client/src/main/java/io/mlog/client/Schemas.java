@@ -40,7 +40,9 @@ public final class Schemas {
         return caller.await(
                 caller.any(
                         new CallSchemaRegistry.Request(method, uri, body, Optional.empty()),
-                        method.equals("DELETE") ? RetryPolicy.IF_NOT_SENT : RetryPolicy.ALWAYS,
+                        method.equalsIgnoreCase("DELETE")
+                                ? RetryPolicy.IF_NOT_SENT
+                                : RetryPolicy.ALWAYS,
                         caller.requestDeadline()));
     }
 

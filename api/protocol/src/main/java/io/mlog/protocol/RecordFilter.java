@@ -72,6 +72,24 @@ public record RecordFilter(
     }
 
     /**
+     * Returns the form of a decoded record that {@link #matcher} is to test. The key matches as it
+     * is stored, as JSON, or as a string without its quotes.
+     */
+    public FetchedRecord compared(FetchedRecord stored, DecodedRecord decoded) {
+        FetchedRecord json = decoded.applyTo(stored);
+        boolean matches =
+                key.filter(wanted ->
+                                wanted.equals(stored.key())
+                                        || Bytes.utf8('"' + wanted.utf8() + '"').equals(json.key()))
+                                .isPresent()
+                        && decoded.key().isPresent();
+        return matches
+                ? new FetchedRecord(
+                        json.offset(), json.timestampMs(), key.get(), json.value(), json.headers())
+                : json;
+    }
+
+    /**
      * Returns a thread-safe predicate for this filter. Its running time is linear in the size of
      * the record.
      */

@@ -35,6 +35,7 @@ final class BackwardScan {
 
     private static final int GOOD_WINDOW_BYTES = 256 << 10;
     private static final int MAX_WINDOW_BYTES = 8 << 20;
+    private static final long MAX_DECODED_BYTES = 256 << 20;
     private static final int FIRST_WIDTH = 16;
     private static final int FIRST_PIECE_BYTES = 16 << 10;
 
@@ -275,9 +276,15 @@ final class BackwardScan {
                 // A few stored bytes may decode to megabytes.
                 long decodedBytes = RecordConversion.sizeBytes(decoded);
                 readBytes += decodedBytes;
+                if (readBytes > MAX_DECODED_BYTES) {
+                    throw new MlogException(
+                            ErrorCode.INVALID_REQUEST,
+                            "the batch at offset %d decodes to too much JSON: search without decoding"
+                                    .formatted(record.offset()));
+                }
                 pace.passed(decodedBytes);
             }
-            if (!matcher.test(plain ? record : decoded.applyTo(record))) {
+            if (!matcher.test(plain ? record : request.filter().compared(record, decoded))) {
                 return;
             }
             matches.addLast(match(record, decoded));

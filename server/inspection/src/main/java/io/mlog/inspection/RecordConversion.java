@@ -12,7 +12,6 @@ import io.mlog.protocol.RecordHeader;
 import io.mlog.services.SchemaService;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
-import java.util.Collections;
 import java.util.List;
 import java.util.Optional;
 import java.util.OptionalInt;
@@ -47,10 +46,16 @@ final class RecordConversion {
                                     OptionalInt.empty(),
                                     Optional.empty(),
                                     Optional.of(unavailable.reason())));
-            decoded.addAll(
-                    Collections.nCopies(
-                            request.records().size() - decoded.size(),
-                            new DecodedRecord(Optional.empty(), problem)));
+            for (FetchedRecord record :
+                    request.records().subList(decoded.size(), request.records().size())) {
+                boolean ofValue =
+                        DecodedRecord.mayHaveSchema(
+                                new FetchedRecord(0, 0, null, record.value(), record.headers()));
+                decoded.add(
+                        ofValue
+                                ? new DecodedRecord(Optional.empty(), problem)
+                                : new DecodedRecord(problem, Optional.empty()));
+            }
         }
         return new DecodeRecords.Response(decoded);
     }

@@ -22,7 +22,9 @@ import org.jspecify.annotations.Nullable;
 /**
  * Passes the batches of topics with {@code schema.validation} through the registry. A batch that
  * cannot be checked at once waits as a copy, and the producer's next batches for that partition
- * wait behind it, so that their order holds.
+ * wait behind it, so that their order holds. They are checked meanwhile, so the waits do not add
+ * up. Producers that are not idempotent cannot be told apart, and share one line for each
+ * partition.
  *
  * <p>Any thread; the monitor guards the lines and is not held while a batch is checked or appended.
  */
@@ -44,7 +46,8 @@ final class ValidatedBatches {
 
     private record Line(TopicPartition partition, long producerId) {}
 
-    private record Held(ByteBuffer batches, boolean full, Next next) {}
+    private record Held(
+            ByteBuffer batches, CompletableFuture<Optional<BadRecords>> result, Next next) {}
 
     ValidatedBatches(ValueValidation validation, MemoryBudget memory) {
         this.validation = validation;
@@ -61,53 +64,72 @@ final class ValidatedBatches {
             TopicPartition partition, boolean full, ByteBuffer batches, Room room, Next next) {
         Line line = new Line(partition, BatchHeader.producerId(batches, batches.position()));
         ValueValidation.Verdict verdict =
-                isWaiting(line)
-                        ? ValueValidation.Verdict.LATER
-                        : validation.validateNow(partition.topic(), full, batches, room);
-        if (verdict.decided()) {
+                validation.validateNow(partition.topic(), full, batches, room);
+        if (verdict.bad().isPresent() || (verdict.decided() && !isWaiting(line))) {
             verdict.bad().ifPresentOrElse(next::invalid, () -> next.valid(batches, room));
             return;
         }
         Held held =
                 new Held(
                         ByteBuffer.allocate(batches.remaining()).put(batches.duplicate()).flip(),
-                        full,
+                        new CompletableFuture<>(),
                         next);
-        if (hold(line, held)) {
-            work(line, held);
+        boolean first = hold(line, held);
+        var _ =
+                CompletableFuture.completedFuture(verdict)
+                        .thenCompose(now ->
+                                now.decided()
+                                        ? CompletableFuture.completedFuture(now.bad())
+                                        : validation.validateLater(
+                                                partition.topic(), full, held.batches))
+                        .handle((bad, failure) ->
+                                failure == null
+                                        ? held.result.complete(bad)
+                                        : held.result.completeExceptionally(failure));
+        if (first) {
+            work(line, held, null);
         }
     }
 
-    /** A loop, because the results of a long line may all be known at once. */
-    private void work(Line line, @Nullable Held first) {
+    /**
+     * Passes on the batches of a line as far as their results are known.
+     *
+     * @param earlier why an earlier batch of an idempotent producer must be sent again; the batches
+     *     behind it must not overtake it
+     */
+    private void work(Line line, @Nullable Held first, @Nullable MlogException earlier) {
+        MlogException failure = earlier;
         for (Held held = first; held != null; held = next(line)) {
-            Held current = held;
-            CompletableFuture<Optional<BadRecords>> result =
-                    validation.validateLater(line.partition.topic(), held.full, held.batches);
-            if (!result.isDone()) {
-                var _ =
-                        result.whenComplete((_, _) -> {
-                            pass(current, result);
-                            work(line, next(line));
-                        });
+            if (!held.result.isDone()) {
+                Held waiting = held;
+                MlogException before = failure;
+                var _ = held.result.whenComplete((_, _) -> work(line, waiting, before));
                 return;
             }
-            pass(held, result);
+            MlogException own = failure == null ? pass(held) : failure;
+            if (own != null) {
+                held.next.failed(own);
+                failure =
+                        own.code().retriable() && line.producerId != BatchHeader.NO_PRODUCER_ID
+                                ? own
+                                : null;
+            }
         }
     }
 
-    private void pass(Held held, CompletableFuture<Optional<BadRecords>> result) {
+    /** Returns the failure, if the batch could be neither appended nor rejected for its records. */
+    private @Nullable MlogException pass(Held held) {
         try (WorkMemory room = new WorkMemory(memory, LocalRecords.PRODUCE_WAIT_MS)) {
-            result.join()
+            held.result
+                    .join()
                     .ifPresentOrElse(held.next::invalid, () -> held.next.valid(held.batches, room));
+            return null;
         } catch (RuntimeException failure) {
             Throwable cause = MlogException.causeOf(failure);
-            held.next.failed(
-                    cause instanceof MlogException known
-                            ? known
-                            : new MlogException(
-                                    ErrorCode.UNKNOWN_SERVER_ERROR,
-                                    "schema validation failed: " + cause));
+            return cause instanceof MlogException known
+                    ? known
+                    : new MlogException(
+                            ErrorCode.UNKNOWN_SERVER_ERROR, "schema validation failed: " + cause);
         }
     }
 

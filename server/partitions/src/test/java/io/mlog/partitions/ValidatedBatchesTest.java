@@ -74,8 +74,7 @@ class ValidatedBatchesTest implements ValueValidation {
         assertThat(fixture.produced).hasSize(1);
         assertThat(fixture.memory.usedBytes(MemoryKind.WAITING_REQUESTS)).isPositive();
 
-        later.get(0).complete(Optional.empty());
-        later.get(1).complete(Optional.empty());
+        later.getFirst().complete(Optional.empty());
 
         assertThat(fixture.produced)
                 .extracting(PartitionProduced::lastOffset)
@@ -102,6 +101,27 @@ class ValidatedBatchesTest implements ValueValidation {
                 .extracting(PartitionProduced::error)
                 .containsExactly(ErrorCode.INVALID_RECORD, ErrorCode.NOT_ENOUGH_REPLICAS);
         assertThat(fixture.partition(FIRST).log().logEndOffset()).isZero();
+    }
+
+    @Test
+    void aRetriableFailureEndsTheLineOfAnIdempotentProducerButNotOfOthers() {
+        fixture.produce(Acks.ALL, 5000, FIRST, batch(7, 0, 0, "a"));
+        fixture.produce(Acks.ALL, FIRST, "b");
+        now = Verdict.VALID;
+        fixture.produce(Acks.ALL, 5000, FIRST, batch(7, 0, 1, "c"));
+        fixture.produce(Acks.ALL, FIRST, "d");
+
+        later.forEach(each ->
+                each.completeExceptionally(
+                        new MlogException(ErrorCode.REQUEST_TIMED_OUT, "no leader")));
+
+        assertThat(fixture.produced)
+                .extracting(PartitionProduced::error)
+                .containsExactly(
+                        ErrorCode.NOT_ENOUGH_REPLICAS,
+                        ErrorCode.NOT_ENOUGH_REPLICAS,
+                        ErrorCode.NOT_ENOUGH_REPLICAS,
+                        ErrorCode.NONE);
     }
 
     @Test

@@ -57,7 +57,10 @@ public final class SchemaRegistry {
 
     /** The quota on the time that a client's requests take. */
     public interface Quota {
-        /** Counts the time, and returns the milliseconds by which the response is to be delayed. */
+        /**
+         * Counts the time, and returns the milliseconds by which the caller's next request is
+         * delayed.
+         */
         long charge(Caller caller, long workNanos);
 
         /** A monotonic clock. */
@@ -124,9 +127,12 @@ public final class SchemaRegistry {
                                             + RegistryApi.MAX_BODY_BYTES
                                             + " bytes")));
         }
+        // A forwarded change is not delayed, since the other broker's changes wait behind it.
+        long delayMs = forwarded ? 0 : quota.charge(request.caller(), 0);
+        long limit = memory.shareBytes(MemoryKind.WAITING_REQUESTS) / (delayMs > 0 ? 4 : 2);
         long bytes = REQUEST_BYTES + 2L * (request.uri().length() + request.body().length());
         long before = waitingBytes.getAndAdd(bytes);
-        if (before > 0 && before + bytes > memory.shareBytes(MemoryKind.WAITING_REQUESTS) / 2) {
+        if (before > 0 && before + bytes > limit) {
             waitingBytes.addAndGet(-bytes);
             return CompletableFuture.completedFuture(
                     failure(
@@ -135,14 +141,19 @@ public final class SchemaRegistry {
                                     "too many requests are waiting for the schema registry; retry later")));
         }
         memory.add(MemoryKind.WAITING_REQUESTS, bytes);
-        Call call = new Call(request, forwarded);
-        return worker.submit(call::begin)
+        CompletableFuture<Call> admitted = new CompletableFuture<>();
+        Runnable admit = () -> admitted.complete(new Call(request, forwarded));
+        if (delayMs > 0) {
+            worker.timer().after(delayMs, admit);
+        } else {
+            admit.run();
+        }
+        return admitted.thenCompose(call -> worker.submit(call::begin))
                 .exceptionally(SchemaRegistry::failure)
                 .whenComplete((_, _) -> {
                     waitingBytes.addAndGet(-bytes);
                     memory.add(MemoryKind.WAITING_REQUESTS, -bytes);
-                })
-                .thenCompose(call::throttled);
+                });
     }
 
     /** One request. Owned by the registry's thread. */
@@ -150,7 +161,6 @@ public final class SchemaRegistry {
         private final RegistryApi.Request request;
         private final boolean forwarded;
         private final CompletableFuture<RegistryApi.Response> result = new CompletableFuture<>();
-        private volatile long delayMs;
 
         Call(RegistryApi.Request request, boolean forwarded) {
             this.request = request;
@@ -160,9 +170,7 @@ public final class SchemaRegistry {
         CompletableFuture<RegistryApi.Response> begin() {
             Supplier<Outcome> route = routes.find(request);
             Supplier<Outcome> decision = () -> charged(route);
-            if (forwarded) {
-                return changes.submit(request, decision, true);
-            }
+
             CompletableFuture<Void> caughtUp = follower.catchUp();
             Timer.Cancellable impatience =
                     worker.after(
@@ -185,7 +193,7 @@ public final class SchemaRegistry {
             return outcome.records().isEmpty()
                     ? CompletableFuture.completedFuture(
                             new RegistryApi.Response(200, outcome.body()))
-                    : changes.submit(request, decision, false);
+                    : changes.submit(request, decision, forwarded);
         }
 
         private void answerIfKnown(Supplier<Outcome> decision) {
@@ -204,19 +212,8 @@ public final class SchemaRegistry {
             try {
                 return route.get();
             } finally {
-                delayMs = quota.charge(request.caller(), quota.nanoTime() - beganNanos);
+                quota.charge(request.caller(), quota.nanoTime() - beganNanos);
             }
-        }
-
-        /** A forwarded change is not delayed, since the other broker's changes wait behind it. */
-        CompletableFuture<RegistryApi.Response> throttled(RegistryApi.Response response) {
-            CompletableFuture<RegistryApi.Response> later = new CompletableFuture<>();
-            if (delayMs > 0 && !forwarded) {
-                worker.timer().after(delayMs, () -> later.complete(response));
-            } else {
-                later.complete(response);
-            }
-            return later;
         }
     }
 

@@ -112,6 +112,9 @@ class RegistryApiTest extends RegistryFixture {
                     42202 | GET /subjects/a/versions/2147483648
                     42208 | GET /subjects/a%0Ab/versions
                     42208 | GET /subjects/:.context:/versions
+                    42208 | GET /subjects/:.::.:a/versions
+                    42208 | GET /contexts/.:x/subjects/a/versions
+                    42208 | DELETE /config/:.::.:
                     400   | GET /subjects/a%zz/versions
                     400   | GET /subjects?limit=many
                     400   | POST /subjects/a/versions
@@ -134,6 +137,33 @@ class RegistryApiTest extends RegistryFixture {
                 .contains("1048576");
         assertFails(42203, "PUT /config", json("{'compatibility':'SIDEWAYS'}"));
         assertFails(42204, "PUT /mode", json("{'mode':'x'}"));
+    }
+
+    @Test
+    void whatAReplayWouldSkipOrChangeIsNotStored() {
+        assertFails(
+                42201,
+                "POST /subjects/a/versions",
+                body(V1, "'metadata':{'a':" + "9".repeat(999) + "e1}"));
+        assertFails(42201, "POST /subjects/a/versions", body(V1, "'metadata':{'a':'\\ud800'}"));
+        assertFails(42208, "PUT /config/b", json("{'alias':':.::.:a'}"));
+
+        assertThat(cluster.log).isEmpty();
+    }
+
+    @Test
+    void theNumberOfContextsIsLimited() {
+        IntStream.rangeClosed(1, 500)
+                .forEach(i ->
+                        cluster.write(
+                                json(
+                                        "{'keytype':'NOOP','subject':':.c%d:__mlog_highest_id','magic':0}"
+                                                .formatted(i)),
+                                json("{'highestId':4}")));
+
+        assertFails(42209, "POST /subjects/:.more:a/versions", body(V1));
+        assertThat(register(":.c1:a", V1)).isEqualTo(5);
+        assertThat(register("a", V1)).isEqualTo(1);
     }
 
     @Test
@@ -382,6 +412,8 @@ class RegistryApiTest extends RegistryFixture {
         assertThat(ok("GET /schemas/ids/1").at("/metadata/properties/owner").asText())
                 .isEqualTo("shop");
         assertThat(register("a", V1, "'metadata':{'tags':null,'properties':{}}")).isEqualTo(1);
+        assertThat(register("b", V1, "'metadata':{'tags':null,'properties':{'owner':'shop'}}"))
+                .isEqualTo(1);
         assertThat(register("a", V1, metadata.replace("shop", "billing"))).isEqualTo(2);
     }
 

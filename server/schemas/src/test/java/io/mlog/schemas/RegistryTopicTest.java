@@ -289,7 +289,7 @@ class RegistryTopicTest extends RegistryFixture {
     }
 
     @Test
-    void aQuotaDelaysTheResponse() {
+    void aQuotaDelaysTheRequest() {
         cluster.quotaDelayMs = 700;
 
         ok("GET /subjects");

@@ -107,6 +107,33 @@ class ValidationTest extends RegistryFixture {
     }
 
     @Test
+    void anotherContextCannotReplaceTheTopicsOwnSubject() {
+        register("orders-value", V2);
+        register(":.other:unrelated", "\"int\"");
+        register(":.other:orders-value", V1);
+
+        assertThat(problems(true, value(2, ORDER)))
+                .singleElement()
+                .asString()
+                .contains("not registered");
+    }
+
+    @Test
+    void duringAnOutageOnlyTheFirstUnknownSchemaWaits() {
+        register("orders-value", V1);
+        cluster.leader = -1;
+        assertThatThrownBy(() -> problems(true, value(2, ORDER))).hasMessageContaining("_schemas");
+        long before = cluster.nowMs();
+
+        assertThatThrownBy(() -> problems(true, value(3, ORDER))).hasMessageContaining("_schemas");
+        assertThat(cluster.nowMs()).isEqualTo(before);
+
+        cluster.leader = 0;
+        cluster.run(1000);
+        assertThat(problems(true, value(3, ORDER))).hasSize(1);
+    }
+
+    @Test
     void aGuidInAHeaderNamesTheSchema() {
         register("orders-value", V1);
         UUID guid = UUID.fromString(ok("GET /schemas/ids/1").path("guid").asText());

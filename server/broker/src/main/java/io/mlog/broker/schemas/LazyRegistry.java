@@ -8,6 +8,7 @@ import io.mlog.model.MlogException;
 import io.mlog.model.Principals;
 import io.mlog.records.BadRecords;
 import io.mlog.records.Room;
+import io.mlog.schemas.SchemaRegistry;
 import io.mlog.services.Caller;
 import io.mlog.services.GroupService;
 import io.mlog.services.SchemaService;
@@ -17,6 +18,7 @@ import java.nio.ByteBuffer;
 import java.util.Optional;
 import java.util.OptionalInt;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.atomic.AtomicBoolean;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -31,8 +33,8 @@ public final class LazyRegistry implements SchemaService, ValueValidation, AutoC
     private final TopicService topics;
     private final GroupService groups;
     private final Security security;
-    private volatile @Nullable RunningRegistry running;
-    private boolean closed; // guarded by this
+    private final AtomicBoolean starting = new AtomicBoolean();
+    private final CompletableFuture<RunningRegistry> running = new CompletableFuture<>();
 
     public LazyRegistry(
             FeatureContext broker, TopicService topics, GroupService groups, Security security) {
@@ -49,24 +51,25 @@ public final class LazyRegistry implements SchemaService, ValueValidation, AutoC
 
     @Override
     public CompletableFuture<Response> forwarded(Request request, String principal, String host) {
-        boolean fromBroker = request.caller().principal().equals(Principals.NODE);
-        return call(
-                fromBroker
-                        ? new Request(
-                                request.method(),
-                                request.uri(),
-                                request.body(),
-                                security.caller(principal, host),
-                                host)
-                        : request,
-                true);
+        if (request.caller().principal().equals(Principals.NODE)) {
+            return call(
+                    new Request(
+                            request.method(),
+                            request.uri(),
+                            request.body(),
+                            security.caller(principal, host),
+                            host),
+                    true);
+        }
+        // Without authentication, a broker cannot be told from a client.
+        return call(request, broker.peers().login().isEmpty());
     }
 
     private CompletableFuture<Response> call(Request request, boolean forwarded) {
         return isOff()
                 ? CompletableFuture.completedFuture(
                         new Response(501, "{\"error_code\":501,\"message\":\"" + OFF + "\"}"))
-                : running().registry().call(request, forwarded);
+                : started().thenCompose(registry -> registry.call(request, forwarded));
     }
 
     @Override
@@ -80,7 +83,7 @@ public final class LazyRegistry implements SchemaService, ValueValidation, AutoC
                 public Optional<Decoded> decode(
                         boolean isKey, @Nullable ByteBuffer header, ByteBuffer bytes) {
                     if (real == null) {
-                        real = running().registry().decoder(topic, caller);
+                        real = started().join().decoder(topic, caller);
                     }
                     return real.decode(isKey, header, bytes);
                 }
@@ -106,7 +109,7 @@ public final class LazyRegistry implements SchemaService, ValueValidation, AutoC
         if (isOff()) {
             throw new MlogException(ErrorCode.POLICY_VIOLATION, OFF);
         }
-        return running().registry().encoder(topic, schemaId, message, caller);
+        return started().join().encoder(topic, schemaId, message, caller);
     }
 
     @Override
@@ -116,13 +119,16 @@ public final class LazyRegistry implements SchemaService, ValueValidation, AutoC
                     ErrorCode.POLICY_VIOLATION,
                     "topic %s has schema.validation, but %s".formatted(topic, OFF));
         }
-        return running().registry().validation().validateNow(topic, full, batches, room);
+        return running.isDone() && !running.isCompletedExceptionally()
+                ? running.join().registry().validation().validateNow(topic, full, batches, room)
+                : Verdict.LATER;
     }
 
     @Override
     public CompletableFuture<Optional<BadRecords>> validateLater(
             String topic, boolean full, ByteBuffer batches) {
-        return running().registry().validation().validateLater(topic, full, batches);
+        return started()
+                .thenCompose(registry -> registry.validation().validateLater(topic, full, batches));
     }
 
     private boolean isOff() {
@@ -130,29 +136,23 @@ public final class LazyRegistry implements SchemaService, ValueValidation, AutoC
                 == SchemaSettings.Mode.OFF;
     }
 
-    private RunningRegistry running() {
-        RunningRegistry known = running;
-        return known != null ? known : start();
-    }
-
-    private synchronized RunningRegistry start() {
-        RunningRegistry known = running;
-        if (known == null) {
-            known = RunningRegistry.start(broker, topics, groups, security);
-            running = known;
+    /** Loading the classes would hold up a network thread. */
+    private CompletableFuture<SchemaRegistry> started() {
+        if (starting.compareAndSet(false, true)) {
+            running.completeAsync(
+                    () -> RunningRegistry.start(broker, topics, groups, security),
+                    task -> Thread.ofPlatform().daemon().name("mlog-schemas-start").start(task));
         }
-        if (closed) {
-            known.close();
-        }
-        return known;
+        return running.thenApply(RunningRegistry::registry);
     }
 
     @Override
-    public synchronized void close() {
-        closed = true;
-        RunningRegistry known = running;
-        if (known != null) {
-            known.close();
+    public void close() {
+        if (starting.compareAndSet(false, true)) {
+            running.completeExceptionally(
+                    new MlogException(ErrorCode.NOT_READY, "the broker is stopping"));
+        } else {
+            var _ = running.thenAccept(RunningRegistry::close);
         }
     }
 }

@@ -42,7 +42,7 @@ public final class Quotas {
         }
         synchronized (accounts) {
             int pauseMs = accounts.charge(quota.get(), amount, nowMs.getAsLong());
-            pauses.add(pauseMs > 0 ? 1 : 0);
+            pauses.add(pauseMs > 0 && amount == 0 ? 1 : 0);
             return pauseMs;
         }
     }

@@ -136,7 +136,9 @@ public final class Security implements MetricSource, AutoCloseable {
         return new ConnectionLogin(this, logins, peer, nowMs);
     }
 
-    /** Counts time against {@code request_percentage}, and returns the ms to delay the response. */
+    /**
+     * Counts time against {@code request_percentage}, and returns the ms to delay the next request.
+     */
     public int chargeTime(Caller caller, String clientId, long nanos) {
         return quotas.charge(caller.principal(), clientId, QuotaKey.REQUEST_PERCENTAGE, nanos);
     }

@@ -117,13 +117,22 @@ final class ApiRequest {
         return subject;
     }
 
+    /** The topic stores the printed name, so that name must not be read as another subject. */
     static Subject checked(Subject subject) {
         String name = subject.toString();
-        if (name.length() > MAX_NAME_CHARS || name.chars().anyMatch(Character::isISOControl)) {
+        if (name.length() > MAX_NAME_CHARS
+                || name.chars().anyMatch(Character::isISOControl)
+                || !UTF_8.newEncoder().canEncode(name)) {
             throw new RegistryException(
                     Code.INVALID_SUBJECT,
                     "a subject can have up to %d characters, and no control characters"
                             .formatted(MAX_NAME_CHARS));
+        }
+        if (!Subject.parse(name).equals(subject)) {
+            throw new RegistryException(
+                    Code.INVALID_SUBJECT,
+                    "'%s' names more than one context: write :.CONTEXT:SUBJECT, with no colon in the context"
+                            .formatted(name));
         }
         return subject;
     }

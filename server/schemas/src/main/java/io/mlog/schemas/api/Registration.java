@@ -17,6 +17,9 @@ import java.util.UUID;
 
 /** {@code POST /subjects/S/versions}: decides the ID and the version of a schema. One use. */
 final class Registration {
+    /** A context is never forgotten, because its highest ID must be kept. */
+    private static final int MAX_CONTEXTS = 500;
+
     private final Scope scope;
     private final RegistryState state;
     private final Subject subject;
@@ -51,6 +54,14 @@ final class Registration {
         }
         scope.settingsOf(subject).requireWritable();
         requireLiveReferences();
+        if (state.contexts().size() >= MAX_CONTEXTS
+                && !state.contexts().contains(subject.context())
+                && !subject.context().equals(Subject.DEFAULT_CONTEXT)) {
+            throw new RegistryException(
+                    Code.TOO_LARGE,
+                    "the registry has had %d contexts, which is the limit: use one of them"
+                            .formatted(MAX_CONTEXTS));
+        }
         return importing ? imported() : registered();
     }
 

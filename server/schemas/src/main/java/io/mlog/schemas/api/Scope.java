@@ -31,7 +31,7 @@ record Scope(
                         .path("alias")
                         .asText("");
         Subject target = Subject.parse(alias, named.context());
-        return target.isWholeContext() ? named : target;
+        return target.isWholeContext() ? named : ApiRequest.checked(target);
     }
 
     EffectiveSettings settingsOf(Subject subject) {

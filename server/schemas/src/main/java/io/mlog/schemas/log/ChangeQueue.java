@@ -42,9 +42,15 @@ public final class ChangeQueue {
      *
      * @param decision decides the request with the present state
      * @param forwarded whether another broker forwarded it; that broker also does the retries
+     * @throws RegistryException if the change was forwarded to a broker that does not lead
      */
     public CompletableFuture<RegistryApi.Response> submit(
             RegistryApi.Request request, Supplier<Outcome> decision, boolean forwarded) {
+        if (forwarded && !log.leads()) {
+            // Two brokers that take each other for the leader must not wait for each other.
+            throw new RegistryException(
+                    Code.UNAVAILABLE, "this broker is not the leader of " + log.topic());
+        }
         Change change = new Change(request, decision, forwarded);
         waiting.add(change);
         if (waiting.size() == 1) {
@@ -74,7 +80,7 @@ public final class ChangeQueue {
                 return;
             }
             then(
-                    log.prepareChange(),
+                    CompletableFuture.completedFuture(log).thenCompose(RegistryLog::prepareChange),
                     _ -> {
                         if (log.leads()) {
                             then(
@@ -97,20 +103,18 @@ public final class ChangeQueue {
             CompletableFuture<Void> committed =
                     log.append(follower.topicId(), follower.nextOffset(), outcome.records());
             mayBeWritten = true;
-            worker.whenDone(
-                    committed,
-                    (_, failure) -> {
-                        request.caller()
-                                .changed(
-                                        outcome.change()
-                                                + (failure == null ? "" : " (outcome unknown)"),
-                                        outcome.resource());
-                        if (failure == null) {
-                            end(response);
-                        } else {
-                            fail(failure);
-                        }
-                    });
+            then(
+                    committed.whenCompleteAsync(
+                            (_, failure) ->
+                                    request.caller()
+                                            .changed(
+                                                    outcome.change()
+                                                            + (failure == null
+                                                                    ? ""
+                                                                    : " (outcome unknown)"),
+                                                    outcome.resource()),
+                            worker.thread()),
+                    _ -> end(response));
         }
 
         private void forward() {
@@ -142,7 +146,7 @@ public final class ChangeQueue {
                             } else {
                                 fail(failure);
                             }
-                        } catch (RuntimeException thrown) {
+                        } catch (RuntimeException | LinkageError | StackOverflowError thrown) {
                             fail(thrown);
                         }
                     });

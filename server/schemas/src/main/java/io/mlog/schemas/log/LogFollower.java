@@ -42,6 +42,7 @@ public final class LogFollower {
     private long readMs;
     private int unreadable;
     private boolean refreshing;
+    private @Nullable RegistryException lastFailure;
 
     /**
      * Callers that arrive during a round need the next one, since a read may already be under way.
@@ -95,6 +96,15 @@ public final class LogFollower {
         return mine;
     }
 
+    /**
+     * As {@link #catchUp}, but fails at once if the last attempt failed; it tries again meanwhile.
+     */
+    public CompletableFuture<Void> catchUpUnlessFailing() {
+        RegistryException failure = lastFailure;
+        CompletableFuture<Void> caughtUp = catchUp();
+        return failure == null ? caughtUp : CompletableFuture.failedFuture(failure);
+    }
+
     private void begin() {
         round = nextRound;
         nextRound = null;
@@ -106,7 +116,7 @@ public final class LogFollower {
                 log.read(nextOffset),
                 (page, failure) -> {
                     if (failure == null) {
-                        take(page);
+                        takeOrEnd(page);
                     } else if (failure instanceof MlogException refusal
                             && refusal.code() == ErrorCode.OFFSET_OUT_OF_RANGE) {
                         restart(deadlineMs, failure);
@@ -114,6 +124,18 @@ public final class LogFollower {
                         retry(deadlineMs, failure);
                     }
                 });
+    }
+
+    /** A round that never ended would hold up every later request. */
+    private void takeOrEnd(RegistryLog.Page page) {
+        try {
+            take(page);
+        } catch (RuntimeException | LinkageError | StackOverflowError bug) {
+            LOG.error("the schema registry cannot apply the records of {}", log.topic(), bug);
+            end(
+                    new RegistryException(
+                            Code.STORE_FAILED, "internal error; see the broker's log for details"));
+        }
     }
 
     private void take(RegistryLog.Page page) {
@@ -206,6 +228,7 @@ public final class LogFollower {
 
     private void end(@Nullable RegistryException failure) {
         CompletableFuture<Void> ended = Objects.requireNonNull(round);
+        lastFailure = failure;
         if (failure == null) {
             ended.complete(null);
         } else {

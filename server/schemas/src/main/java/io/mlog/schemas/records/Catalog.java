@@ -17,9 +17,9 @@ public record Catalog(
         Worker worker, LogFollower follower, RegistryState state, ParsedSchemas parsed) {
     private static final long WAIT_SECONDS = 15;
 
-    /** As {@link LogFollower#catchUp}, with the error that protocol clients know. */
+    /** As {@link LogFollower#catchUpUnlessFailing}, with the error that protocol clients know. */
     CompletableFuture<Void> caughtUp() {
-        return follower.catchUp()
+        return follower.catchUpUnlessFailing()
                 .exceptionally(failure -> {
                     throw new MlogException(
                             ErrorCode.REQUEST_TIMED_OUT,

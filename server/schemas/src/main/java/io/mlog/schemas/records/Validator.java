@@ -125,7 +125,14 @@ public final class Validator implements ValueValidation {
     }
 
     private BatchValidation.@Nullable Accepted accept(Use use, boolean current) {
-        Predicate<Subject> used = subject -> subject.isForValuesOf(use.topic);
+        // Otherwise a producer could avoid the subject's level by registering in another context.
+        boolean anyContext =
+                catalog.state().latest(Subject.parse(use.topic + "-value"), false).isEmpty();
+        Predicate<Subject> used =
+                subject ->
+                        subject.isForValuesOf(use.topic)
+                                && (anyContext
+                                        || subject.context().equals(Subject.DEFAULT_CONTEXT));
         Optional<StoredSchema> schema =
                 use.schema.find(catalog.state(), used).filter(each -> SchemaId.isUsed(each, used));
         if (schema.isEmpty() && current) {

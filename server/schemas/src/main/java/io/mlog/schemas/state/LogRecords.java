@@ -1,5 +1,7 @@
 package io.mlog.schemas.state;
 
+import static java.nio.charset.StandardCharsets.UTF_8;
+
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.JsonNodeFactory;
 import com.fasterxml.jackson.databind.node.ObjectNode;
@@ -75,7 +77,22 @@ public final class LogRecords {
     }
 
     private static NewRecord record(LogKey key, ObjectNode value) {
-        return NewRecord.of(key.bytes(), Bytes.utf8(value.toString()));
+        String json = value.toString();
+        if (!UTF_8.newEncoder().canEncode(json)) {
+            throw new RegistryException(
+                    RegistryException.Code.INVALID_SCHEMA,
+                    "the request contains an unpaired surrogate, which is not valid Unicode");
+        }
+        NewRecord record = NewRecord.of(key.bytes(), Bytes.utf8(json));
+        try {
+            // If a replay skipped an acknowledged record, its ID would be given out again.
+            apply(record.key(), record.value(), new RegistryState());
+        } catch (IllegalArgumentException unreadable) {
+            throw new RegistryException(
+                    RegistryException.Code.INVALID_SCHEMA,
+                    "the request cannot be stored, because its metadata, rules or config exceed a limit of the JSON parser");
+        }
+        return record;
     }
 
     private static ObjectNode object() {

@@ -150,7 +150,10 @@ public final class ParsedSchemas {
         } catch (InvalidSchemaException invalid) {
             throw new RegistryException(
                     RegistryException.Code.INVALID_SCHEMA,
-                    "invalid %s schema: %s".formatted(content.type(), invalid.getMessage()));
+                    String.valueOf(invalid.getMessage()).startsWith("invalid ")
+                            ? String.valueOf(invalid.getMessage())
+                            : "invalid %s schema: %s"
+                                    .formatted(content.type(), invalid.getMessage()));
         }
     }
 

@@ -167,6 +167,7 @@ public final class RegistryState {
         version.schema().add(version);
         heapBytes += entryBytes(version.subject());
         if (before != null) {
+            removals += before.schema().equals(version.schema()) ? 0 : 1;
             release(before);
         }
     }
@@ -175,7 +176,6 @@ public final class RegistryState {
         StoredSchema schema = version.schema();
         schema.remove(version);
         heapBytes -= entryBytes(version.subject());
-        removals++;
         if (schema.versions().isEmpty()) {
             unindex(byId, new Id(schema.context(), schema.id()), schema);
             unindex(byGuid, schema.guid(), schema);
@@ -224,6 +224,7 @@ public final class RegistryState {
         if (versions.isEmpty()) {
             subjects.remove(version.subject());
         }
+        removals++;
         release(version);
         forgetSpellings(LogKey.of(version.subject(), version.number()));
     }

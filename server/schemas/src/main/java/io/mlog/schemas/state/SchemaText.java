@@ -4,6 +4,7 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ArrayNode;
+import com.fasterxml.jackson.databind.node.JsonNodeFactory;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import com.fasterxml.jackson.databind.util.RawValue;
 import java.nio.ByteBuffer;
@@ -12,8 +13,10 @@ import java.security.NoSuchAlgorithmException;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
+import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
+import java.util.TreeMap;
 import java.util.UUID;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
@@ -86,14 +89,26 @@ public record SchemaText(
                 json.path("version").asInt());
     }
 
-    /** Some clients send an object whose fields are all null or empty, instead of none. */
+    /** Clients differ in the order of fields, and in whether they send null and empty ones. */
     private static @Nullable String object(JsonNode json) {
-        for (JsonNode field : json) {
-            if (!field.isNull() && !(field.isContainerNode() && field.isEmpty())) {
-                return json.toString();
-            }
+        JsonNode canonical = canonical(json);
+        return canonical.isObject() && !canonical.isEmpty() ? canonical.toString() : null;
+    }
+
+    private static JsonNode canonical(JsonNode json) {
+        if (json.isArray()) {
+            ArrayNode array = JsonNodeFactory.instance.arrayNode();
+            json.forEach(each -> array.add(canonical(each)));
+            return array;
         }
-        return null;
+        if (!json.isObject()) {
+            return json;
+        }
+        Map<String, JsonNode> fields = new TreeMap<>();
+        json.properties().forEach(field -> fields.put(field.getKey(), canonical(field.getValue())));
+        fields.values()
+                .removeIf(value -> value.isNull() || (value.isContainerNode() && value.isEmpty()));
+        return JsonNodeFactory.instance.objectNode().setAll(fields);
     }
 
     private static RegistryException invalid(String why) {
