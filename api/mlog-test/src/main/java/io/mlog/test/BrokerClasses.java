@@ -67,7 +67,8 @@ final class BrokerClasses extends ClassLoader {
                 new SecurityEngine(
                         Class.forName("io.mlog.embedded.EmbeddedSecurity", true, Shared.LOADER)
                                 .getConstructor(boolean.class, Map.class, List.class)
-                                .newInstance(tls, users, acls)));
+                                .newInstance(tls, users, acls),
+                        tls));
     }
 
     /** Calls the only public method of that name. */

@@ -181,6 +181,30 @@ public final class MlogBroker implements AutoCloseable {
         return security.clientSettings(bootstrapServers(), Optional.of(user));
     }
 
+    /**
+     * The URL to use as {@code schema.registry.url}. It begins with {@code https} if the broker
+     * uses TLS.
+     */
+    public String schemaRegistryUrl() {
+        return (security.tls() ? "https://" : "http://") + bootstrapServers();
+    }
+
+    /**
+     * Returns a new, modifiable map of settings for Confluent's serializers: the URL, TLS and
+     * credentials with all permissions. Add them to {@link #clientSettings()}.
+     */
+    public Map<String, Object> schemaRegistrySettings() {
+        return security.schemaRegistrySettings(schemaRegistryUrl(), Optional.empty());
+    }
+
+    /**
+     * Like {@link #schemaRegistrySettings()}, for a user created at startup. A name such as {@code
+     * CN=shop} gets a client certificate instead.
+     */
+    public Map<String, Object> schemaRegistrySettings(String user) {
+        return security.schemaRegistrySettings(schemaRegistryUrl(), Optional.of(user));
+    }
+
     /** The port of {@link #bootstrapServers}. */
     public int port() {
         return port;

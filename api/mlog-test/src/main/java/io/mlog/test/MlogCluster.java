@@ -59,6 +59,24 @@ public final class MlogCluster implements AutoCloseable {
         return security.clientSettings(bootstrapServers(), Optional.of(user));
     }
 
+    /**
+     * The URLs of all brokers, separated by commas, to use as {@code schema.registry.url}. For a
+     * client that accepts only one URL, use {@link MlogBroker#schemaRegistryUrl()} of any broker.
+     */
+    public String schemaRegistryUrl() {
+        return brokers.stream().map(MlogBroker::schemaRegistryUrl).collect(Collectors.joining(","));
+    }
+
+    /** Like {@link MlogBroker#schemaRegistrySettings()}, with the URLs of all brokers. */
+    public Map<String, Object> schemaRegistrySettings() {
+        return security.schemaRegistrySettings(schemaRegistryUrl(), Optional.empty());
+    }
+
+    /** Like {@link MlogBroker#schemaRegistrySettings(String)}, with the URLs of all brokers. */
+    public Map<String, Object> schemaRegistrySettings(String user) {
+        return security.schemaRegistrySettings(schemaRegistryUrl(), Optional.of(user));
+    }
+
     /** All brokers, running or stopped, sorted by ID. */
     public List<MlogBroker> brokers() {
         return List.copyOf(brokers);

@@ -87,17 +87,20 @@ public final class MlogExtension
      */
     private static void tellApplication(ExtensionContext tests) {
         WantedBroker wanted = WantedBroker.of(tests.getRequiredTestClass());
-        if (!wanted.property().isEmpty()) {
+        if (!wanted.property().isEmpty() || !wanted.schemaRegistryProperty().isEmpty()) {
             Store all = tests.getRoot().getStore(OURS);
             Shared shared = held(all, wanted, Shared.class, () -> new Shared(wanted.start()));
-            String address = shared.cluster().bootstrapServers();
             Store store = tests.getStore(OURS);
             held(store, Running.class, Running.class, () -> shared);
-            held(
-                    store,
-                    SetProperty.class,
-                    SetProperty.class,
-                    () -> SetProperty.to(wanted.property(), address));
+            MlogCluster cluster = shared.cluster();
+            set(store, "address", wanted.property(), cluster.bootstrapServers());
+            set(store, "registry", wanted.schemaRegistryProperty(), cluster.schemaRegistryUrl());
+        }
+    }
+
+    private static void set(Store store, String key, String property, String value) {
+        if (!property.isEmpty()) {
+            held(store, key, SetProperty.class, () -> SetProperty.to(property, value));
         }
     }
 

@@ -56,4 +56,11 @@ public @interface MlogTest {
      * broker until the JVM exits.
      */
     String property() default "";
+
+    /**
+     * A system property to set to the schema registry's URL before the application starts, such as
+     * {@code spring.kafka.properties.schema.registry.url}. The broker is then shared as with {@link
+     * #property}.
+     */
+    String schemaRegistryProperty() default "";
 }

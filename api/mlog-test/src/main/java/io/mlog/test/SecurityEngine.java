@@ -11,7 +11,7 @@ import java.util.Optional;
  *
  * @param security of a class that nobody can name here
  */
-record SecurityEngine(Object security) {
+record SecurityEngine(Object security, boolean tls) {
     /** What the brokers need, under what the test has chosen. */
     Map<String, String> brokerSettings(Map<String, String> chosen) {
         Map<String, String> all = new HashMap<>(settings("brokerSettings"));
@@ -30,6 +30,12 @@ record SecurityEngine(Object security) {
                                 ? settings("userSettings", user.get())
                                 : settings("adminSettings"));
         all.put("bootstrap.servers", servers);
+        return all;
+    }
+
+    Map<String, Object> schemaRegistrySettings(String url, Optional<String> user) {
+        Map<String, Object> all = new HashMap<>(settings("schemaRegistrySettings", user));
+        all.put("schema.registry.url", url);
         return all;
     }
 

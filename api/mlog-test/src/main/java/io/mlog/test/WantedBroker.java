@@ -10,6 +10,7 @@ record WantedBroker(
         List<String> topics,
         int brokers,
         String property,
+        String schemaRegistryProperty,
         boolean tls,
         List<String> users,
         List<String> acls) {
@@ -23,12 +24,13 @@ record WantedBroker(
                         List.of(said.topics()),
                         said.brokers(),
                         said.property(),
+                        said.schemaRegistryProperty(),
                         said.tls(),
                         List.of(said.users()),
                         List.of(said.acls()));
             }
         }
-        return new WantedBroker(List.of(), 1, "", false, List.of(), List.of());
+        return new WantedBroker(List.of(), 1, "", "", false, List.of(), List.of());
     }
 
     MlogCluster start() {

@@ -167,6 +167,33 @@ class MlogExtensionTest {
         assertThat(System.getProperty(PROPERTY)).isNull();
     }
 
+    @MlogTest(property = PROPERTY, schemaRegistryProperty = PROPERTY + ".registry")
+    static class WithRegistry {
+        @Test
+        void one(MlogBroker kafka) {
+            assertThat(System.getProperty(PROPERTY)).isEqualTo(kafka.bootstrapServers());
+            assertThat(System.getProperty(PROPERTY + ".registry"))
+                    .isEqualTo(kafka.schemaRegistryUrl());
+            kafka.close();
+        }
+    }
+
+    @MlogTest(schemaRegistryProperty = PROPERTY)
+    static class OnlyRegistry {
+        @Test
+        void one(MlogBroker kafka) {
+            assertThat(System.getProperty(PROPERTY)).isEqualTo(kafka.schemaRegistryUrl());
+            kafka.close();
+        }
+    }
+
+    @Test
+    void anApplicationIsToldTheUrlOfTheSchemaRegistry() {
+        assertThat(run(WithRegistry.class, OnlyRegistry.class).getTestsSucceededCount())
+                .isEqualTo(2);
+        assertThat(System.getProperties()).doesNotContainKeys(PROPERTY, PROPERTY + ".registry");
+    }
+
     @MlogTest
     static class Failing {
         @Test

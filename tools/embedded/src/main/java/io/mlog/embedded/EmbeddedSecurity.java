@@ -105,12 +105,7 @@ public final class EmbeddedSecurity {
                             .client(user.substring("CN=".length())));
             return settings;
         }
-        String password = passwords.get(user);
-        if (password == null) {
-            throw new IllegalArgumentException(
-                    "the brokers were started without the user '%s': use one of %s"
-                            .formatted(user, passwords.keySet()));
-        }
+        String password = password(user);
         Map<String, String> settings = transport("SASL_");
         settings.put("sasl.mechanism", ScramMechanism.SHA_256.saslName());
         settings.put(
@@ -118,6 +113,38 @@ public final class EmbeddedSecurity {
                 "org.apache.kafka.common.security.scram.ScramLoginModule required username=%s password=%s;"
                         .formatted(quoted(user), quoted(password)));
         return settings;
+    }
+
+    /**
+     * For Confluent's serializers, which read Kafka's TLS settings under a prefix.
+     *
+     * @param user empty for a client that may do everything
+     */
+    public Map<String, String> schemaRegistrySettings(Optional<String> user) {
+        Map<String, String> settings = new HashMap<>();
+        user.map(this::userSettings)
+                .orElseGet(this::adminSettings)
+                .forEach((name, value) -> {
+                    if (name.startsWith("ssl.")) {
+                        settings.put("schema.registry." + name, value);
+                    }
+                });
+        String name = user.orElse(ADMIN);
+        if (!passwords.isEmpty() && !name.startsWith("CN=")) {
+            settings.put("basic.auth.credentials.source", "USER_INFO");
+            settings.put("basic.auth.user.info", name + ":" + password(name));
+        }
+        return settings;
+    }
+
+    private String password(String user) {
+        String password = passwords.get(user);
+        if (password == null) {
+            throw new IllegalArgumentException(
+                    "the brokers were started without the user '%s': use one of %s"
+                            .formatted(user, passwords.keySet()));
+        }
+        return password;
     }
 
     private Map<String, String> transport(String prefix) {

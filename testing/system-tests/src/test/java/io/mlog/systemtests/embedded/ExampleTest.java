@@ -95,6 +95,7 @@ class ExampleTest {
                         " 0 tests aborted",
                         "FailoverTest",
                         "OrdersTest",
+                        "SchemasTest",
                         "TransferTest");
         assertThat(ran.out().contains("RightsTest")).isEqualTo(hasSasl);
         assertThat(ran.err().lines().filter(line -> !line.startsWith("SLF4J"))).isEmpty();
