@@ -11,6 +11,9 @@
   <artifactId>mlog-kafka-programs</artifactId>
   <name>mlog system-tests, Kafka's programs</name>
   <description>Kafka's command line tools, Streams and Connect on a class path of their own</description>
+  <properties>
+    <flink.version>2.1.0</flink.version>
+  </properties>
   <dependencyManagement>
     <dependencies>
       <!-- The clients that these programs were published with, not the ones of the product. -->
@@ -106,6 +109,10 @@
                 <artifactItem><groupId>org.slf4j</groupId><artifactId>slf4j-api</artifactId><version>${slf4j.version}</version></artifactItem>
                 <artifactItem><groupId>org.junit.platform</groupId><artifactId>junit-platform-console-standalone</artifactId><version>1.11.4</version></artifactItem>
                 <artifactItem><groupId>org.junit.platform</groupId><artifactId>junit-platform-console-standalone</artifactId><version>${junit.version}</version></artifactItem>
+                <!-- Flink's Avro format for the client matrix. It contains Confluent's Java client of the schema registry. -->
+                <artifactItem><groupId>org.apache.flink</groupId><artifactId>flink-sql-avro-confluent-registry</artifactId><version>${flink.version}</version></artifactItem>
+                <artifactItem><groupId>org.apache.flink</groupId><artifactId>flink-core</artifactId><version>${flink.version}</version></artifactItem>
+                <artifactItem><groupId>org.apache.flink</groupId><artifactId>flink-core-api</artifactId><version>${flink.version}</version></artifactItem>
               </artifactItems>
             </configuration>
           </execution>

@@ -92,6 +92,48 @@ enum Client {
         String version() throws Exception {
             return NodeModules.version("@platformatic/kafka");
         }
+    },
+    PYTHON_SERIALIZERS("Python, Confluent's serializers", Source.BUILD) {
+        @Override
+        void requireOrSkip() throws Exception {
+            PythonSerializers.requireOrSkip();
+        }
+
+        @Override
+        String version() throws Exception {
+            return said(
+                    "(.+)",
+                    PythonSerializers.python(
+                            "-c", "import confluent_kafka as k; print(k.__version__)"));
+        }
+    },
+    NODE_SERIALIZERS("Node.js, @confluentinc/schemaregistry", Source.BUILD) {
+        @Override
+        void requireOrSkip() throws Exception {
+            NodeModules.requireOrSkip();
+        }
+
+        @Override
+        String version() throws Exception {
+            return NodeModules.version("@confluentinc/schemaregistry");
+        }
+    },
+    KAFKAJS_REGISTRY("Node.js, @kafkajs/confluent-schema-registry", Source.BUILD) {
+        @Override
+        void requireOrSkip() throws Exception {
+            NodeModules.requireOrSkip();
+        }
+
+        @Override
+        String version() throws Exception {
+            return NodeModules.version("@kafkajs/confluent-schema-registry");
+        }
+    },
+    FLINK("Flink, avro-confluent format", Source.BUILD) {
+        @Override
+        String version() throws Exception {
+            return FlinkFormat.version();
+        }
     };
 
     /** Who decides which version it is. */

@@ -25,7 +25,8 @@ final class Matrix {
                         MirrorRows.rows(),
                         KcatRows.rows(),
                         PythonRows.rows(),
-                        NodeRows.rows())
+                        NodeRows.rows(),
+                        SchemaRows.rows())
                 .flatMap(List::stream)
                 .toList();
     }

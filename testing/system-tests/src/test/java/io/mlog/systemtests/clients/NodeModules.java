@@ -52,10 +52,11 @@ public final class NodeModules {
         Files.createDirectories(FOLDER);
         try (var files = Files.list(SOURCES)) {
             for (Path file : (Iterable<Path>) files::iterator) {
-                Files.copy(
-                        file,
-                        FOLDER.resolve(file.getFileName()),
-                        StandardCopyOption.REPLACE_EXISTING);
+                Path copy = FOLDER.resolve(file.getFileName());
+                // Another thread may be starting the script, so replace it only if it has changed.
+                if (!Files.exists(copy) || Files.mismatch(file, copy) != -1) {
+                    Files.copy(file, copy, StandardCopyOption.REPLACE_EXISTING);
+                }
             }
         }
     }

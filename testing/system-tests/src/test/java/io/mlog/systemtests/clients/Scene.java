@@ -4,13 +4,15 @@ import io.mlog.systemtests.harness.KafkaClients;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.Map;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.locks.Lock;
 import java.util.concurrent.locks.ReentrantReadWriteLock;
 import org.apache.kafka.clients.admin.Admin;
 
 /**
  * The brokers that all rows of a run share, and what is too costly to have for each row: an admin
- * client and the process of Kafka's tools. Any thread.
+ * client and the processes of Kafka's tools and of the serializers. Any thread.
  */
 final class Scene implements AutoCloseable {
     private final String addresses;
@@ -18,6 +20,7 @@ final class Scene implements AutoCloseable {
     private final Path folder;
     private final Admin admin;
     private final ToolProcess tools;
+    private final Map<Serializer, SerializerProcess> serializers = new ConcurrentHashMap<>();
     private final ReentrantReadWriteLock wholeness = new ReentrantReadWriteLock(true);
 
     /** Running brokers at these addresses; rows keep their files in the folder. */
@@ -74,8 +77,13 @@ final class Scene implements AutoCloseable {
         return tools;
     }
 
+    SerializerProcess serializer(Serializer serializer) {
+        return serializers.computeIfAbsent(serializer, SerializerProcess::new);
+    }
+
     @Override
     public void close() {
+        serializers.values().forEach(SerializerProcess::close);
         tools.close();
         admin.close();
     }
