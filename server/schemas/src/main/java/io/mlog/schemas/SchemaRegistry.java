@@ -160,6 +160,7 @@ public final class SchemaRegistry {
     private final class Call {
         private final RegistryApi.Request request;
         private final boolean forwarded;
+        private final long arrivedMs = worker.nowMs();
         private final CompletableFuture<RegistryApi.Response> result = new CompletableFuture<>();
 
         Call(RegistryApi.Request request, boolean forwarded) {
@@ -193,7 +194,7 @@ public final class SchemaRegistry {
             return outcome.records().isEmpty()
                     ? CompletableFuture.completedFuture(
                             new RegistryApi.Response(200, outcome.body()))
-                    : changes.submit(request, decision, forwarded);
+                    : changes.submit(request, decision, forwarded, arrivedMs);
         }
 
         private void answerIfKnown(Supplier<Outcome> decision) {

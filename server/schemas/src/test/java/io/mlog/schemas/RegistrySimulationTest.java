@@ -48,7 +48,7 @@ class RegistrySimulationTest extends RegistryFixture {
                 .forEach(_ -> cluster.after(cluster.random.nextInt(2 * RUN_MS), this::fault));
         cluster.run(2 * RUN_MS);
         cluster.lossRate = 0;
-        cluster.run(30_000);
+        cluster.run(90_000);
 
         cluster.compact(true);
         IntStream.range(0, BROKERS).forEach(cluster::restart);

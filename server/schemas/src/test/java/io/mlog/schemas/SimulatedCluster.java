@@ -190,7 +190,7 @@ final class SimulatedCluster {
     }
 
     /** The request and its response each take time, and the response may be lost. */
-    private <T> CompletableFuture<T> remote(Supplier<CompletableFuture<T>> action) {
+    private <T> CompletableFuture<T> remote(long timeoutMs, Supplier<CompletableFuture<T>> action) {
         CompletableFuture<T> result = new CompletableFuture<>();
         after(
                 delay(),
@@ -211,7 +211,7 @@ final class SimulatedCluster {
                                                     }));
                 });
         after(
-                1000,
+                timeoutMs,
                 () ->
                         result.completeExceptionally(
                                 new MlogException(ErrorCode.REQUEST_TIMED_OUT, "timed out")));
@@ -266,7 +266,7 @@ final class SimulatedCluster {
 
         @Override
         public CompletableFuture<Page> read(long offset) {
-            return remote(() -> CompletableFuture.completedFuture(page(offset)));
+            return remote(1000, () -> CompletableFuture.completedFuture(page(offset)));
         }
 
         private Page page(long offset) {
@@ -337,7 +337,7 @@ final class SimulatedCluster {
             if (to < 0) {
                 throw notLeader();
             }
-            return remote(() -> registry(to).call(request, true));
+            return remote(FORWARD_TIMEOUT_MS, () -> registry(to).call(request, true));
         }
     }
 }

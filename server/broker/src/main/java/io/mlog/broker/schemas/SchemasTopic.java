@@ -51,7 +51,7 @@ final class SchemasTopic implements RegistryLog {
 
     private static final int READ_TIMEOUT_MS = 2000;
     private static final int COMMIT_TIMEOUT_MS = 5000;
-    private static final int FORWARD_TIMEOUT_MS = 12_000;
+
     private static final int MAX_BATCH_BYTES = 4 << 20;
     private static final int MAX_RESPONSE_BYTES = 16 << 20;
 

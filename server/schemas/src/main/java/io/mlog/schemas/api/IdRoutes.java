@@ -50,7 +50,7 @@ record IdRoutes(Scope scope) {
                 .flatMap(each -> each.versions().stream())
                 .filter(each -> !each.deleted() || scope.request().flag("deleted"))
                 .filter(each -> scope.permissions().may(Operation.DESCRIBE, each.subject()))
-                .sorted(Comparator.comparing(Version::subject).thenComparing(Version::number));
+                .sorted(Comparator.comparing(Version::subject).thenComparingInt(Version::number));
     }
 
     private StoredSchema byId() {

@@ -24,6 +24,10 @@ public final class ChangeQueue {
     private static final Logger LOG = LoggerFactory.getLogger(ChangeQueue.class);
 
     private static final long PATIENCE_MS = 20_000;
+
+    /** After its sender has given up and sent it again, a change could undo a later one. */
+    private static final long FORWARDED_PATIENCE_MS = RegistryLog.FORWARD_TIMEOUT_MS - 2000;
+
     private static final long RETRY_MS = 100;
 
     private final RegistryLog log;
@@ -45,13 +49,16 @@ public final class ChangeQueue {
      * @throws RegistryException if the change was forwarded to a broker that does not lead
      */
     public CompletableFuture<RegistryApi.Response> submit(
-            RegistryApi.Request request, Supplier<Outcome> decision, boolean forwarded) {
+            RegistryApi.Request request,
+            Supplier<Outcome> decision,
+            boolean forwarded,
+            long arrivedMs) {
         if (forwarded && !log.leads()) {
             // Two brokers that take each other for the leader must not wait for each other.
             throw new RegistryException(
                     Code.UNAVAILABLE, "this broker is not the leader of " + log.topic());
         }
-        Change change = new Change(request, decision, forwarded);
+        Change change = new Change(request, decision, forwarded, arrivedMs);
         waiting.add(change);
         if (waiting.size() == 1) {
             change.attempt();
@@ -65,10 +72,15 @@ public final class ChangeQueue {
         private final RegistryApi.Request request;
         private final Supplier<Outcome> decision;
         private final boolean forwarded;
-        private final long deadlineMs = worker.nowMs() + PATIENCE_MS;
+        private final long deadlineMs;
         private boolean mayBeWritten;
 
-        Change(RegistryApi.Request request, Supplier<Outcome> decision, boolean forwarded) {
+        Change(
+                RegistryApi.Request request,
+                Supplier<Outcome> decision,
+                boolean forwarded,
+                long arrivedMs) {
+            this.deadlineMs = arrivedMs + (forwarded ? FORWARDED_PATIENCE_MS : PATIENCE_MS);
             this.request = request;
             this.decision = decision;
             this.forwarded = forwarded;
@@ -98,6 +110,10 @@ public final class ChangeQueue {
             RegistryApi.Response response = new RegistryApi.Response(200, outcome.body());
             if (outcome.records().isEmpty()) {
                 end(response);
+                return;
+            }
+            if (worker.nowMs() > deadlineMs) {
+                retry("deciding it took too long");
                 return;
             }
             CompletableFuture<Void> committed =

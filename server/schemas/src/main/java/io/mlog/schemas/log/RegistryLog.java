@@ -12,6 +12,9 @@ import java.util.concurrent.CompletableFuture;
  * complete on any thread within seconds, and fail with {@link io.mlog.model.MlogException}.
  */
 public interface RegistryLog {
+    /** How long {@link #forward} waits for the leader's response. */
+    int FORWARD_TIMEOUT_MS = 12_000;
+
     /**
      * Committed records from the leader.
      *
