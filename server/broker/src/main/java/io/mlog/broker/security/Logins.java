@@ -5,11 +5,14 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import io.mlog.broker.config.SecurityConfig;
 import io.mlog.broker.config.SecurityConfig.Demand;
 import io.mlog.core.access.AccessEdit;
+import io.mlog.core.access.Credential;
 import io.mlog.core.access.GuessingPace;
 import io.mlog.model.Principals;
 import io.mlog.model.ScramMechanism;
 import io.mlog.protocol.NodeLogin;
+import java.util.ArrayList;
 import java.util.LinkedHashMap;
+import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
@@ -48,12 +51,29 @@ final class Logins implements AutoCloseable {
     private final AuditLog audit;
     private final LongSupplier nowMs;
     private final GuessingPace pace = new GuessingPace();
+    private final List<Check> checks = new ArrayList<>();
     private final Map<String, Integer> waitingByHost = new ConcurrentHashMap<>();
     private final AtomicInteger waiting = new AtomicInteger();
     private final ExecutorService forPasswords = onDemand("mlog-passwords");
 
     /** Its own, so that guessed passwords hold up no token. */
     private final ExecutorService forTokens = onDemand("mlog-tokens");
+
+    /** A password sent over HTTP, with the stored credentials of that moment. */
+    private record Attempt(
+            String user, String host, String password, Map<ScramMechanism, Credential> stored) {
+        boolean competesWith(Attempt other) {
+            return user.equals(other.user) && host.equals(other.host) && !equals(other);
+        }
+
+        @Override
+        public String toString() {
+            return user + " from " + host;
+        }
+    }
+
+    /** An attempt whose outcome has not reached the pace yet. */
+    private record Check(Attempt attempt, CompletableFuture<Exchange.Outcome> outcome) {}
 
     Logins(SecurityConfig config, Passwords passwords, AuditLog audit, LongSupplier nowMs) {
         this.config = config;
@@ -96,12 +116,13 @@ final class Logins implements AutoCloseable {
             return paced(step.get(), host);
         }
         return aside(
-                () ->
-                        exchange instanceof BearerExchange tokens
-                                ? tokens.stepWithKeys(step, forTokens)
-                                : CompletableFuture.supplyAsync(step, forPasswords),
-                1 + token.length / ConnectionLogin.MAX_BYTES,
-                host);
+                        () ->
+                                exchange instanceof BearerExchange tokens
+                                        ? tokens.stepWithKeys(step, forTokens)
+                                        : CompletableFuture.supplyAsync(step, forPasswords),
+                        1 + token.length / ConnectionLogin.MAX_BYTES,
+                        host)
+                .thenCompose(outcome -> paced(outcome, host));
     }
 
     CompletableFuture<Boolean> verifyPassword(String user, String password, String host) {
@@ -109,25 +130,60 @@ final class Logins implements AutoCloseable {
                 || user.length() + password.length() > ConnectionLogin.MAX_BYTES / 2) {
             return CompletableFuture.completedFuture(false);
         }
-        // A remembered password is paced too, or its quick response would help guessing.
-        return (remembered.contains(user, password, passwords.stored(user))
-                        ? paced(new Exchange.Proven(user, ""), host)
-                        : aside(
-                                () ->
-                                        CompletableFuture.supplyAsync(
-                                                () -> checkAndRemember(user, password),
-                                                forPasswords),
-                                1,
-                                host))
+        Check check = begin(new Attempt(user, host, password, passwords.stored(user)));
+        return check.outcome()
+                .thenApply(outcome -> paced(outcome, host))
+                .whenComplete((_, _) -> end(check))
+                .thenCompose(verdict -> verdict)
                 .thenApply(Logins::isProven);
     }
 
-    private Exchange.Outcome checkAndRemember(String user, String password) {
-        // Read first: if the password changes during the check, the entry matches nothing.
-        var credentials = passwords.stored(user);
-        Exchange.Outcome outcome = new PlainExchange(passwords).check(user, password);
+    private synchronized Check begin(Attempt attempt) {
+        if (mayShareResult(attempt)) {
+            if (remembered.contains(attempt.user(), attempt.password(), attempt.stored())) {
+                return new Check(
+                        attempt,
+                        CompletableFuture.completedFuture(new Exchange.Proven(attempt.user(), "")));
+            }
+            for (Check running : checks) {
+                if (running.attempt().equals(attempt)) {
+                    return running;
+                }
+            }
+        }
+        checks.add(
+                new Check(
+                        attempt,
+                        aside(
+                                () ->
+                                        CompletableFuture.supplyAsync(
+                                                () -> checkAndRemember(attempt), forPasswords),
+                                1,
+                                attempt.host())));
+        return checks.getLast();
+    }
+
+    /**
+     * Whether the result of an earlier check may be used. That is quicker than a check, so it would
+     * reveal the correct password among guesses that are rejected, queued or delayed.
+     */
+    private boolean mayShareResult(Attempt attempt) {
+        return waitingByHost.getOrDefault(attempt.host(), 0) < MAX_WAITING_OF_HOST
+                && waiting.get() < MAX_WAITING
+                && attempt(attempt.user(), attempt.host(), true).waitMs() == 0
+                && checks.stream().noneMatch(other -> other.attempt().competesWith(attempt));
+    }
+
+    private synchronized void end(Check check) {
+        checks.remove(check);
+    }
+
+    private Exchange.Outcome checkAndRemember(Attempt attempt) {
+        Exchange.Outcome outcome =
+                new PlainExchange(passwords).check(attempt.user(), attempt.password());
         if (outcome instanceof Exchange.Proven) {
-            remembered.add(user, password, credentials);
+            // If the password has changed since the attempt began, the entry matches nothing.
+            remembered.add(attempt.user(), attempt.password(), attempt.stored());
         }
         return outcome;
     }
@@ -167,13 +223,11 @@ final class Logins implements AutoCloseable {
         } catch (RejectedExecutionException closed) {
             checked = busy;
         }
-        return checked.whenComplete(
-                        (_, _) -> {
-                            waiting.addAndGet(-places);
-                            waitingByHost.computeIfPresent(
-                                    host, (_, count) -> count == places ? null : count - places);
-                        })
-                .thenCompose(outcome -> paced(outcome, host));
+        return checked.whenComplete((_, _) -> {
+            waiting.addAndGet(-places);
+            waitingByHost.computeIfPresent(
+                    host, (_, count) -> count == places ? null : count - places);
+        });
     }
 
     private CompletableFuture<Exchange.Outcome> paced(Exchange.Outcome outcome, String host) {
