@@ -2,6 +2,8 @@ package io.mlog.services;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import java.util.ArrayList;
+import java.util.List;
 import org.junit.jupiter.api.Test;
 
 class MemoryQueueTest {
@@ -53,5 +55,45 @@ class MemoryQueueTest {
         first.close();
         first.close();
         assertThat(budget.usedBytes(KIND)).isOne();
+    }
+
+    @Test
+    void othersPassAnOwnerThatHasHalfOfTheMemory() {
+        MemoryQueue.Lease held = queue.request("ann", limit / 2);
+        MemoryQueue.Lease more = queue.request("ann", 1);
+
+        assertThat(more.granted()).isNotDone();
+        assertThat(queue.request("bob", limit / 2).granted()).isCompleted();
+        held.close();
+        assertThat(more.granted()).isCompleted();
+    }
+
+    @Test
+    void waitingRequestsAreLimitedInTotalAndForEachOwner() {
+        MemoryQueue ofTwo = new MemoryQueue(budget, KIND, 50, 2);
+        assertThat(ofTwo.request(limit).granted()).isCompleted();
+
+        assertThat(ofTwo.request("ann", 1).granted()).isNotDone();
+        assertThat(ofTwo.request("ann", 1).granted()).isCompletedExceptionally();
+        assertThat(ofTwo.request("bob", 1).granted()).isNotDone();
+        assertThat(ofTwo.request("cem", 1).granted()).isCompletedExceptionally();
+    }
+
+    @Test
+    void leasesThatCloseWhenGrantedDoNotRecurse() {
+        MemoryQueue.Lease first = queue.request(limit);
+        List<Integer> depths = new ArrayList<>();
+        for (int i = 0; i < 10; i++) {
+            MemoryQueue.Lease lease = queue.request(limit);
+            lease.granted()
+                    .thenRun(() -> {
+                        depths.add(Thread.currentThread().getStackTrace().length);
+                        lease.close();
+                    });
+        }
+
+        first.close();
+
+        assertThat(depths).hasSize(10).containsOnly(depths.getFirst());
     }
 }
