@@ -43,6 +43,9 @@ public interface RecordApi extends AutoCloseable {
         /** The IP address. */
         String host();
 
+        /** False if the brokers cannot learn the address, because authentication is off. */
+        boolean isKnownByHost();
+
         /** Completes when the response is complete or the connection is closed. */
         CompletableFuture<Void> finished();
 

@@ -234,6 +234,7 @@ class SettingsTest {
         given.put("jaas-users", "user_cem=secret");
         given.put("oauth-ca", secure.ca().toString());
         given.put("oauth-principal-claim", "client_id");
+        given.put("http-api", "read");
         given.put("http-origins", "https://app.example");
         given.put("http-urls", "https://ops.example/mlog");
         assertThat(given.keySet())

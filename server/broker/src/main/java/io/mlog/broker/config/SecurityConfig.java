@@ -34,6 +34,7 @@ public record SecurityConfig(
         List<String> httpHosts,
         List<PublicUrl> httpUrls,
         List<String> httpOrigins,
+        HttpApi httpApi,
         boolean insecure) {
     /** How much of something is asked of clients. */
     public enum Demand {
@@ -47,6 +48,15 @@ public record SecurityConfig(
         OFF,
         TRIAL,
         ON
+    }
+
+    /** What the record routes and the schema registry allow over HTTP. */
+    public enum HttpApi {
+        /** FULL, but anonymous callers get no more than a console that is set to READ or OFF. */
+        AUTO,
+        FULL,
+        READ,
+        OFF
     }
 
     /** The files of TLS, and what is asked of clients. */
@@ -148,6 +158,7 @@ public record SecurityConfig(
                 values.find(SecuritySettings.HTTP_ORIGINS).orElse(List.of()).stream()
                         .map(origin -> PublicUrl.parse(origin).origin())
                         .toList(),
+                values.of(SecuritySettings.HTTP_API),
                 values.of(SecuritySettings.INSECURE));
     }
 

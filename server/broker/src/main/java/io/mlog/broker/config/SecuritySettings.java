@@ -6,6 +6,7 @@ import static io.mlog.broker.config.SettingForms.number;
 
 import io.mlog.broker.config.SecurityConfig.Acls;
 import io.mlog.broker.config.SecurityConfig.Demand;
+import io.mlog.broker.config.SecurityConfig.HttpApi;
 import java.util.List;
 import java.util.Optional;
 import java.util.regex.Pattern;
@@ -175,6 +176,12 @@ public final class SecuritySettings {
                                     "ORIGIN")),
                     Optional.empty(),
                     "Origins of web pages that may call the record routes and the schema registry (CORS).");
+    public static final Setting<HttpApi> HTTP_API =
+            choice(
+                    "http-api",
+                    HttpApi.AUTO,
+                    HttpApi.class,
+                    "Access to the record routes and the schema registry over HTTP. full: read and change; read: read only; off: disabled; auto: full, but anonymous callers get read with console=read and off with console=off.");
     public static final Setting<NodeConfig.Sealing> SEALING =
             choice(
                     "sealing",
@@ -214,6 +221,7 @@ public final class SecuritySettings {
                     HTTP_HOSTS,
                     HTTP_URLS,
                     HTTP_ORIGINS,
+                    HTTP_API,
                     SEALING,
                     INSECURE);
 

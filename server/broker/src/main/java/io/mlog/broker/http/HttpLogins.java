@@ -56,7 +56,7 @@ final class HttpLogins {
     /**
      * Who asks, and whether by a session.
      *
-     * @param isValid false once the credentials have changed or expired, which ends a stream
+     * @param isValid false once the credentials have changed or expired, which ends a request
      */
     record Identity(Caller caller, boolean session, BooleanSupplier isValid) {
         boolean isAnonymous() {
@@ -121,11 +121,10 @@ final class HttpLogins {
         Admission admission = security.admission(question.peer());
         return admission
                 .user()
-                .map(Principals::ofUser)
+                .map(user -> expiring(question, user, Long.MAX_VALUE, () -> true))
                 .or(() ->
-                        Optional.of(Principals.ANONYMOUS)
-                                .filter(_ -> admission.login() != Demand.REQUIRED))
-                .map(principal -> identity(question, principal, false));
+                        Optional.of(identity(question, Principals.ANONYMOUS, false))
+                                .filter(_ -> admission.login() != Demand.REQUIRED));
     }
 
     private CompletableFuture<Optional<Identity>> byPassword(HttpQuestion question, String base64) {

@@ -86,7 +86,7 @@ public final class HttpSite {
         this.console = mode == ConsoleMode.OFF ? Optional.empty() : frontends.console();
         this.programs =
                 new ProgramSite(
-                        new ProgramAccess(security, hosts, logins, readiness),
+                        new ProgramAccess(security, hosts, logins, readiness, mode),
                         hosts,
                         () -> services.get().registry(),
                         frontends.records(),

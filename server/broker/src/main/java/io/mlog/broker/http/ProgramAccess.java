@@ -1,21 +1,27 @@
 package io.mlog.broker.http;
 
+import io.mlog.broker.config.ConsoleMode;
 import io.mlog.broker.config.PublicUrl;
+import io.mlog.broker.config.SecurityConfig.Demand;
+import io.mlog.broker.config.SecurityConfig.HttpApi;
 import io.mlog.broker.security.Security;
 import io.mlog.model.Principals;
 import io.mlog.services.RecordApi.Response;
+import java.util.Locale;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 
 /**
  * Decides from its headers whether a request to a {@link ProgramApi} is served. Checks TLS, the
- * origin, the credentials and the host name, in this order; the APIs check the ACLs. Any thread.
+ * origin, the credentials, the host name and the setting {@code http-api}, in this order; the APIs
+ * check the ACLs. Any thread.
  */
 final class ProgramAccess {
     private final Security security;
     private final HostNames hosts;
     private final HttpLogins logins;
     private final Readiness readiness;
+    private final ConsoleMode console;
 
     /** The result of the checks. */
     sealed interface Verdict {}
@@ -25,19 +31,25 @@ final class ProgramAccess {
     /** The request is answered without reading its body: an error, or a CORS preflight. */
     record Answered(Response response) implements Verdict {}
 
-    ProgramAccess(Security security, HostNames hosts, HttpLogins logins, Readiness readiness) {
+    ProgramAccess(
+            Security security,
+            HostNames hosts,
+            HttpLogins logins,
+            Readiness readiness,
+            ConsoleMode console) {
+        this.console = console;
         this.security = security;
         this.hosts = hosts;
         this.logins = logins;
         this.readiness = readiness;
     }
 
-    CompletableFuture<Verdict> check(ProgramApi api, HttpQuestion question) {
-        return beforeAuthentication(api, question)
+    CompletableFuture<Verdict> check(ProgramSite.Route route, HttpQuestion question) {
+        return beforeAuthentication(route.api(), question)
                 .map(response -> CompletableFuture.<Verdict>completedFuture(new Answered(response)))
                 .orElseGet(() ->
                         logins.identifyProgram(question)
-                                .thenApply(who -> afterAuthentication(api, question, who)));
+                                .thenApply(who -> afterAuthentication(route, question, who)));
     }
 
     /** The request's Origin header, if the setting {@code http-origins} lists it. */
@@ -88,22 +100,62 @@ final class ProgramAccess {
                 .with("access-control-max-age", "600");
     }
 
+    /** The response to a request whose credentials are missing, invalid or no longer valid. */
+    Response challenge(ProgramApi api, HttpQuestion question) {
+        HttpLogins.Challenge challenge = logins.challengeProgram(question);
+        Response denial = deny(api, question, challenge.status(), challenge.message());
+        return challenge.header().map(it -> denial.with("www-authenticate", it)).orElse(denial);
+    }
+
+    /** Whether brokers authenticate clients, and so can act for a caller's address. */
+    boolean hasLogins() {
+        return security.config().clientPort().login() != Demand.OFF;
+    }
+
     private Verdict afterAuthentication(
-            ProgramApi api, HttpQuestion question, Optional<HttpLogins.Identity> who) {
+            ProgramSite.Route route, HttpQuestion question, Optional<HttpLogins.Identity> who) {
+        ProgramApi api = route.api();
         if (who.isEmpty()) {
-            HttpLogins.Challenge challenge = logins.challengeProgram(question);
-            Response denial = deny(api, question, challenge.status(), challenge.message());
-            return new Answered(
-                    challenge
-                            .header()
-                            .map(it -> denial.with("www-authenticate", it))
-                            .orElse(denial));
+            return new Answered(challenge(api, question));
         }
         // A page that uses DNS rebinding has no credentials to put into an Authorization header.
         if (!logins.usesAuthorization(question) && !hosts.isOwn(question.host())) {
             return new Answered(deny(api, question, 421, HostNames.unknown(question.host())));
         }
+        HttpApi mode = modeFor(who.get());
+        if (mode == HttpApi.OFF
+                || (mode == HttpApi.READ && !api.onlyReads(question.method(), route.uri()))) {
+            String why = restriction(mode);
+            security.audit()
+                    .refused(
+                            who.get().caller().principal(),
+                            question.peer().host(),
+                            question.toString(),
+                            why);
+            return new Answered(api.error(403, why));
+        }
         return new Admitted(who.get());
+    }
+
+    private HttpApi modeFor(HttpLogins.Identity who) {
+        HttpApi set = security.config().httpApi();
+        if (set != HttpApi.AUTO || !who.isAnonymous()) {
+            return set;
+        }
+        return switch (console) {
+            case AUTO, FULL -> HttpApi.FULL;
+            case READ -> HttpApi.READ;
+            case OFF -> HttpApi.OFF;
+        };
+    }
+
+    private String restriction(HttpApi mode) {
+        String state = mode == HttpApi.OFF ? "disabled" : "read-only";
+        String value = mode.name().toLowerCase(Locale.ROOT);
+        return security.config().httpApi() == HttpApi.AUTO
+                ? "the HTTP API is %s for anonymous callers because of console=%s: authenticate, or set http-api=full on the broker"
+                        .formatted(state, value)
+                : "the HTTP API is %s on this broker (http-api=%s)".formatted(state, value);
     }
 
     private Response deny(ProgramApi api, HttpQuestion question, int status, String why) {

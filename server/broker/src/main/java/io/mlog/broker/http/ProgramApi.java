@@ -7,11 +7,16 @@ import io.mlog.services.text.JsonText;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.regex.Pattern;
 
 /** The HTTP APIs for programs, as opposed to the pages for browsers and monitoring. */
 enum ProgramApi {
     REGISTRY("registry", RegistryApi.MAX_BODY_BYTES, "GET", "HEAD", "POST", "PUT", "DELETE"),
     RECORDS("records", RecordApi.MAX_BODY_BYTES, "GET", "HEAD", "POST");
+
+    /** The registry's lookups and compatibility checks. */
+    private static final Pattern READING_POST =
+            Pattern.compile("(/contexts/[^/]+)?/(subjects/[^/]+/?|compatibility/.*)");
 
     /** The request type in metrics. */
     final String label;
@@ -43,6 +48,13 @@ enum ProgramApi {
 
     boolean takes(String method) {
         return List.of(methods.split(", ", -1)).contains(method);
+    }
+
+    /** Whether a request with this percent-encoded URI changes nothing. */
+    boolean onlyReads(String method, String uri) {
+        return method.equals("POST")
+                ? this == REGISTRY && READING_POST.matcher(uri.split("\\?", 2)[0]).matches()
+                : method.equals("GET") || method.equals("HEAD");
     }
 
     /** An error in the form that this API's clients parse. */

@@ -40,6 +40,9 @@ final class ProgramExchange {
 
     static final long MAX_BODY_SECONDS = 60;
 
+    /** The progress that a body must make in that time while other bodies wait for its memory. */
+    private static final long MIN_CONTENDED_BYTES = STALL_SECONDS * (64 << 10);
+
     private static final List<String> PASSED_HEADERS =
             List.of("content-type", "accept", "last-event-id");
 
@@ -65,6 +68,7 @@ final class ProgramExchange {
     private final long begunNanos = System.nanoTime();
     private State state = State.CHECKING;
     private HttpLogins.@Nullable Identity who;
+    private @Nullable HttpQuestion question;
     private @Nullable Future<?> timer;
     private boolean received;
     private boolean awaitsContinue;
@@ -98,14 +102,13 @@ final class ProgramExchange {
             malformed(HttpFailure.ofDecoding(request.decoderResult().cause()));
             return;
         }
-        HttpQuestion question;
         try {
             question = HttpQuestion.of(request, "", peer);
         } catch (IllegalArgumentException e) {
             reject(400, "the URL cannot be decoded: " + e.getMessage());
             return;
         }
-        await(site.access().check(route.api(), question), this::checked);
+        await(site.access().check(route, question), this::checked);
     }
 
     private void checked(ProgramAccess.Verdict verdict) {
@@ -150,7 +153,7 @@ final class ProgramExchange {
         } else if (body.needsReservation()) {
             enter(State.RESERVING);
             await(
-                    body.reserve(site.bodies(), received),
+                    body.reserve(site.bodies(), peer.host(), received),
                     _ -> {
                         body.reserved();
                         read();
@@ -170,7 +173,9 @@ final class ProgramExchange {
     private void watchProgress(long elapsedSeconds) {
         long before = body.receivedBytes();
         afterStallTime(() -> {
-            if (body.receivedBytes() > before
+            long minBytes =
+                    body.isReserved() && site.bodies().hasWaiting() ? MIN_CONTENDED_BYTES : 1;
+            if (body.receivedBytes() - before >= minBytes
                     && elapsedSeconds + STALL_SECONDS < MAX_BODY_SECONDS) {
                 watchProgress(elapsedSeconds + STALL_SECONDS);
                 return;
@@ -179,12 +184,16 @@ final class ProgramExchange {
             keepAlive = false;
             reject(
                     408,
-                    "the request body must arrive within %d s, without a pause of %d s; %d bytes arrived"
+                    "the request body must arrive within %d s, without a pause of %d s, and at 64 KiB/s while other requests wait; %d bytes arrived"
                             .formatted(MAX_BODY_SECONDS, STALL_SECONDS, body.receivedBytes()));
         });
     }
 
     private void call() {
+        if (!isAuthenticated()) {
+            challenge();
+            return;
+        }
         enter(State.CALLING);
         HttpLogins.Identity identity = Objects.requireNonNull(who);
         Map<String, String> headers = new HashMap<>();
@@ -202,6 +211,7 @@ final class ProgramExchange {
                         new Sender(
                                 identity.caller().principal(),
                                 peer.host(),
+                                site.access().hasLogins(),
                                 finished,
                                 site.unread()));
         await(
@@ -211,7 +221,11 @@ final class ProgramExchange {
     }
 
     private record Sender(
-            String principal, String host, CompletableFuture<Void> finished, UnreadResponses unread)
+            String principal,
+            String host,
+            boolean isKnownByHost,
+            CompletableFuture<Void> finished,
+            UnreadResponses unread)
             implements RecordApi.Client {
         @Override
         public boolean hasRoomForRecords() {
@@ -221,12 +235,23 @@ final class ProgramExchange {
 
     /** The response to a change is always sent, because the client must learn the outcome. */
     private void called(Response response) {
-        if (request.method().name().equals("GET")
-                && !site.unread().admits(response.body().remaining())) {
+        boolean reads = request.method().name().equals("GET");
+        if (reads && !isAuthenticated()) {
+            challenge();
+        } else if (reads && !site.unread().admits(response.body().remaining())) {
             reject(503, "too many clients are not reading their responses; try again");
         } else {
             respond(response);
         }
+    }
+
+    /** Credentials can change or expire while a body arrives or a request waits for records. */
+    private boolean isAuthenticated() {
+        return who != null && who.isValid().getAsBoolean();
+    }
+
+    private void challenge() {
+        respond(site.access().challenge(route.api(), Objects.requireNonNull(question)));
     }
 
     private void reject(int status, String message) {
@@ -240,11 +265,10 @@ final class ProgramExchange {
         keepAlive &=
                 response.stream().isEmpty()
                         && (received || (body.isDeclaredSmall() && !awaitsContinue));
-        HttpLogins.Identity identity = who;
         writer.send(
                 ProgramSite.forEventSource(request, response),
                 keepAlive,
-                () -> identity != null && identity.isValid().getAsBoolean(),
+                this::isAuthenticated,
                 this::responded);
         changed.run();
     }
@@ -286,15 +310,28 @@ final class ProgramExchange {
                             if (state != awaiting) {
                                 return;
                             }
-                            if (failure == null) {
-                                next.accept(result);
-                            } else {
-                                HttpFailure error = HttpFailure.of(failure);
-                                reject(error.status(), error.message());
+                            try {
+                                if (failure == null) {
+                                    next.accept(result);
+                                } else {
+                                    fail(failure);
+                                }
+                            } catch (RuntimeException | Error e) {
+                                // The future would swallow it, for example a failed allocation.
+                                fail(e);
                             }
                             changed.run();
                         },
                         HttpHandler.loopOf(context));
+    }
+
+    private void fail(Throwable failure) {
+        HttpFailure error = HttpFailure.of(failure);
+        if (state.compareTo(State.RESPONDING) < 0) {
+            reject(error.status(), error.message());
+        } else {
+            context.close();
+        }
     }
 
     private void enter(State next) {
@@ -323,6 +360,10 @@ final class ProgramExchange {
 
     boolean isWaiting() {
         return state != State.READING && state != State.RESPONDED && !writer.hasUnsentBytes();
+    }
+
+    boolean isResponseOverdue() {
+        return writer.isOverdue();
     }
 
     boolean isDone() {

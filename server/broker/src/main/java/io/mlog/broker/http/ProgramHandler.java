@@ -107,8 +107,8 @@ final class ProgramHandler extends ChannelInboundHandlerAdapter implements HttpA
     }
 
     @Override
-    public boolean holdsScarceMemory() {
-        return site.unread().isScarce();
+    public boolean readsTooSlowly() {
+        return current != null && current.isResponseOverdue() && site.unread().isScarce();
     }
 
     @Override

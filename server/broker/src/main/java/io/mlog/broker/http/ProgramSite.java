@@ -17,6 +17,8 @@ import java.util.List;
 import java.util.Locale;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.Executor;
+import java.util.concurrent.ForkJoinPool;
 import java.util.function.Supplier;
 
 /**
@@ -129,7 +131,7 @@ final class ProgramSite {
      * is resuming therefore gets a temporary error as the only event of a stream.
      */
     static Response forEventSource(HttpRequest request, Response response) {
-        if (response.status() != 503 || !request.headers().contains("last-event-id")) {
+        if (response.status() != 503 || !resumesStream(request)) {
             return response;
         }
         // The ID is repeated because some clients forget it after a stream that has none.
@@ -140,6 +142,15 @@ final class ProgramSite {
                         .formatted(
                                 request.headers().get("last-event-id"),
                                 UTF_8.decode(response.body()).toString().strip()));
+    }
+
+    private static boolean resumesStream(HttpRequest request) {
+        return request.method().name().equals("GET")
+                && request.headers().contains("last-event-id")
+                && request.headers()
+                        .get("accept", "")
+                        .toLowerCase(Locale.ROOT)
+                        .contains("text/event-stream");
     }
 
     CompletableFuture<Response> call(ProgramApi api, RecordApi.Request request, Caller caller) {
@@ -161,12 +172,19 @@ final class ProgramSite {
             return callRegistryNow(request, caller);
         }
         MemoryQueue.Lease heap = registryWork.request((long) REGISTRY_HEAP_FACTOR * bodyBytes);
+        // An event loop decodes no more than it does for a page.
+        Executor decoder =
+                bodyBytes > BodyBudget.MAX_BYTES ? ForkJoinPool.commonPool() : Runnable::run;
         return heap.granted()
-                .thenCompose(_ -> callRegistryNow(request, caller))
+                .thenComposeAsync(_ -> callRegistryNow(request, caller), decoder)
                 .whenComplete((_, _) -> heap.close());
     }
 
     private CompletableFuture<Response> callRegistryNow(RecordApi.Request request, Caller caller) {
+        if (request.client().finished().isDone()) {
+            return CompletableFuture.completedFuture(
+                    ProgramApi.REGISTRY.error(503, "the client has disconnected"));
+        }
         String body;
         try {
             body = text(request.body());

@@ -15,7 +15,10 @@ import org.jspecify.annotations.Nullable;
  * loop.
  */
 final class RequestBody {
-    /** Every connection may have a body of this size without a reservation. */
+    /**
+     * A body of this size needs no reservation. Of a larger one, the bytes of one socket read (up
+     * to 64 KiB) can arrive before reading pauses; the budget does not count those.
+     */
     static final int SMALL_BYTES = 4 << 10;
 
     private final ByteBuf bytes;
@@ -61,9 +64,13 @@ final class RequestBody {
     }
 
     /** Requests the memory; call {@link #reserved} when the future has completed. */
-    CompletableFuture<Void> reserve(MemoryQueue queue, boolean complete) {
-        lease = queue.request(complete ? receivedBytes : chunked ? maxBytes : declaredBytes);
+    CompletableFuture<Void> reserve(MemoryQueue queue, String host, boolean complete) {
+        lease = queue.request(host, complete ? receivedBytes : chunked ? maxBytes : declaredBytes);
         return lease.granted();
+    }
+
+    boolean isReserved() {
+        return reserved;
     }
 
     void reserved() {

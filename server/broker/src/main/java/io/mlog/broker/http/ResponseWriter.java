@@ -4,6 +4,7 @@ import io.mlog.services.RecordApi;
 import io.mlog.services.RecordApi.Response;
 import io.netty.buffer.ByteBuf;
 import io.netty.buffer.Unpooled;
+import io.netty.channel.ChannelFuture;
 import io.netty.channel.ChannelHandlerContext;
 import io.netty.channel.ChannelOption;
 import io.netty.handler.codec.http.DefaultFullHttpResponse;
@@ -18,6 +19,8 @@ import io.netty.handler.codec.http.HttpResponseStatus;
 import io.netty.handler.codec.http.HttpUtil;
 import io.netty.handler.codec.http.HttpVersion;
 import io.netty.handler.codec.http.LastHttpContent;
+import java.util.concurrent.Future;
+import java.util.concurrent.TimeUnit;
 import java.util.function.BooleanSupplier;
 
 /**
@@ -28,10 +31,14 @@ final class ResponseWriter {
     /** By default the kernel buffers megabytes for each stalled follower. */
     private static final int STREAM_SEND_BUFFER_BYTES = 64 << 10;
 
+    /** While memory is scarce, a client gets this time plus 1 ms per KiB to read a write. */
+    private static final long READ_GRACE_MS = 5000;
+
     private final ChannelHandlerContext context;
     private final ProgramSite site;
     private final HttpRequest request;
     private boolean unsent;
+    private boolean overdue;
 
     ResponseWriter(ChannelHandlerContext context, ProgramSite site, HttpRequest request) {
         this.context = context;
@@ -45,6 +52,11 @@ final class ResponseWriter {
 
     boolean hasUnsentBytes() {
         return unsent;
+    }
+
+    /** Whether the client reads too slowly to keep memory that others need. */
+    boolean isOverdue() {
+        return overdue;
     }
 
     void sendContinue() {
@@ -91,16 +103,28 @@ final class ResponseWriter {
         int bytes = content.content().readableBytes();
         site.unread().add(bytes);
         unsent = true;
-        context.writeAndFlush(content)
-                .addListener(written -> {
-                    site.unread().add(-bytes);
-                    unsent = false;
-                    if (written.isSuccess()) {
-                        next.run();
-                    } else {
-                        context.close();
-                    }
-                });
+        ChannelFuture write = context.writeAndFlush(content);
+        if (!write.isDone()) {
+            Future<?> timer =
+                    context.executor()
+                            .schedule(
+                                    () -> {
+                                        overdue = true;
+                                    },
+                                    READ_GRACE_MS + bytes / 1024,
+                                    TimeUnit.MILLISECONDS);
+            write.addListener(_ -> timer.cancel(false));
+        }
+        write.addListener(written -> {
+            overdue = false;
+            site.unread().add(-bytes);
+            unsent = false;
+            if (written.isSuccess()) {
+                next.run();
+            } else {
+                context.close();
+            }
+        });
     }
 
     private HttpResponse head(Response response, boolean keepAlive) {

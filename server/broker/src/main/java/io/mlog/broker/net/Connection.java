@@ -59,6 +59,11 @@ final class Connection extends ChannelInboundHandlerAdapter {
             return false;
         }
 
+        /** The same for a peer that has had its time to read, even if it makes progress. */
+        default boolean readsTooSlowly() {
+            return false;
+        }
+
         /** Whether the peer has yet to log in, for which it has the time of a first request. */
         default boolean owesLogin() {
             return false;
@@ -252,6 +257,10 @@ final class Connection extends ChannelInboundHandlerAdapter {
                     CloseReason.NOT_READING,
                     "has read nothing for %d ms while the memory for unread responses is low (MLOG_HEAP)"
                             .formatted(elapsedMs(lastSentNanos, now)));
+        } else if (phase.readsTooSlowly()) {
+            closeFor(
+                    CloseReason.NOT_READING,
+                    "reads too slowly while the memory for unread responses is low (MLOG_HEAP)");
         } else if (owesRequest() && elapsedMs(startedNanos, now) >= limits.firstFrameMs()) {
             closeFor(
                     CloseReason.NO_REQUEST,

@@ -10,6 +10,6 @@ public interface HttpActivity {
     /** Whether the client waits for the broker, so that the connection is not idle. */
     boolean isWaiting();
 
-    /** Whether the client's unread response holds memory that other clients need. */
-    boolean holdsScarceMemory();
+    /** Whether a response that the peer reads slowly holds memory that others are waiting for. */
+    boolean readsTooSlowly();
 }

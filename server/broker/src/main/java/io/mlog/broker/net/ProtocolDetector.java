@@ -150,9 +150,9 @@ final class ProtocolDetector extends ChannelInboundHandlerAdapter {
         }
 
         @Override
-        public boolean holdsScarceMemory() {
+        public boolean readsTooSlowly() {
             HttpActivity activity = channel.attr(HttpActivity.KEY).get();
-            return activity != null && activity.holdsScarceMemory();
+            return activity != null && activity.readsTooSlowly();
         }
     }
 }

@@ -4,6 +4,7 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.mlog.broker.security.Peer;
+import io.mlog.fixtures.Await;
 import io.mlog.services.AdvertisedAddresses;
 import io.netty.handler.codec.http.DefaultHttpRequest;
 import io.netty.handler.codec.http.HttpMethod;
@@ -31,6 +32,7 @@ class ProgramAccessTest {
 
     private ProgramFixture fixture = with("--login=required");
     private boolean tls = true;
+    private Optional<Peer.Certificate> certificate = Optional.empty();
 
     @AfterEach
     void close() {
@@ -119,6 +121,33 @@ class ProgramAccessTest {
         assertThat(outcome(bearer(key, 10))).isEqualTo("401");
     }
 
+    @Test
+    void onlyAnExplicitModeRestrictsAuthenticatedUsers() {
+        fixture = with("--login=optional", "--console=off");
+        assertThat(outcome()).isEqualTo("403");
+        assertThat(outcome(basic("secret"))).isEqualTo("User:alice");
+
+        fixture.close();
+        fixture = with("--login=optional", "--http-api=off");
+        assertThat(outcome(basic("secret"))).isEqualTo("403");
+    }
+
+    @Test
+    void aCertificatesIdentityEndsAfterTheLoginLifetime() throws Exception {
+        fixture =
+                with(
+                        "--tls-certificate=unread.pem",
+                        "--tls-ca=unread.pem",
+                        "--tls-client-certificates=required",
+                        "--login-lifetime-ms=1");
+        certificate = Optional.of(new Peer.Certificate("CN=billing", true));
+
+        HttpLogins.Identity who = ((ProgramAccess.Admitted) check()).who();
+
+        assertThat(who.caller().principal()).isEqualTo("User:CN=billing");
+        Await.eventually(() -> !who.isValid().getAsBoolean());
+    }
+
     private static String bearer(PublicJsonWebKey key, int minutesLeft) throws JoseException {
         JwtClaims claims = new JwtClaims();
         claims.setIssuer("issuer");
@@ -154,7 +183,9 @@ class ProgramAccessTest {
         return fixture.site
                 .programs()
                 .access()
-                .check(ProgramApi.REGISTRY, question("/subjects/a", "", headers))
+                .check(
+                        new ProgramSite.Route(ProgramApi.REGISTRY, "/subjects/a"),
+                        question("/subjects/a", "", headers))
                 .join();
     }
 
@@ -166,7 +197,7 @@ class ProgramAccessTest {
         return HttpQuestion.of(
                 request,
                 body,
-                new Peer("127.0.0.1", AdvertisedAddresses.CLIENT_PORT, tls, Optional.empty()));
+                new Peer("127.0.0.1", AdvertisedAddresses.CLIENT_PORT, tls, certificate));
     }
 
     private static String basic(String password) {

@@ -3,15 +3,21 @@ package io.mlog.broker.http;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.mlog.broker.net.HttpActivity;
+import io.mlog.broker.net.Peers;
 import io.mlog.metrics.RequestMetrics;
 import io.mlog.services.MemoryKind;
 import io.mlog.services.RecordApi;
 import io.mlog.services.RegistryApi;
+import io.netty.buffer.AbstractByteBufAllocator;
 import io.netty.buffer.ByteBuf;
 import io.netty.buffer.Unpooled;
+import io.netty.channel.ChannelHandlerContext;
+import io.netty.channel.ChannelOutboundHandlerAdapter;
 import io.netty.channel.embedded.EmbeddedChannel;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
+import java.util.Base64;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -22,13 +28,15 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
-/** The routes for programs, byte by byte and without authentication. */
+/** The routes for programs, byte by byte. */
 class ProgramHandlerTest {
-    private final ProgramFixture fixture =
+    private static final String EVENTS = "accept: text/event-stream";
+
+    private ProgramFixture fixture =
             new ProgramFixture(
                     "--http-origins=https://App.test:443/", "--http-urls=https://ops.test/schemas");
     private final List<EmbeddedChannel> channels = new ArrayList<>();
-    private final EmbeddedChannel channel = connect();
+    private EmbeddedChannel channel = connect();
 
     @AfterEach
     void nothingIsHeldAfterTheConnectionsClose() {
@@ -120,10 +128,14 @@ class ProgramHandlerTest {
     void aResumingEventSourceIsAskedToReconnectInsteadOfGivingUp() {
         fixture.readiness.become(Readiness.Phase.STARTING, "recovering");
 
-        assertThat(ask(head("GET /v1/topics/a/records", "last-event-id: AQ")))
+        assertThat(ask(head("GET /v1/topics/a/records", "last-event-id: AQ", EVENTS)))
                 .startsWith("HTTP/1.1 200")
                 .contains("text/event-stream", "id: AQ\nevent: problem\ndata: {\"status\":503")
                 .endsWith("}\n\n");
+        assertThat(ask(head("POST /v1/topics/a/records", "last-event-id: AQ", EVENTS)))
+                .startsWith("HTTP/1.1 503");
+        assertThat(ask(head("GET /v1/topics/a/records", "last-event-id: AQ")))
+                .startsWith("HTTP/1.1 503");
     }
 
     @Test
@@ -229,6 +241,121 @@ class ProgramHandlerTest {
         assertThat(finished).isNotDone();
         channel.close();
         assertThat(finished).isDone();
+    }
+
+    @ParameterizedTest
+    @CsvSource({
+        "--console=read, GET /v1/topics/a/records, 200",
+        "--console=read, POST /subjects/a%2Fversions?x=/y, 200",
+        "--console=read, POST /contexts/c/subjects/a, 200",
+        "--console=read, POST /compatibility/subjects/a/versions/latest, 200",
+        "--console=read, POST /subjects/a/versions, 403",
+        "--console=read, POST /contexts/compatibility/subjects/a/versions, 403",
+        "--console=read, DELETE /subjects/a, 403",
+        "--console=read, POST /v1/groups/g/offsets, 403",
+        "--console=read, POST /topics/a, 403",
+        "--console=off, GET /v1/topics/a/records, 403",
+        "--console=off, GET /subjects, 403",
+        "--console=off --http-api=full, POST /v1/topics/a/records, 200",
+        "--http-api=read, PUT /config, 403",
+        "--http-api=off, GET /subjects, 403"
+    })
+    void theModeDecidesWhatAnonymousCallersMayDo(String flags, String line, int status) {
+        restart(flags.split(" "));
+        fixture.recordResponse.complete(RecordApi.Response.of(200, "text/plain", ""));
+
+        assertThat(ask(head(line)))
+                .startsWith("HTTP/1.1 " + status)
+                .contains(status == 403 ? "http-api=" : "");
+    }
+
+    @Test
+    void aPasswordThatChangesDuringARequestEndsIt() {
+        restart(
+                "--login=required",
+                "--plain-without-tls=true",
+                "--cluster-key=a-key-of-22-characters-or-more");
+        fixture.setPassword("alice", "secret");
+        // Once it is remembered, the password is checked on this thread.
+        assertThat(
+                        fixture.security
+                                .verifyPassword("alice", "secret", Peers.of(channel).host())
+                                .join())
+                .isTrue();
+        String basic =
+                "authorization: Basic "
+                        + Base64.getEncoder().encodeToString("alice:secret".getBytes(UTF_8));
+        EmbeddedChannel polling = connect();
+        ask(polling, head("GET /v1/topics/a/records?wait=30", basic));
+        ask(head("POST /v1/topics/a/records", basic, "content-length: 2") + "{");
+
+        fixture.setPassword("alice", "another");
+        fixture.recordResponse.complete(RecordApi.Response.of(200, "text/plain", "a record"));
+
+        assertThat(ask("}")).startsWith("HTTP/1.1 401");
+        assertThat(ask(polling, "")).startsWith("HTTP/1.1 401");
+        assertThat(fixture.recordRequests).hasSize(1);
+    }
+
+    @Test
+    void aTricklingSenderLosesItsMemoryToAWaitingOne() {
+        String head = head("PUT /config", "expect: 100-continue", "content-length: 600000");
+        EmbeddedChannel second = connect();
+        ask(head);
+
+        assertThat(ask(second, head)).as("beyond its address's half").isEmpty();
+        assertThat(afterStallTime("x")).startsWith("HTTP/1.1 408");
+        assertThat(ask(second, "")).startsWith("HTTP/1.1 100");
+    }
+
+    @Test
+    void aFailedAllocationIsAnsweredAndReleasesItsLease() {
+        channel.config()
+                .setAllocator(
+                        new AbstractByteBufAllocator() {
+                            @Override
+                            protected ByteBuf newHeapBuffer(int initialBytes, int maxBytes) {
+                                return Unpooled.buffer(initialBytes, 50_000);
+                            }
+
+                            @Override
+                            protected ByteBuf newDirectBuffer(int initialBytes, int maxBytes) {
+                                return newHeapBuffer(initialBytes, maxBytes);
+                            }
+
+                            @Override
+                            public boolean isDirectBufferPooled() {
+                                return false;
+                            }
+                        });
+
+        assertThat(ask(head("PUT /config", "content-length: 100000"))).startsWith("HTTP/1.1 500");
+        assertThat(fixture.memory.usedBytes(MemoryKind.REQUEST_BUFFERS)).isZero();
+    }
+
+    @Test
+    void aResponseThatHoldsScarceMemoryMustBeReadInTime() {
+        channel.pipeline()
+                .addFirst(
+                        new ChannelOutboundHandlerAdapter() {
+                            @Override
+                            public void flush(ChannelHandlerContext context) {}
+                        });
+        fixture.recordResponse.complete(
+                RecordApi.Response.of(200, "text/plain", "x".repeat(3 << 20)));
+        ask(head("GET /v1/topics/a/records"));
+        HttpActivity activity = channel.attr(HttpActivity.KEY).get();
+        assertThat(activity.readsTooSlowly()).isFalse();
+
+        afterStallTime("");
+
+        assertThat(activity.readsTooSlowly()).isTrue();
+    }
+
+    private void restart(String... flags) {
+        fixture.close();
+        fixture = new ProgramFixture(flags);
+        channel = connect();
     }
 
     private String afterStallTime(String bytes) {
