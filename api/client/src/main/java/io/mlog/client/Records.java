@@ -12,7 +12,10 @@ import java.util.List;
 import java.util.Optional;
 import java.util.OptionalInt;
 import java.util.OptionalLong;
+import java.util.concurrent.CancellationException;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.function.Function;
 
 /**
  * Sends single requests for records to partition leaders, without the buffers and state of {@link
@@ -99,23 +102,30 @@ public final class Records {
 
     /**
      * Finds the offset at which the last {@code count} records begin. It reads them, because
-     * compaction and transactions leave gaps between offsets.
+     * compaction and transactions leave gaps between offsets. Cancelling or completing the future
+     * stops the reading.
      */
     public CompletableFuture<Long> offsetOfLast(TopicPartition partition, int count) {
         Limits.atLeast("count", count, 1);
-        return listOffset(partition, new ListOffsets.At.Earliest())
-                .thenCompose(start ->
-                        listOffset(partition, new ListOffsets.At.Latest())
-                                .thenCompose(end ->
-                                        new LastRecords(
-                                                        offset ->
-                                                                fetch(
-                                                                        partition,
-                                                                        offset,
-                                                                        1000,
-                                                                        COUNTING_FETCH_BYTES,
-                                                                        Duration.ZERO),
-                                                        start.orElseThrow())
-                                                .begin(end.orElseThrow(), count)));
+        AtomicBoolean ended = new AtomicBoolean();
+        Function<Long, CompletableFuture<FetchBatch.Response>> read =
+                offset ->
+                        ended.get()
+                                ? CompletableFuture.failedFuture(new CancellationException())
+                                : fetch(
+                                        partition,
+                                        offset,
+                                        1000,
+                                        COUNTING_FETCH_BYTES,
+                                        Duration.ZERO);
+        CompletableFuture<Long> found =
+                listOffset(partition, new ListOffsets.At.Earliest())
+                        .thenCompose(start ->
+                                listOffset(partition, new ListOffsets.At.Latest())
+                                        .thenCompose(end ->
+                                                new LastRecords(read, start.orElseThrow())
+                                                        .begin(end.orElseThrow(), count)));
+        found.whenComplete((offset, failure) -> ended.set(true));
+        return found;
     }
 }

@@ -103,7 +103,7 @@ final class ConsumeRoutes {
                 caller,
                 session -> {
                     TopicLayout topic =
-                            TopicLayout.of(session.admin().describeTopic(options.topic()));
+                            TopicLayout.of(session.reader().describeTopic(options.topic()));
                     Cursor cursor = new StartCursor(session, memory, topic, options).find();
                     TopicReader reader = new TopicReader(memory, topic, cursor, options.filter());
                     reader.step(session, out, FIRST_PATIENCE);
@@ -144,21 +144,22 @@ final class ConsumeRoutes {
     }
 
     private FetchedRecord recordAt(Clients.Session session, TopicPartition partition, long offset) {
-        TopicLayout topic = TopicLayout.of(session.admin().describeTopic(partition.topic()));
+        TopicLayout topic = TopicLayout.of(session.reader().describeTopic(partition.topic()));
         topic.checkPartition(partition.partition());
         long end =
                 Problem.await(
-                                session.admin()
+                                session.reader()
                                         .records()
                                         .listOffset(partition, new ListOffsets.At.Latest()))
                         .orElseThrow();
         FetchBatch.Response fetched =
                 memory.forRead(
-                        session,
+                        session.caller(),
                         topic.maxBatchBytes(),
                         _ ->
-                                TopicReader.fetch(
-                                        session.admin(), partition, Math.min(offset, end), 1, 1));
+                                session.fetching(client ->
+                                        TopicReader.fetch(
+                                                client, partition, Math.min(offset, end), 1, 1)));
         return fetched.entries().stream()
                 .filter(record -> record.offset() == offset)
                 .findFirst()

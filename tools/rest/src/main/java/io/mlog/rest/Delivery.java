@@ -6,6 +6,7 @@ import io.mlog.model.KeyHash;
 import io.mlog.model.TopicPartition;
 import io.mlog.protocol.Bytes;
 import io.mlog.protocol.ProduceBatch;
+import io.mlog.services.RecordApi;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Arrays;
@@ -20,7 +21,8 @@ import java.util.stream.IntStream;
 
 /**
  * Writes the records of one request. A partition has one batch in flight at a time, which keeps its
- * records in order. After an error no further batch is sent. Owned by the request's thread.
+ * records in order. After an error or a disconnect no further batch is sent. Owned by the request's
+ * thread.
  */
 final class Delivery {
     private static final int MAX_BATCH_BYTES = 512 << 10;
@@ -74,8 +76,9 @@ final class Delivery {
     }
 
     /** Returns when all records are acknowledged, or throws a problem that lists those that are. */
-    void send(Records client, Acks acks) {
+    void send(Records client, Acks acks, RecordApi.Client caller) {
         while (!unsent.isEmpty()) {
+            Problem.checkConnected(caller);
             List<Problem> problems = new ArrayList<>();
             for (Batch batch : sendSome(client, acks)) {
                 try {

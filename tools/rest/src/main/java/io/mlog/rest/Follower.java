@@ -29,7 +29,7 @@ record Follower(
 
     /** See {@link TopicReader#refresh}. */
     void refresh() {
-        active(session -> reader.refresh(session.admin()));
+        active(session -> reader.refresh(session.reader()));
     }
 
     private void active(Consumer<Clients.Session> work) {

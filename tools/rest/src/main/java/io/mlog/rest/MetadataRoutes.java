@@ -44,7 +44,7 @@ final class MetadataRoutes {
                 request.client(),
                 session ->
                         memory.forRead(
-                                session,
+                                request.client(),
                                 0,
                                 _ ->
                                         json(
@@ -95,13 +95,15 @@ final class MetadataRoutes {
                 request.client(),
                 session -> {
                     String topic =
-                            memory.forRead(session, 0, _ -> topicOf(cursor, session.admin()));
+                            memory.forRead(
+                                    request.client(), 0, _ -> topicOf(cursor, session.admin()));
                     List<PartitionOffset> offsets =
                             IntStream.range(0, cursor.size())
                                     .mapToObj(i ->
                                             new PartitionOffset(
                                                     topic, cursor.partition(i), cursor.offset(i)))
                                     .toList();
+                    Problem.checkConnected(request.client());
                     session.admin().setOffsets(group, offsets);
                     return json(new Committed(group, offsets));
                 });

@@ -73,6 +73,20 @@ final class Problem extends RuntimeException {
         }
     }
 
+    /** The same, but gives up when the caller has gone. */
+    static <T> T await(CompletableFuture<T> future, RecordApi.Client caller) {
+        await(CompletableFuture.anyOf(future, caller.finished()));
+        checkConnected(caller);
+        return await(future);
+    }
+
+    /** Ends the work for a client that has gone, which may already have repeated its request. */
+    static void checkConnected(RecordApi.Client caller) {
+        if (caller.finished().isDone()) {
+            throw busy("the client has disconnected");
+        }
+    }
+
     static Problem interrupted(InterruptedException interruption) {
         Thread.currentThread().interrupt();
         return of(interruption);

@@ -83,11 +83,12 @@ final class ProduceRoutes {
                 request.client(),
                 session ->
                         memory.forWrite(
+                                request.client(),
                                 bytes,
                                 lease -> {
                                     List<PostedRecord> records =
                                             records(session.admin(), body, options, lease, bytes);
-                                    return deliver(session.admin(), records, options)
+                                    return deliver(session, records, options)
                                             .offsetsJson(moreFields);
                                 }));
     }
@@ -119,7 +120,8 @@ final class ProduceRoutes {
                         });
     }
 
-    private Delivery deliver(AdminClient admin, List<PostedRecord> records, Options options) {
+    private Delivery deliver(Clients.Session session, List<PostedRecord> records, Options options) {
+        AdminClient admin = session.admin();
         TopicLayout topic =
                 TopicLayout.of(Problem.await(admin.records().describeOrCreate(options.topic())));
         Delivery delivery =
@@ -127,7 +129,7 @@ final class ProduceRoutes {
                         topic,
                         records,
                         Math.floorMod(keylessTurn.getAndIncrement(), topic.partitions()));
-        delivery.send(admin.records(), options.acks());
+        delivery.send(admin.records(), options.acks(), session.caller());
         return delivery;
     }
 

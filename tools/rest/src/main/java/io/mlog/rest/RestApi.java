@@ -19,8 +19,8 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /**
- * Routes the HTTP requests for records. Each request runs on a virtual thread; a connection has one
- * request at a time, so the broker's connection limit bounds them.
+ * Routes the HTTP requests for records. Each request runs on a virtual thread; {@link RestMemory}
+ * limits how many run or wait.
  */
 public final class RestApi implements RecordApi {
     private final ExecutorService threads =

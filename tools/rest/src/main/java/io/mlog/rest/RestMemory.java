@@ -6,15 +6,14 @@ import io.mlog.services.MemoryKind;
 import io.mlog.services.MemoryQueue;
 import io.mlog.services.MemoryQueue.Lease;
 import io.mlog.services.RecordApi;
-import java.util.concurrent.Semaphore;
-import java.util.concurrent.TimeUnit;
 import java.util.function.Function;
 import java.util.function.Supplier;
 
 /**
  * The parts of the broker's memory budget that the record routes use. Each is only a part of its
  * kind's share, because the requests that these routes send to the broker need the rest. The
- * methods that take work block until the memory is free. Any thread.
+ * methods that take work block until the memory is free or the caller has gone. A principal gets
+ * half of each part, so that one that its quota slows down leaves room for others. Any thread.
  */
 final class RestMemory {
     /** A request's thread, parameters and metadata. */
@@ -38,6 +37,7 @@ final class RestMemory {
     private final MemoryQueue smallWrites;
     private final MemoryQueue writes;
     private final MemoryQueue reads;
+    private final MemoryQueue largeReads;
 
     RestMemory(MemoryBudget budget) {
         this.budget = budget;
@@ -45,18 +45,23 @@ final class RestMemory {
         this.followers = new MemoryQueue(budget, MemoryKind.WAITING_REQUESTS, 60);
         this.smallWrites = new MemoryQueue(budget, MemoryKind.WORK, 10);
         this.writes = new MemoryQueue(budget, MemoryKind.WORK, 30);
-        this.reads = new MemoryQueue(budget, MemoryKind.WORK, 40);
+        // The requests and followers that can wait here are already limited.
+        this.reads = new MemoryQueue(budget, MemoryKind.WORK, 40, Integer.MAX_VALUE);
+        this.largeReads = new MemoryQueue(budget, MemoryKind.WORK, 10);
     }
 
-    /** Runs the active part of a request, which does not include waiting for new records. */
-    <T> T forRequest(Clients.Session session, Supplier<T> work) {
-        return withPermit(session.requests(), requests, REQUEST_BYTES, _ -> work.get());
+    /**
+     * Runs the active part of a request, which does not include waiting for new records. Fails at
+     * once if too many requests are waiting, in total or of this principal.
+     */
+    <T> T forRequest(RecordApi.Client caller, Supplier<T> work) {
+        return withLease(caller, requests, REQUEST_BYTES, _ -> work.get());
     }
 
     /** Runs work that holds the parsed records of a body. */
-    <T> T forWrite(long bytes, Function<Lease, T> work) {
+    <T> T forWrite(RecordApi.Client caller, long bytes, Function<Lease, T> work) {
         checkFits(bytes);
-        return withLease(bytes <= SMALL_WORK_BYTES ? smallWrites : writes, bytes, work);
+        return withLease(caller, bytes <= SMALL_WORK_BYTES ? smallWrites : writes, bytes, work);
     }
 
     void checkFits(long writeBytes) {
@@ -68,10 +73,18 @@ final class RestMemory {
         }
     }
 
-    /** Runs work that holds fetched records. It resizes the lease when it knows their size. */
-    <T> T forRead(Clients.Session session, long maxBatchBytes, Function<Lease, T> work) {
-        long bytes = Math.max(MIN_READ_BYTES, Math.min(maxBatchBytes, maxFrameBytes()) / 2);
-        return withPermit(session.reads(), reads, bytes, work);
+    /**
+     * Runs work that holds fetched records of up to {@link #readFrameBytes}. It resizes the lease
+     * when it knows their size.
+     */
+    <T> T forRead(RecordApi.Client caller, long maxBatchBytes, Function<Lease, T> work) {
+        long bytes = Math.max(MIN_READ_BYTES, Math.min(maxBatchBytes, readFrameBytes()) / 2);
+        return withLease(caller, reads, bytes, work);
+    }
+
+    /** Runs work that holds a record of up to {@link #maxFrameBytes}, usually one at a time. */
+    <T> T forLargeRead(RecordApi.Client caller, Supplier<T> work) {
+        return withLease(caller, largeReads, maxFrameBytes(), _ -> work.get());
     }
 
     /** Waits until other clients have read their responses or were disconnected. */
@@ -127,25 +140,15 @@ final class RestMemory {
         return Math.clamp(budget.totalBytes() / 8, 2 << 20, Frame.DEFAULT_MAX_BYTES);
     }
 
-    private static <T> T withPermit(
-            Semaphore permits, MemoryQueue queue, long bytes, Function<Lease, T> work) {
-        try {
-            if (!permits.tryAcquire(MAX_WAIT_MS, TimeUnit.MILLISECONDS)) {
-                throw Problem.busy("too many requests of this user are in progress; try again");
-            }
-        } catch (InterruptedException e) {
-            throw Problem.interrupted(e);
-        }
-        try {
-            return withLease(queue, bytes, work);
-        } finally {
-            permits.release();
-        }
+    /** The largest response to a fetch that shares its connection and runs beside others. */
+    int readFrameBytes() {
+        return Math.max(2 << 20, maxFrameBytes() / 8);
     }
 
-    private static <T> T withLease(MemoryQueue queue, long bytes, Function<Lease, T> work) {
-        try (Lease lease = queue.request(bytes)) {
-            Problem.await(lease.granted());
+    private static <T> T withLease(
+            RecordApi.Client caller, MemoryQueue queue, long bytes, Function<Lease, T> work) {
+        try (Lease lease = queue.request(caller.principal(), bytes)) {
+            Problem.await(lease.granted(), caller);
             return work.apply(lease);
         }
     }

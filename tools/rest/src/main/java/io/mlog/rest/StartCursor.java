@@ -1,18 +1,24 @@
 package io.mlog.rest;
 
-import io.mlog.client.Records;
 import io.mlog.model.TopicPartition;
 import io.mlog.protocol.ListOffsets;
 import io.mlog.rest.ReadOptions.From;
+import java.time.Duration;
 import java.util.OptionalInt;
 import java.util.OptionalLong;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.TimeUnit;
 
 /**
  * Finds where a request begins: at its cursor, else at its group's offsets, else at {@code from}.
  */
 record StartCursor(
         Clients.Session session, RestMemory memory, TopicLayout topic, ReadOptions options) {
+    /** Counting the last records reads them, and holds memory that other readers need. */
+    private static final Duration MAX_COUNTING = Duration.ofSeconds(20);
+
     Cursor find() {
+        long deadlineNanos = System.nanoTime() + MAX_COUNTING.toNanos();
         options.partition().ifPresent(topic::checkPartition);
         if (options.from() instanceof From.At(Cursor given)) {
             return checked(given);
@@ -28,7 +34,7 @@ record StartCursor(
                     options.group()
                             .map(group -> session.admin().committedOffset(group, partition))
                             .orElse(OptionalLong.empty());
-            cursor.moveTo(i, committed.orElseGet(() -> offset(partition)));
+            cursor.moveTo(i, committed.orElseGet(() -> offset(partition, deadlineNanos)));
         }
         return cursor;
     }
@@ -54,8 +60,8 @@ record StartCursor(
         return narrowed;
     }
 
-    private long offset(TopicPartition partition) {
-        Records records = session.admin().records();
+    private long offset(TopicPartition partition, long deadlineNanos) {
+        Problem.checkConnected(session.caller());
         return switch (options.from()) {
             case From.Start _, From.At _ ->
                     list(partition, new ListOffsets.At.Earliest()).orElseThrow();
@@ -67,13 +73,35 @@ record StartCursor(
             }
             case From.Last(int count) ->
                     memory.forRead(
-                            session,
+                            session.caller(),
                             topic.maxBatchBytes(),
-                            _ -> Problem.await(records.offsetOfLast(partition, count)));
+                            _ ->
+                                    session.fetching(client ->
+                                            await(
+                                                    client.records().offsetOfLast(partition, count),
+                                                    deadlineNanos)));
         };
     }
 
+    private long await(CompletableFuture<Long> counting, long deadlineNanos) {
+        try {
+            long offset =
+                    Problem.await(
+                            counting.completeOnTimeout(
+                                    -1L, deadlineNanos - System.nanoTime(), TimeUnit.NANOSECONDS),
+                            session.caller());
+            if (offset < 0) {
+                throw Problem.busy(
+                        "the last records could not be counted within %d s: ask for fewer with 'from', or set 'partition'"
+                                .formatted(MAX_COUNTING.toSeconds()));
+            }
+            return offset;
+        } finally {
+            counting.cancel(false);
+        }
+    }
+
     private OptionalLong list(TopicPartition partition, ListOffsets.At at) {
-        return Problem.await(session.admin().records().listOffset(partition, at));
+        return Problem.await(session.reader().records().listOffset(partition, at));
     }
 }

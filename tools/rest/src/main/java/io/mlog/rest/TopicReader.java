@@ -93,7 +93,7 @@ final class TopicReader {
      * @param patience how long to wait for a leader before reading the other partitions without it
      */
     void step(Clients.Session session, RecordLines out, Duration patience) {
-        Map<Integer, Long> ends = ends(session.admin(), patience);
+        Map<Integer, Long> ends = ends(session.reader(), patience);
         if (ends.isEmpty()) {
             return;
         }
@@ -105,10 +105,10 @@ final class TopicReader {
             }
         }
         memory.forRead(
-                session,
+                session.caller(),
                 topic.maxBatchBytes(),
                 lease -> {
-                    readInTurns(session.admin(), ends, out, lease);
+                    readInTurns(session, ends, out, lease);
                     return out;
                 });
     }
@@ -138,7 +138,10 @@ final class TopicReader {
     }
 
     private void readInTurns(
-            AdminClient admin, Map<Integer, Long> ends, RecordLines out, MemoryQueue.Lease lease) {
+            Clients.Session session,
+            Map<Integer, Long> ends,
+            RecordLines out,
+            MemoryQueue.Lease lease) {
         long deadlineNanos = System.nanoTime() + MAX_SCAN.toNanos();
         while (!ends.isEmpty() && !out.isFull() && System.nanoTime() - deadlineNanos < 0) {
             int index = cursor.nextTurn();
@@ -147,11 +150,17 @@ final class TopicReader {
                 continue;
             }
             long before = cursor.offset(index);
-            FetchBatch.Response fetched = fetch(admin, index, out, ends.size());
-            lease.grow(2L * out.sizeBytes() + 4 * sizeBytes(fetched));
-            if (take(admin, index, fetched.entries(), out)) {
-                cursor.moveTo(index, fetched.nextOffset());
-                if (fetched.nextOffset() >= end || fetched.nextOffset() == before) {
+            OptionalLong next =
+                    session.fetching(client -> {
+                        FetchBatch.Response fetched = fetch(client, index, out, ends.size());
+                        lease.grow(2L * out.sizeBytes() + 4 * sizeBytes(fetched));
+                        return take(session.admin(), index, fetched.entries(), out)
+                                ? OptionalLong.of(fetched.nextOffset())
+                                : OptionalLong.empty();
+                    });
+            if (next.isPresent()) {
+                cursor.moveTo(index, next.getAsLong());
+                if (next.getAsLong() >= end || next.getAsLong() == before) {
                     ends.remove(index);
                     behind.clear(index);
                 }
@@ -183,13 +192,6 @@ final class TopicReader {
         } catch (Problem problem) {
             if (problem.code() == ErrorCode.OFFSET_OUT_OF_RANGE) {
                 throw problem.with("partition", partition.partition()).with("offset", offset);
-            }
-            // The client reports a response above its frame limit only as the end of a connection.
-            if (problem.detail().contains("frame length exceeds")) {
-                throw new Problem(
-                        500,
-                        ErrorCode.MESSAGE_TOO_LARGE,
-                        "a record is too large to be read over HTTP with this broker's heap: use a Kafka client, or raise MLOG_HEAP");
             }
             throw problem;
         }

@@ -25,12 +25,16 @@ import java.util.Collections;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Random;
 import java.util.concurrent.Callable;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.concurrent.Future;
 import java.util.concurrent.atomic.AtomicInteger;
+import org.apache.kafka.clients.producer.KafkaProducer;
+import org.apache.kafka.clients.producer.ProducerRecord;
+import org.apache.kafka.common.serialization.StringSerializer;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -218,6 +222,63 @@ final class RecordRoutesUnderFaultsTest {
                     .contains("MESSAGE_TOO_LARGE");
             assertThat(web.get("/v1/topics/large/partitions/0/records/1").expect(200).body())
                     .hasSameSizeAs(largestBody);
+        }
+    }
+
+    @Test
+    void readersOfLargeCompressedRecordsFitASmallHeapAndDoNotFailOthers(@TempDir Path directory)
+            throws Exception {
+        try (BrokerProcess broker = BrokerProcess.in(directory).environment("MLOG_HEAP", "256m")) {
+            broker.start();
+            Web web = Web.of(client, broker.address());
+            web.post(records("small", ""), "a").expect(200);
+            produceCompressed(broker, Map.of("large", 13_000_000, "huge", 24_000_000));
+            List<Callable<Web.Reply>> readers = new ArrayList<>();
+            for (String query : List.of("", "", "", "", "", "", "", "from=-1")) {
+                readers.add(() -> whenNotBusy(web, records("large", query)).expect(200));
+            }
+            readers.add(() -> whenNotBusy(web, records("huge", "")).expect(500));
+            readers.addAll(
+                    Collections.nCopies(
+                            200, () -> whenNotBusy(web, records("small", "")).expect(200)));
+            Collections.shuffle(readers, new Random(1));
+
+            try (ExecutorService threads = Executors.newFixedThreadPool(16)) {
+                for (Future<Web.Reply> reply : threads.invokeAll(readers)) {
+                    reply.get();
+                }
+            }
+
+            assertThat(broker.process().output()).doesNotContain("ERROR", "OutOfMemory");
+        }
+    }
+
+    private static Web.Reply whenNotBusy(Web web, String path) throws Exception {
+        Web.Reply reply = web.get(path);
+        while (reply.response().statusCode() == 503
+                && reply.body().matches("(?s).*(not reading|memory).*")) {
+            reply = web.get(path);
+        }
+        return reply;
+    }
+
+    private static void produceCompressed(BrokerProcess broker, Map<String, Integer> sizes)
+            throws Exception {
+        try (KafkaProducer<String, String> producer =
+                new KafkaProducer<>(
+                        Map.of(
+                                "bootstrap.servers",
+                                broker.address(),
+                                "compression.type",
+                                "gzip",
+                                "max.request.size",
+                                30_000_000),
+                        new StringSerializer(),
+                        new StringSerializer())) {
+            for (var topic : sizes.entrySet()) {
+                producer.send(new ProducerRecord<>(topic.getKey(), "x".repeat(topic.getValue())))
+                        .get();
+            }
         }
     }
 
