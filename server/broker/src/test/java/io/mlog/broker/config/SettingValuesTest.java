@@ -183,7 +183,9 @@ final class SettingValuesTest {
 
     @Test
     void tableIsShortEnoughAndItsNamesAreUnique() {
-        assertThat(Settings.all()).hasSizeLessThanOrEqualTo(65 + SecuritySettings.ALL.size());
+        assertThat(Settings.all())
+                .hasSizeLessThanOrEqualTo(
+                        65 + SchemaSettings.ALL.size() + SecuritySettings.ALL.size());
         assertThat(Settings.all()).extracting(Setting::name).doesNotHaveDuplicates();
         for (Setting<?> setting : Settings.all()) {
             setting.defaultText().ifPresent(text -> setting.parse(text, "its default"));

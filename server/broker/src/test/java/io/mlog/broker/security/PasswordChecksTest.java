@@ -74,7 +74,7 @@ class PasswordChecksTest {
         deriving.complete(true);
         assertThat(guess.join()).isFalse();
         assertThat(right.join()).isTrue();
-        nowMs += 1000;
+        nowMs = 1000;
         assertThat(verify("secret")).isCompletedWithValue(true);
     }
 
