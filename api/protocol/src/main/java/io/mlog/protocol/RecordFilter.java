@@ -1,5 +1,6 @@
 package io.mlog.protocol;
 
+import java.util.Objects;
 import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.function.Predicate;
@@ -77,15 +78,16 @@ public record RecordFilter(
      */
     public FetchedRecord compared(FetchedRecord stored, DecodedRecord decoded) {
         FetchedRecord json = decoded.applyTo(stored);
+        Bytes wanted = key.orElse(null);
         boolean matches =
-                key.filter(wanted ->
-                                wanted.equals(stored.key())
-                                        || Bytes.utf8('"' + wanted.utf8() + '"').equals(json.key()))
-                                .isPresent()
+                wanted != null
+                        && (Objects.equals(wanted, stored.key())
+                                || Objects.equals(
+                                        Bytes.utf8('"' + wanted.utf8() + '"'), json.key()))
                         && decoded.key().isPresent();
         return matches
                 ? new FetchedRecord(
-                        json.offset(), json.timestampMs(), key.get(), json.value(), json.headers())
+                        json.offset(), json.timestampMs(), wanted, json.value(), json.headers())
                 : json;
     }
 

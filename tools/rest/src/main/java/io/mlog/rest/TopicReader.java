@@ -213,7 +213,7 @@ final class TopicReader {
                 }
                 FetchedRecord record = some.get(i);
                 cursor.moveTo(index, record.offset() + 1);
-                if (matcher.test(decoded.get(i).applyTo(record))) {
+                if (matcher.test(filter.compared(record, decoded.get(i)))) {
                     out.add(cursor.partition(index), record, decoded.get(i), cursor);
                 }
             }
