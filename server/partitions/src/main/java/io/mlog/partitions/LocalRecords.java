@@ -153,6 +153,9 @@ public final class LocalRecords implements RecordService {
         ProduceCommand terms =
                 new ProduceCommand(
                         command.acks(), command.timeoutMs(), List.of(), command.transaction());
+        ByteBuffer header =
+                ByteBuffer.allocate(BatchHeader.SIZE)
+                        .put(0, part.batches(), part.batches().position(), BatchHeader.SIZE);
         gate.validate(
                 name,
                 partition.settings().topic().validation() == TopicSettings.Validation.FULL,
@@ -177,6 +180,7 @@ public final class LocalRecords implements RecordService {
 
                     @Override
                     public void failed(MlogException failure) {
+                        partition.writer().missed(header);
                         refuse(failure, name, index, operation);
                     }
                 });

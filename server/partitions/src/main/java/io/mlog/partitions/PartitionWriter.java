@@ -148,6 +148,15 @@ public final class PartitionWriter implements CoordinatorLog {
         return done;
     }
 
+    /** See {@link ProducerAdmission#missed}. */
+    void missed(ByteBuffer header) {
+        replica.locked(() -> {
+            if (replica.role() instanceof LeaderReplica leader) {
+                leader.admission().missed(header, replica.nowMs());
+            }
+        });
+    }
+
     // ---- for transactions
 
     /** Asks the transaction's coordinator, and confirms the guard when it has this partition. */

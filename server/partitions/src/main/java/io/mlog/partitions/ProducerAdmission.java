@@ -129,6 +129,27 @@ final class ProducerAdmission {
                 .orElse(null);
     }
 
+    /**
+     * A batch was rejected before it got here, and its producer will send it again. If the producer
+     * is unknown, its sequence numbers do not yet keep a later batch from overtaking that one.
+     */
+    void missed(ByteBuffer header, long nowMs) {
+        long producerId = BatchHeader.producerId(header, 0);
+        if (producerId == BatchHeader.NO_PRODUCER_ID || producers.knows(producerId, nowMs)) {
+            return;
+        }
+        if (BatchHeader.transactional(header, 0)) {
+            guards.of(
+                    producerId,
+                    BatchHeader.producerEpoch(header, 0),
+                    BatchHeader.baseSequence(header, 0),
+                    producers.coordinatorEpoch(producerId));
+        } else {
+            lateStarts.forget(producerId);
+        }
+        limitStarts();
+    }
+
     /** Keeps the guards and late starts within the broker's memory for them. */
     void limitStarts() {
         int most = producers.account().mostStarts();

@@ -55,12 +55,17 @@ final class ValidatedBatches {
         this.maxBytes = memory.totalBytes() / 20;
     }
 
-    /**
-     * The buffer is used only during the call.
-     *
-     * @throws MlogException instead of calling {@code next}
-     */
+    /** The buffer is used only during the call. */
     void validate(
+            TopicPartition partition, boolean full, ByteBuffer batches, Room room, Next next) {
+        try {
+            begin(partition, full, batches, room, next);
+        } catch (MlogException refusal) {
+            next.failed(refusal);
+        }
+    }
+
+    private void begin(
             TopicPartition partition, boolean full, ByteBuffer batches, Room room, Next next) {
         Line line = new Line(partition, BatchHeader.producerId(batches, batches.position()));
         ValueValidation.Verdict verdict =

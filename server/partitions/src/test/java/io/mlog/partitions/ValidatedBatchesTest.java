@@ -125,6 +125,23 @@ class ValidatedBatchesTest implements ValueValidation {
     }
 
     @Test
+    void aNewProducersSecondBatchNeverOvertakesAFirstThatKeepsFailing() {
+        for (int round = 0; round < 3; round++) {
+            now = Verdict.LATER;
+            fixture.produce(Acks.ALL, 5000, FIRST, batch(7, 0, 0, "a"));
+            later.getLast()
+                    .completeExceptionally(
+                            new MlogException(ErrorCode.REQUEST_TIMED_OUT, "no leader"));
+            now = Verdict.VALID;
+            fixture.produce(Acks.ALL, 5000, FIRST, batch(7, 0, 1, "b"));
+        }
+
+        assertThat(fixture.produced)
+                .hasSize(6)
+                .allMatch(each -> each.error() == ErrorCode.NOT_ENOUGH_REPLICAS);
+    }
+
+    @Test
     void waitingBatchesAreBounded() {
         String large = "x".repeat(1_000_000);
         for (int i = 0; i < 1000 && fixture.produced.isEmpty(); i++) {

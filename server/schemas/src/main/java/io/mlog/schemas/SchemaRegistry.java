@@ -89,6 +89,7 @@ public final class SchemaRegistry {
 
     private void stateChanged() {
         parsed.stateChanged();
+        validator.stateChanged();
         heapBytes = state.heapBytes();
     }
 

@@ -2,6 +2,7 @@ package io.mlog.schemas;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.mlog.schemas.log.RegistryLog;
 import io.mlog.services.MemoryKind;
 import io.mlog.services.RegistryApi;
 import java.util.List;
@@ -186,7 +187,7 @@ class RegistryTopicTest extends RegistryFixture {
             cluster.run(1);
         }
         cluster.lossRate = 1;
-        cluster.run(500);
+        cluster.run(RegistryLog.FORWARD_TIMEOUT_MS);
         cluster.lossRate = 0;
 
         assertThat(cluster.await(response).body()).contains("50002", "may still take effect");

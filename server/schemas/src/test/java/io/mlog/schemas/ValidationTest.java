@@ -108,9 +108,11 @@ class ValidationTest extends RegistryFixture {
 
     @Test
     void anotherContextCannotReplaceTheTopicsOwnSubject() {
-        register("orders-value", V2);
         register(":.other:unrelated", "\"int\"");
         register(":.other:orders-value", V1);
+        assertThat(problems(true, value(2, ORDER))).isEmpty();
+
+        register("orders-value", V2);
 
         assertThat(problems(true, value(2, ORDER)))
                 .singleElement()
@@ -197,6 +199,35 @@ class ValidationTest extends RegistryFixture {
                 .isInstanceOfSatisfying(
                         MlogException.class,
                         failure -> assertThat(failure.code().retriable()).isTrue());
+    }
+
+    @Test
+    void jsonRecordsLeaveTheNetworkThreadIfTheyAreLargeOrSlow() {
+        register(
+                "orders-value",
+                json("{'pattern':'^[A-Z][a-zA-Z0-9 ]{0,254}$'}"),
+                "'schemaType':'JSON'");
+        ByteBuffer name = value(1, ("\"A" + "a".repeat(200) + '"').getBytes(UTF_8));
+        assertThat(problems(true, name)).isEmpty();
+        ByteBuffer large =
+                batch(
+                        Codec.NONE,
+                        List.of(),
+                        value(1, "1".concat(" ".repeat(20_000)).getBytes(UTF_8)));
+        assertThat(validation().validateNow("orders", true, large, Room.UNSHARED).decided())
+                .isFalse();
+
+        cluster.msPerClockReading = 100;
+
+        assertThat(
+                        validation()
+                                .validateNow(
+                                        "orders",
+                                        true,
+                                        batch(Codec.NONE, List.of(), name, name),
+                                        Room.UNSHARED)
+                                .decided())
+                .isFalse();
     }
 
     @Test

@@ -139,9 +139,18 @@ public final class LazyRegistry implements SchemaService, ValueValidation, AutoC
     /** Loading the classes would hold up a network thread. */
     private CompletableFuture<SchemaRegistry> started() {
         if (starting.compareAndSet(false, true)) {
-            running.completeAsync(
-                    () -> RunningRegistry.start(broker, topics, groups, security),
-                    task -> Thread.ofPlatform().daemon().name("mlog-schemas-start").start(task));
+            try {
+                running.completeAsync(
+                        () -> RunningRegistry.start(broker, topics, groups, security),
+                        task ->
+                                Thread.ofPlatform()
+                                        .daemon()
+                                        .name("mlog-schemas-start")
+                                        .start(task));
+            } catch (OutOfMemoryError noThread) {
+                starting.set(false);
+                return CompletableFuture.failedFuture(noThread);
+            }
         }
         return running.thenApply(RunningRegistry::registry);
     }

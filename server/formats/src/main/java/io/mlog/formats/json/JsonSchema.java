@@ -26,12 +26,16 @@ public final class JsonSchema implements ParsedSchema {
     private final Optional<String> obstacle;
     private final long heapBytes;
 
+    /** Enough to match the schema's costliest pattern against the whole record once. */
+    private final long stepsPerByte;
+
     private JsonSchema(JsonNode json, List<Import> imports) {
         SchemaGraph graph = new SchemaGraph();
         this.root = graph.read(json, imports);
         this.canonical = SchemaText.compact(json);
         this.imports = List.copyOf(imports);
         this.obstacle = graph.patterns.obstacle();
+        this.stepsPerByte = (long) STEPS_PER_BYTE + graph.patterns.mostStepsPerChar();
         long chars = canonical.length();
         for (Import each : imports) {
             chars += 100 + each.name().length() + each.text().length();
@@ -113,8 +117,7 @@ public final class JsonSchema implements ParsedSchema {
     /** With a {@link #validationObstacle}, it checks only that the payload is JSON. */
     @Override
     public void validate(ByteBuffer indexes, ByteBuffer payload) {
-        long steps =
-                Math.min(MAX_STEPS, STEPS_PER_RECORD + (long) STEPS_PER_BYTE * payload.remaining());
+        long steps = Math.min(MAX_STEPS, STEPS_PER_RECORD + stepsPerByte * payload.remaining());
         JsonNode value = Payloads.tree(payload);
         if (obstacle.isPresent()) {
             return;

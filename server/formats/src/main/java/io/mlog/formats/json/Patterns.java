@@ -55,6 +55,11 @@ final class Patterns {
         return Optional.ofNullable(obstacle);
     }
 
+    /** Of the costliest pattern; 0 without patterns. */
+    int mostStepsPerChar() {
+        return byText.values().stream().mapToInt(Regex::stepsPerChar).max().orElse(0);
+    }
+
     long heapBytes() {
         return (long) size * HEAP_BYTES_PER_INSTRUCTION;
     }

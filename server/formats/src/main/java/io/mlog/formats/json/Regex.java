@@ -63,6 +63,11 @@ final class Regex implements Comparable<Regex> {
         return 4 + (input.length() + 1L) * (instructionsPerChar + 4) / 4;
     }
 
+    /** What {@link #steps} grows by with each character. */
+    int stepsPerChar() {
+        return instructionsPerChar / 4 + 2;
+    }
+
     boolean occursIn(String input) {
         return Objects.requireNonNull(compiled).occursIn(input);
     }

@@ -148,7 +148,9 @@ public final class LogFollower {
         }
         topicId = page.topicId();
         boolean fits = apply(page);
-        changed.run();
+        if (!page.records().isEmpty()) {
+            changed.run();
+        }
         if (!fits) {
             loaded = false;
             end(

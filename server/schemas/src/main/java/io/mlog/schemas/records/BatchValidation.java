@@ -29,7 +29,12 @@ final class BatchValidation {
 
     private static final int MAX_BAD = 1000;
 
-    /** A record's steps are bounded, but a small one may still take half a millisecond. */
+    /**
+     * A JSON Schema may take many steps for each byte, so a network thread checks only small
+     * records.
+     */
+    private static final int QUICK_COSTLY_BYTES = 16 << 10;
+
     private static final int RECORDS_PER_CLOCK_READING = 16;
 
     private final Function<SchemaId, @Nullable Accepted> schemas;
@@ -46,8 +51,9 @@ final class BatchValidation {
      * A schema that a topic accepts.
      *
      * @param parsed null if only the ID is checked
+     * @param costly whether even a small record can take milliseconds
      */
-    record Accepted(@Nullable ParsedSchema parsed) {}
+    record Accepted(@Nullable ParsedSchema parsed, boolean costly) {}
 
     /**
      * @param schemas returns null to leave the decision for later, and throws {@link
@@ -138,6 +144,13 @@ final class BatchValidation {
         ByteBuffer indexes = header == null ? value : header;
         try {
             Accepted schema = accepted(SchemaId.read(indexes, header != null));
+            if (schema != null
+                    && schema.costly
+                    && (late.getAsBoolean()
+                            || (maxBytes < Long.MAX_VALUE
+                                    && value.remaining() > QUICK_COSTLY_BYTES))) {
+                return false;
+            }
             if (schema != null && schema.parsed != null) {
                 schema.parsed.validate(indexes, value);
             }

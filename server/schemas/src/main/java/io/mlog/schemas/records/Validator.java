@@ -7,6 +7,7 @@ import io.mlog.model.MlogException;
 import io.mlog.records.BadRecords;
 import io.mlog.records.Room;
 import io.mlog.schemas.state.RegistryException;
+import io.mlog.schemas.state.SchemaText;
 import io.mlog.schemas.state.StoredSchema;
 import io.mlog.schemas.state.Subject;
 import io.mlog.services.MemoryBudget;
@@ -39,6 +40,9 @@ public final class Validator implements ValueValidation {
     /** Written only on the registry's thread. */
     private final Map<Use, BatchValidation.Accepted> accepted = new ConcurrentHashMap<>();
 
+    /** Owned by the registry's thread. */
+    private boolean acceptedOtherContext;
+
     private record Use(String topic, SchemaId schema, boolean full) {}
 
     /**
@@ -69,6 +73,17 @@ public final class Validator implements ValueValidation {
     /** Called on the registry's thread when schemas were deleted or evicted. */
     public void forget() {
         accepted.clear();
+    }
+
+    /**
+     * Called on the registry's thread after new records, which may let the default context take
+     * over.
+     */
+    public void stateChanged() {
+        if (acceptedOtherContext) {
+            acceptedOtherContext = false;
+            forget();
+        }
     }
 
     @Override
@@ -145,11 +160,14 @@ public final class Validator implements ValueValidation {
             return null;
         }
         BatchValidation.Accepted result =
-                new BatchValidation.Accepted(use.full ? checkable(schema.get()) : null);
+                new BatchValidation.Accepted(
+                        use.full ? checkable(schema.get()) : null,
+                        use.full && schema.get().content().type().equals(SchemaText.JSON));
         if (accepted.size() >= MAX_ACCEPTED) {
             accepted.clear();
         }
         accepted.put(use, result);
+        acceptedOtherContext |= !schema.get().context().equals(Subject.DEFAULT_CONTEXT);
         return result;
     }
 
