@@ -110,6 +110,12 @@ final class SimulatedCluster {
     /** The broker loses its memory, and the requests that it was working on. */
     void restart(int broker) {
         brokers.get(broker).stopped = true;
+        brokers.get(broker)
+                .forwards
+                .forEach(each ->
+                        each.completeExceptionally(
+                                new MlogException(
+                                        ErrorCode.REQUEST_TIMED_OUT, "connection reset")));
         brokers.set(broker, new Broker(broker));
     }
 
@@ -221,6 +227,7 @@ final class SimulatedCluster {
     private final class Broker implements RegistryLog, Timer, SchemaRegistry.Quota {
         final int id;
         final SchemaRegistry registry;
+        final List<CompletableFuture<RegistryApi.Response>> forwards = new ArrayList<>();
         boolean stopped;
 
         Broker(int id) {
@@ -337,7 +344,14 @@ final class SimulatedCluster {
             if (to < 0) {
                 throw notLeader();
             }
-            return remote(FORWARD_TIMEOUT_MS, () -> registry(to).call(request, true));
+            return remote(
+                    FORWARD_TIMEOUT_MS,
+                    () -> {
+                        List<CompletableFuture<RegistryApi.Response>> open =
+                                brokers.get(to).forwards;
+                        open.add(registry(to).call(request, true));
+                        return open.getLast();
+                    });
         }
     }
 }
