@@ -44,6 +44,7 @@ final class SchemaTopic implements AutoCloseable {
     }
 
     /** In a cluster, neighbors in the order of {@link Serializer} use different brokers. */
+    @SuppressWarnings("EnumOrdinal") // Any order spreads the clients over the brokers.
     SerializerCalls client(Serializer serializer) {
         String[] brokers = stage.addresses().split(",", -1);
         String url = "http://" + brokers[serializer.ordinal() % brokers.length];
