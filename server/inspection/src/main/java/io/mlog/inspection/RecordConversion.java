@@ -39,7 +39,7 @@ final class RecordConversion {
                     RecordConversion::sizeBytes,
                     decoded);
         } catch (MlogException unavailable) {
-            // A consumer can go on with the bytes while the registry is unavailable.
+            // A consumer can continue with the bytes while the registry is unavailable.
             Optional<DecodedRecord.Part> problem =
                     Optional.of(
                             new DecodedRecord.Part(

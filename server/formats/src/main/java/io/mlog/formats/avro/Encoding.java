@@ -48,7 +48,7 @@ final class Encoding {
         codec.encode(value, this, depth);
     }
 
-    /** Adds a step to a failure's path. That has a cost, because a union may go on after it. */
+    /** Adds a step to a failure's path. That has a cost, because a union may continue after it. */
     InvalidValueException within(InvalidValueException failure, String step) {
         budget.spend(4);
         return failure.within(step);

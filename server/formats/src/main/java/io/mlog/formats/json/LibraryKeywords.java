@@ -24,7 +24,7 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * The keywords of one subschema that networknt checks: those whose cost is known beforehand. The
- * library gets one level at a time, with a link back to {@link Validation} in place of each child.
+ * library gets one level at a time, with a link back to {@link Validation} instead of each child.
  * It never sees a reference or an unknown keyword, so it loads nothing and logs nothing.
  */
 final class LibraryKeywords {

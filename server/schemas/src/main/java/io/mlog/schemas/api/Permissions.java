@@ -50,7 +50,7 @@ public final class Permissions {
         }
     }
 
-    /** Whoever may read a schema may also read what it references. */
+    /** A caller that may read a schema may also read its references. */
     public boolean sees(StoredSchema schema) {
         return seesASubjectOf(schema) || referenced().contains(schema);
     }
