@@ -159,6 +159,14 @@ class RegistryTopicTest extends RegistryFixture {
     }
 
     @Test
+    void theIdOfAnUncommittedRecordIsNotGivenOutAgain() {
+        writeSchema("a", 1, 1, V1, "");
+        cluster.commitLastRecordAfter(1000);
+
+        assertThat(register("b", V2)).isEqualTo(2);
+    }
+
+    @Test
     void aChangeWaitsForTheNextLeader() {
         register("a", V1);
         cluster.leader = -1;

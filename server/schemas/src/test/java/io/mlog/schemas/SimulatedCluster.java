@@ -159,6 +159,13 @@ final class SimulatedCluster {
         highWatermark = endOffset;
     }
 
+    /** Makes the last record an earlier leader's, which is committed only after a while. */
+    void commitLastRecordAfter(long delayMs) {
+        long end = endOffset;
+        highWatermark = end - 1;
+        after(delayMs, () -> commit(end));
+    }
+
     void deleteRecordsBefore(long offset) {
         startOffset = offset;
         log.removeIf(entry -> entry.offset < offset);

@@ -97,6 +97,10 @@ final class RestMemory {
         }
     }
 
+    /**
+     * Spaces out retries and polls. Callers run on virtual threads, so this holds no platform
+     * thread.
+     */
     static void pause(long ms) {
         try {
             Thread.sleep(ms);
