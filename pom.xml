@@ -29,6 +29,7 @@
     <module>server/services</module>
     <module>server/partitions</module>
     <module>server/groups</module>
+    <module>server/shares</module>
     <module>api/protocol</module>
     <module>server/kafka</module>
     <module>server/inspection</module>
@@ -231,6 +232,7 @@
       <dependency><groupId>io.mlog</groupId><artifactId>mlog-services</artifactId><version>${project.version}</version></dependency>
       <dependency><groupId>io.mlog</groupId><artifactId>mlog-protocol</artifactId><version>${project.version}</version></dependency>
       <dependency><groupId>io.mlog</groupId><artifactId>mlog-groups</artifactId><version>${project.version}</version></dependency>
+      <dependency><groupId>io.mlog</groupId><artifactId>mlog-shares</artifactId><version>${project.version}</version></dependency>
       <dependency><groupId>io.mlog</groupId><artifactId>mlog-kafka</artifactId><version>${project.version}</version></dependency>
       <dependency><groupId>io.mlog</groupId><artifactId>mlog-cluster</artifactId><version>${project.version}</version></dependency>
       <dependency><groupId>io.mlog</groupId><artifactId>mlog-client</artifactId><version>${project.version}</version></dependency>

@@ -133,7 +133,9 @@ public enum ErrorCode {
     RESOURCE_NOT_FOUND(91, false),
     UNACCEPTABLE_CREDENTIAL(93, false),
     /** Java client only: the client or the broker rejected the TLS handshake. */
-    TLS_FAILED(58, false);
+    TLS_FAILED(58, false),
+    /** The member of a share group does not hold the record, for example since its lock expired. */
+    INVALID_RECORD_STATE(121, false);
 
     private final short kafkaCode;
     private final boolean retriable;

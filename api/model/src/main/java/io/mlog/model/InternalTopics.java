@@ -13,7 +13,11 @@ public final class InternalTopics {
     /** The state of the transaction coordinators. */
     public static final String TRANSACTION_STATE = "__transaction_state";
 
-    private static final Set<String> NAMES = Set.of(CONSUMER_OFFSETS, TRANSACTION_STATE);
+    /** Which records share groups have finished. */
+    public static final String SHARE_GROUP_STATE = "__share_group_state";
+
+    private static final Set<String> NAMES =
+            Set.of(CONSUMER_OFFSETS, TRANSACTION_STATE, SHARE_GROUP_STATE);
 
     private InternalTopics() {}
 

@@ -492,7 +492,10 @@ final class BrokerStart {
                                 new BrokerConfigs(self, live, given.ports().bound()),
                                 groups::configTable),
                         access,
-                        registry);
+                        registry,
+                        () -> {
+                            throw new UnsupportedOperationException();
+                        });
         return new RunningBroker(
                 closing, config.network(), services, scans, given.memory(), registration.founded());
     }

@@ -78,6 +78,12 @@ public interface GroupCoordination extends AutoCloseable {
     /** Joins a group, stays in it, or leaves it; fails with {@link io.mlog.model.MlogException}. */
     CompletableFuture<GroupMembership> heartbeat(GroupHeartbeat heartbeat);
 
+    /** The same for a share group. */
+    CompletableFuture<GroupMembership> shareHeartbeat(GroupHeartbeat heartbeat);
+
+    /** See {@link io.mlog.services.GroupService#shareOffsets}. */
+    CompletableFuture<Map<TopicPartition, Long>> shareOffsets(String group);
+
     /** The groups that are coordinated here. */
     CompletableFuture<List<GroupListing>> list();
 

@@ -21,6 +21,7 @@ import io.mlog.services.GroupRequest;
 import io.mlog.services.MemoryBudget;
 import io.mlog.services.SchemaService;
 import io.mlog.services.Services;
+import io.mlog.services.ShareService;
 import io.mlog.services.WaitingFetch;
 import java.io.IOException;
 import java.io.UncheckedIOException;
@@ -76,7 +77,8 @@ final class KafkaExchange {
                 self,
                 configs,
                 new FakeSecurity(),
-                Unused.service(SchemaService.class));
+                Unused.service(SchemaService.class),
+                () -> Unused.service(ShareService.class));
     }
 
     private static ByteBuffer emptyResponse(GroupRequest request) {

@@ -35,11 +35,13 @@ import io.mlog.protocol.DeleteTopic;
 import io.mlog.protocol.DescribeBalance;
 import io.mlog.protocol.DescribeCluster;
 import io.mlog.protocol.DescribeConfigs;
+import io.mlog.protocol.DescribeDeliveries;
 import io.mlog.protocol.DescribeDisk;
 import io.mlog.protocol.DescribeGroup;
 import io.mlog.protocol.DescribeLag;
 import io.mlog.protocol.DescribeLoad;
 import io.mlog.protocol.DescribeQuorum;
+import io.mlog.protocol.DescribeShareOffsets;
 import io.mlog.protocol.DescribeTopic;
 import io.mlog.protocol.DescribeTransaction;
 import io.mlog.protocol.DescribeVolume;
@@ -147,6 +149,11 @@ final class RpcAccess {
                         .forEach(topic -> caller.require(DESCRIBE, TOPIC, topic));
             }
             case DescribeGroup.Request r -> caller.require(DESCRIBE, GROUP, r.group());
+            case DescribeShareOffsets.Request r -> caller.require(DESCRIBE, GROUP, r.group());
+            case DescribeDeliveries.Request r -> {
+                caller.require(DESCRIBE, GROUP, r.group());
+                r.partitions().forEach(each -> caller.require(DESCRIBE, TOPIC, each.topic()));
+            }
             case DeleteGroup.Request r -> caller.require(DELETE, GROUP, r.group());
             case DescribeTransaction.Request r ->
                     caller.require(DESCRIBE, TRANSACTIONAL_ID, r.transactionalId());

@@ -45,4 +45,16 @@ public interface GroupService {
 
     /** The events of the group, oldest first. */
     CompletableFuture<List<GroupEvent>> journal(String group);
+
+    /**
+     * Joins a share group, stays in it, or leaves it. The rebalance timeout and the owned
+     * partitions of the heartbeat are ignored.
+     */
+    CompletableFuture<GroupMembership> shareHeartbeat(GroupHeartbeat heartbeat);
+
+    /**
+     * The start offsets of a share group in all partitions that it has subscribed to; -1 where no
+     * member has fetched yet.
+     */
+    CompletableFuture<Map<TopicPartition, Long>> shareOffsets(String group);
 }

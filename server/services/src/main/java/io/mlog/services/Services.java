@@ -1,6 +1,12 @@
 package io.mlog.services;
 
-/** Everything that a running broker offers to its protocol handlers. */
+import java.util.function.Supplier;
+
+/**
+ * Everything that a running broker offers to its protocol handlers.
+ *
+ * @param shares starts share groups on its first call, which takes a moment
+ */
 public record Services(
         RecordService records,
         ReplicaService replicas,
@@ -13,4 +19,5 @@ public record Services(
         BrokerService broker,
         ConfigService configs,
         SecurityService security,
-        SchemaService schemas) {}
+        SchemaService schemas,
+        Supplier<ShareService> shares) {}

@@ -51,7 +51,9 @@ public final class ConsumerGroups implements Feature {
         coordinator =
                 new LocalCoordinator(
                         new HostedLogs(broker.hosted()),
-                        logs -> KafkaGroups.start(config, logs, this::create, broker.memory()),
+                        logs ->
+                                KafkaGroups.start(
+                                        config, logs, this::create, null, broker.memory()),
                         turns(),
                         broker.fatal());
     }

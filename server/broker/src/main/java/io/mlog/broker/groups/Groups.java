@@ -218,6 +218,16 @@ public final class Groups implements GroupService {
     }
 
     @Override
+    public CompletableFuture<GroupMembership> shareHeartbeat(GroupHeartbeat heartbeat) {
+        return here(heartbeat.group(), coordination -> coordination.shareHeartbeat(heartbeat));
+    }
+
+    @Override
+    public CompletableFuture<Map<TopicPartition, Long>> shareOffsets(String group) {
+        return here(group, coordination -> coordination.shareOffsets(group));
+    }
+
+    @Override
     public CompletableFuture<List<GroupListing>> list() {
         return local.running()
                 .thenCompose(here -> {

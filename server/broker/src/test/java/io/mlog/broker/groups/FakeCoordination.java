@@ -138,4 +138,14 @@ final class FakeCoordination implements GroupCoordination {
     public CompletableFuture<Void> complete(MarkerCommand marker) {
         throw new AssertionError("no transaction has offsets here");
     }
+
+    @Override
+    public CompletableFuture<GroupMembership> shareHeartbeat(GroupHeartbeat heartbeat) {
+        throw new UnsupportedOperationException();
+    }
+
+    @Override
+    public CompletableFuture<Map<TopicPartition, Long>> shareOffsets(String group) {
+        throw new UnsupportedOperationException();
+    }
 }

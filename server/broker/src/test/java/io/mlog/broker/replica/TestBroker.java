@@ -51,6 +51,7 @@ import io.mlog.services.ReplicaIdentity;
 import io.mlog.services.SchemaService;
 import io.mlog.services.SecurityService;
 import io.mlog.services.Services;
+import io.mlog.services.ShareService;
 import io.mlog.services.TransactionService;
 import io.mlog.storage.DataDirectory;
 import io.mlog.storage.file.RealFileStore;
@@ -227,7 +228,8 @@ final class TestBroker implements AutoCloseable {
                         new FakeBroker(id, "node-" + id),
                         Unused.service(ConfigService.class),
                         Unused.service(SecurityService.class),
-                        Unused.service(SchemaService.class));
+                        Unused.service(SchemaService.class),
+                        () -> Unused.service(ShareService.class));
         bound.serve(
                 new RequestServices(
                         (request, exchange) -> exchange.replyNothing(),

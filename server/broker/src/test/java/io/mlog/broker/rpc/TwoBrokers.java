@@ -26,6 +26,7 @@ import io.mlog.services.ReplicaService;
 import io.mlog.services.SchemaService;
 import io.mlog.services.SecurityService;
 import io.mlog.services.Services;
+import io.mlog.services.ShareService;
 import io.mlog.services.TransactionService;
 import java.util.List;
 import java.util.Map;
@@ -110,7 +111,8 @@ final class TwoBrokers {
                 self,
                 configs,
                 Unused.service(SecurityService.class),
-                Unused.service(SchemaService.class));
+                Unused.service(SchemaService.class),
+                () -> Unused.service(ShareService.class));
     }
 
     void createSlowTopics() {

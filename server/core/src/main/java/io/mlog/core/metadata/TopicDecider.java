@@ -65,9 +65,7 @@ final class TopicDecider {
             Map<String, String> configs,
             List<List<Integer>> replicas) {
         boolean asked = configs.containsKey(TopicConfigs.MIN_INSYNC_REPLICAS);
-        if (image.level() < MetadataLevel.WRITABLE_AT_ONCE
-                || asked
-                || InternalTopics.contains(topic)) {
+        if (image.level() < MetadataLevel.WRITABLE_AT_ONCE || asked || isInternal(image, topic)) {
             return configs;
         }
         int live = Integer.MAX_VALUE;
@@ -222,5 +220,12 @@ final class TopicDecider {
                                 topic.name(),
                                 Plural.of(topic.partitions().size(), "partition"),
                                 topic.id()));
+    }
+
+    /** Commands from before share groups are replayed with the rules of their time. */
+    private static boolean isInternal(MetadataImage image, String topic) {
+        return topic.equals(InternalTopics.SHARE_GROUP_STATE)
+                ? image.level() >= MetadataLevel.SHARE_GROUPS
+                : InternalTopics.contains(topic);
     }
 }

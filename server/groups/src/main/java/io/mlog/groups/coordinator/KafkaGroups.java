@@ -9,6 +9,7 @@ import io.mlog.groups.OffsetsTopic;
 import io.mlog.groups.TopicCreation;
 import io.mlog.groups.api.ParsedRequest;
 import io.mlog.groups.embed.EmbeddedCoordinator;
+import io.mlog.groups.embed.ShareStorage;
 import io.mlog.groups.journal.GroupJournal;
 import io.mlog.groups.memory.GroupMemory;
 import io.mlog.model.MlogException;
@@ -121,6 +122,7 @@ public final class KafkaGroups implements GroupCoordination {
             GroupsConfig config,
             CoordinatorLogs logs,
             TopicCreation creation,
+            ShareStorage shares,
             MemoryBudget budget) {
         return new KafkaGroups(
                 config,
@@ -247,5 +249,15 @@ public final class KafkaGroups implements GroupCoordination {
                 .completeOnTimeout(Boolean.FALSE, giveUp.toMillis(), TimeUnit.MILLISECONDS)
                 .join();
         coordinator.close();
+    }
+
+    @Override
+    public CompletableFuture<GroupMembership> shareHeartbeat(GroupHeartbeat heartbeat) {
+        throw new UnsupportedOperationException();
+    }
+
+    @Override
+    public CompletableFuture<Map<TopicPartition, Long>> shareOffsets(String group) {
+        throw new UnsupportedOperationException();
     }
 }

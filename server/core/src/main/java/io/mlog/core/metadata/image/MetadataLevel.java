@@ -61,6 +61,9 @@ public final class MetadataLevel {
     /** From this level on the metadata keeps the state of the balancer. */
     public static final int BALANCING = 9;
 
+    /** From this level on every broker serves share groups, and their state topic is internal. */
+    public static final int SHARE_GROUPS = 9;
+
     /** The level that builds know whose version does not name one. */
     private static final int UNTOLD = 2;
 

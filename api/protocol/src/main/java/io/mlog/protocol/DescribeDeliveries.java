@@ -1,0 +1,81 @@
+package io.mlog.protocol;
+
+import io.mlog.model.TopicPartition;
+import java.util.List;
+import java.util.Optional;
+
+/**
+ * Describes the deliveries of a share group in partitions that the responding broker leads. Name
+ * only partitions for which {@link DescribeShareOffsets} reports a start offset.
+ */
+public final class DescribeDeliveries {
+    private DescribeDeliveries() {}
+
+    /** The request. */
+    public record Request(String group, List<TopicPartition> partitions)
+            implements RpcRequest<Response> {
+        public Request {
+            partitions = List.copyOf(partitions);
+        }
+
+        @Override
+        public Class<Response> responseType() {
+            return Response.class;
+        }
+    }
+
+    /** One result for each requested partition, in their order. */
+    public record Response(List<Result> partitions) implements RpcResponse {
+        public Response {
+            partitions = List.copyOf(partitions);
+        }
+    }
+
+    /** The deliveries in a partition, or the reason why this broker cannot describe them. */
+    public record Result(
+            String topic, int partition, Optional<Deliveries> deliveries, Optional<String> error) {}
+
+    /**
+     * The group's progress. The three totals count from the time at which the leader loaded the
+     * partition for the group.
+     *
+     * @param startOffset all records before it are finished: accepted, rejected or given up
+     * @param backlog offsets below the high watermark that are not finished
+     * @param inFlight records that members hold now
+     * @param awaitingRedelivery records that were delivered and are available again
+     * @param awaitingDeadLetter records that are being written to the dead-letter topic
+     * @param full whether no new record is delivered until the one at the start offset is finished
+     * @param deliveryLimit the group's {@code share.delivery.count.limit}
+     * @param redeliveries total of the deliveries that were not a record's first
+     * @param deadLettered total of the records that were written to the dead-letter topic
+     * @param discarded total of the rejected or undeliverable records that were not written there
+     * @param problem what prevents or limits progress; empty if nothing does
+     * @param unfinished a few unfinished records: the first one, and those with the most deliveries
+     */
+    public record Deliveries(
+            long startOffset,
+            long backlog,
+            int inFlight,
+            int awaitingRedelivery,
+            int awaitingDeadLetter,
+            boolean full,
+            int deliveryLimit,
+            long redeliveries,
+            long deadLettered,
+            long discarded,
+            Optional<String> problem,
+            List<Unfinished> unfinished) {
+        public Deliveries {
+            unfinished = List.copyOf(unfinished);
+        }
+    }
+
+    /**
+     * A record that was delivered and is not finished.
+     *
+     * @param memberId the member that holds it; empty if none does
+     * @param lockRemainingMs until the lock expires; 0 if no member holds the record
+     */
+    public record Unfinished(
+            long offset, int deliveryCount, Optional<String> memberId, long lockRemainingMs) {}
+}

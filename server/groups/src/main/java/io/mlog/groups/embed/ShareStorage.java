@@ -1,0 +1,21 @@
+package io.mlog.groups.embed;
+
+import java.util.Optional;
+import org.apache.kafka.server.share.persister.Persister;
+import org.apache.kafka.server.util.PartitionMetadataClient;
+
+/**
+ * What the group coordinator needs from the whole cluster for share groups. Any thread. The first
+ * call of {@link #persister} or {@link #endOffsets} may block while it starts that feature, so the
+ * coordinator makes it only for a share group.
+ */
+public interface ShareStorage {
+    /** Why share groups cannot be used in this cluster yet; empty if they can. Starts nothing. */
+    Optional<String> unavailable();
+
+    /** Reaches the stored state on any broker, and retries while it is unavailable. */
+    Persister persister();
+
+    /** Finds the high watermarks of partitions on any broker. */
+    PartitionMetadataClient endOffsets();
+}

@@ -1,0 +1,25 @@
+package io.mlog.services;
+
+import java.util.List;
+
+/**
+ * What a member of a share group has done with a range of acquired offsets.
+ *
+ * @param types Kafka's codes: one for the whole range, or one for each offset
+ */
+public record Acknowledgement(long firstOffset, long lastOffset, List<Byte> types) {
+    /** There is no record for the application at the offset. */
+    public static final byte GAP = 0;
+
+    public static final byte ACCEPT = 1;
+    public static final byte RELEASE = 2;
+    public static final byte REJECT = 3;
+
+    /** Restarts the lock's timeout. */
+    public static final byte RENEW = 4;
+
+    /** The same type for the whole range. */
+    public static Acknowledgement of(long firstOffset, long lastOffset, byte type) {
+        return new Acknowledgement(firstOffset, lastOffset, List.of(type));
+    }
+}
