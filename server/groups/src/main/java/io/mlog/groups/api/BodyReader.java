@@ -13,11 +13,18 @@ import org.apache.kafka.common.protocol.types.RawTaggedField;
  */
 final class BodyReader extends ByteBufferAccessor {
     private final int maxElements;
+    private int maxOfNextArray;
     private int lastLength;
     private int elements;
 
     BodyReader(ByteBuffer body, int maxElements) {
+        this(body, maxElements, Integer.MAX_VALUE);
+    }
+
+    /** For a request whose first array has a lower limit of its own. */
+    BodyReader(ByteBuffer body, int maxElements, int maxOfFirstArray) {
         super(body);
+        this.maxOfNextArray = maxOfFirstArray;
         this.maxElements = maxElements;
     }
 
@@ -37,6 +44,12 @@ final class BodyReader extends ByteBufferAccessor {
 
     @Override
     public int remaining() {
+        if (lastLength > maxOfNextArray) {
+            throw new IllegalArgumentException(
+                    "the request has a list of %d elements; the limit for this list is %d"
+                            .formatted(lastLength, maxOfNextArray));
+        }
+        maxOfNextArray = Integer.MAX_VALUE;
         count(Math.max(0, lastLength));
         lastLength = 0;
         return super.remaining();

@@ -8,7 +8,12 @@ import io.mlog.services.GroupApi;
 import io.mlog.services.GroupCaller;
 import io.mlog.services.GroupRequest;
 import java.nio.ByteBuffer;
+import org.apache.kafka.common.message.AlterShareGroupOffsetsResponseData;
 import org.apache.kafka.common.message.DeleteGroupsResponseData;
+import org.apache.kafka.common.message.DeleteShareGroupOffsetsResponseData;
+import org.apache.kafka.common.message.DescribeShareGroupOffsetsResponseData;
+import org.apache.kafka.common.message.ShareGroupDescribeResponseData;
+import org.apache.kafka.common.message.ShareGroupHeartbeatResponseData;
 import org.apache.kafka.common.protocol.ApiMessage;
 import org.apache.kafka.common.protocol.ByteBufferAccessor;
 import org.apache.kafka.common.protocol.Errors;
@@ -16,10 +21,13 @@ import org.apache.kafka.common.protocol.MessageSizeAccumulator;
 import org.apache.kafka.common.protocol.ObjectSerializationCache;
 import org.apache.kafka.common.protocol.Readable;
 import org.apache.kafka.common.requests.AbstractRequest;
+import org.apache.kafka.common.requests.AlterShareGroupOffsetsRequest;
 import org.apache.kafka.common.requests.ConsumerGroupDescribeRequest;
 import org.apache.kafka.common.requests.ConsumerGroupHeartbeatRequest;
 import org.apache.kafka.common.requests.DeleteGroupsRequest;
+import org.apache.kafka.common.requests.DeleteShareGroupOffsetsRequest;
 import org.apache.kafka.common.requests.DescribeGroupsRequest;
+import org.apache.kafka.common.requests.DescribeShareGroupOffsetsRequest;
 import org.apache.kafka.common.requests.HeartbeatRequest;
 import org.apache.kafka.common.requests.JoinGroupRequest;
 import org.apache.kafka.common.requests.LeaveGroupRequest;
@@ -27,6 +35,8 @@ import org.apache.kafka.common.requests.ListGroupsRequest;
 import org.apache.kafka.common.requests.OffsetCommitRequest;
 import org.apache.kafka.common.requests.OffsetDeleteRequest;
 import org.apache.kafka.common.requests.OffsetFetchRequest;
+import org.apache.kafka.common.requests.ShareGroupDescribeRequest;
+import org.apache.kafka.common.requests.ShareGroupHeartbeatRequest;
 import org.apache.kafka.common.requests.StreamsGroupDescribeRequest;
 import org.apache.kafka.common.requests.StreamsGroupHeartbeatRequest;
 import org.apache.kafka.common.requests.SyncGroupRequest;
@@ -48,6 +58,9 @@ public record ParsedRequest(AbstractRequest message, short version, GroupCaller 
      * 11).
      */
     private static final int MAX_JOIN_PROTOCOLS = 100;
+
+    /** The same is true of the topics of an AlterShareGroupOffsets request. */
+    private static final int MAX_ALTERED_TOPICS = 256;
 
     /**
      * Reads a request.
@@ -107,8 +120,15 @@ public record ParsedRequest(AbstractRequest message, short version, GroupCaller 
             case 47 -> new OffsetDeleteRequest(OffsetDeleteReader.read(reader), version);
             case 68 -> ConsumerGroupHeartbeatRequest.parse(reader, version);
             case 69 -> ConsumerGroupDescribeRequest.parse(reader, version);
+            case 76 -> ShareGroupHeartbeatRequest.parse(reader, version);
+            case 77 -> ShareGroupDescribeRequest.parse(reader, version);
             case 88 -> StreamsGroupHeartbeatRequest.parse(reader, version);
             case 89 -> StreamsGroupDescribeRequest.parse(reader, version);
+            case 90 -> DescribeShareGroupOffsetsRequest.parse(reader, version);
+            case 91 ->
+                    AlterShareGroupOffsetsRequest.parse(
+                            new BodyReader(body, MAX_ELEMENTS, MAX_ALTERED_TOPICS), version);
+            case 92 -> DeleteShareGroupOffsetsRequest.parse(reader, version);
             default -> throw new IllegalStateException("API " + key + " has no reader");
         };
     }
@@ -128,6 +148,22 @@ public record ParsedRequest(AbstractRequest message, short version, GroupCaller 
             return response;
         }
         return message.getErrorResponse(0, error.exception()).data();
+    }
+
+    /** The same with an error message, which the responses about share groups carry. */
+    public ApiMessage refusal(Errors error, String why) {
+        ApiMessage response = refusal(error);
+        switch (response) {
+            case ShareGroupHeartbeatResponseData r -> r.setErrorMessage(why);
+            case ShareGroupDescribeResponseData r ->
+                    r.groups().forEach(group -> group.setErrorMessage(why));
+            case DescribeShareGroupOffsetsResponseData r ->
+                    r.groups().forEach(group -> group.setErrorMessage(why));
+            case AlterShareGroupOffsetsResponseData r -> r.setErrorMessage(why);
+            case DeleteShareGroupOffsetsResponseData r -> r.setErrorMessage(why);
+            default -> {}
+        }
+        return response;
     }
 
     /** The encoded answer. */

@@ -19,6 +19,7 @@ import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.concurrent.CompletableFuture;
+import org.apache.kafka.common.Uuid;
 import org.apache.kafka.common.message.DeleteGroupsResponseData;
 import org.apache.kafka.common.message.DeleteGroupsResponseData.DeletableGroupResultCollection;
 import org.apache.kafka.common.message.OffsetDeleteRequestData;
@@ -41,8 +42,14 @@ final class Deletions {
     private final JournaledRequests requests;
     private final GroupMemory memory;
     private final EmbeddedCoordinator coordinator;
+    private final ShareStates states;
 
-    Deletions(JournaledRequests requests, GroupMemory memory, EmbeddedCoordinator coordinator) {
+    Deletions(
+            JournaledRequests requests,
+            GroupMemory memory,
+            EmbeddedCoordinator coordinator,
+            ShareStates states) {
+        this.states = states;
         this.memory = memory;
         this.coordinator = coordinator;
         this.requests = requests;
@@ -80,7 +87,7 @@ final class Deletions {
             String group, CallerContext caller) {
         PartitionLedger ledger = memory.ledgerOf(group);
         if (ledger.isUnloaded(group)) {
-            return coordinator.deleteUnloaded(group).thenApply(_ -> result(group, Errors.NONE));
+            return unloaded(group, ledger).thenApply(_ -> result(group, Errors.NONE));
         }
         CompletableFuture<?> smaller = CompletableFuture.completedFuture(null);
         if (ledger.tombstoneBytes(group) > TOMBSTONE_BYTES_AT_ONCE && !ledger.hasMembers(group)) {
@@ -92,6 +99,21 @@ final class Deletions {
             }
         }
         return smaller.thenCompose(_ -> requests.deleteGroups(List.of(group), caller));
+    }
+
+    /**
+     * For a share group these are the coordinator's own three steps: after a failure between them
+     * the group neither counts on state that is gone, nor has it forgotten state that is left.
+     */
+    private CompletableFuture<Void> unloaded(String group, PartitionLedger ledger) {
+        Set<Uuid> shared = ledger.sharePartitions(group).topics().keySet();
+        if (shared.isEmpty()) {
+            return coordinator.deleteUnloaded(group);
+        }
+        return coordinator
+                .markUnloadedStateDeleting(group)
+                .thenCompose(_ -> states.deleteTopics(group, shared))
+                .thenCompose(_ -> coordinator.deleteUnloaded(group));
     }
 
     private static List<OffsetDeleteRequestData> inParts(

@@ -18,6 +18,8 @@ import org.apache.kafka.common.message.DescribeGroupsRequestData;
 import org.apache.kafka.common.message.DescribeGroupsResponseData;
 import org.apache.kafka.common.message.ListGroupsRequestData;
 import org.apache.kafka.common.message.ListGroupsResponseData;
+import org.apache.kafka.common.message.ShareGroupDescribeRequestData;
+import org.apache.kafka.common.message.ShareGroupDescribeResponseData;
 import org.apache.kafka.common.message.StreamsGroupDescribeRequestData;
 import org.apache.kafka.common.message.StreamsGroupDescribeResponseData;
 import org.apache.kafka.common.protocol.Errors;
@@ -135,6 +137,31 @@ final class Descriptions {
                 .thenApply(new StreamsGroupDescribeResponseData()::setGroups);
     }
 
+    CompletableFuture<ShareGroupDescribeResponseData> share(
+            ShareGroupDescribeRequestData request, CallerContext caller) {
+        BiFunction<String, Errors, ShareGroupDescribeResponseData.DescribedGroup> refused =
+                (name, error) ->
+                        new ShareGroupDescribeResponseData.DescribedGroup()
+                                .setGroupId(name)
+                                .setErrorCode(error.code());
+        return allowed(
+                        request.groupIds(),
+                        caller,
+                        names -> coordinator.shareGroupDescribe(caller, names),
+                        group -> {
+                            if (!seesAll(caller, topics(group))) {
+                                return refused.apply(
+                                        group.groupId(), Errors.TOPIC_AUTHORIZATION_FAILED);
+                            }
+                            return request.includeAuthorizedOperations() && group.errorCode() == 0
+                                    ? group.setAuthorizedOperations(
+                                            operations(caller, group.groupId()))
+                                    : group;
+                        },
+                        refused)
+                .thenApply(new ShareGroupDescribeResponseData()::setGroups);
+    }
+
     /** Describes the groups that the caller may see, and refuses the others. */
     private <G> CompletableFuture<List<G>> allowed(
             List<String> names,
@@ -192,6 +219,12 @@ final class Descriptions {
                                 part.repartitionSourceTopics().stream().map(each -> each.name()),
                                 part.stateChangelogTopics().stream().map(each -> each.name())))
                 .flatMap(names -> names);
+    }
+
+    private static Stream<String> topics(ShareGroupDescribeResponseData.DescribedGroup group) {
+        return group.members().stream()
+                .flatMap(member -> member.assignment().topicPartitions().stream())
+                .map(each -> each.topicName());
     }
 
     private static boolean seesAll(CallerContext caller, Stream<String> topics) {

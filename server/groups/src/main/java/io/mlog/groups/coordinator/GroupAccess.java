@@ -6,12 +6,15 @@ import java.util.List;
 import java.util.stream.Stream;
 import org.apache.kafka.common.protocol.Errors;
 import org.apache.kafka.common.requests.AbstractRequest;
+import org.apache.kafka.common.requests.AlterShareGroupOffsetsRequest;
 import org.apache.kafka.common.requests.ConsumerGroupHeartbeatRequest;
+import org.apache.kafka.common.requests.DeleteShareGroupOffsetsRequest;
 import org.apache.kafka.common.requests.HeartbeatRequest;
 import org.apache.kafka.common.requests.JoinGroupRequest;
 import org.apache.kafka.common.requests.LeaveGroupRequest;
 import org.apache.kafka.common.requests.OffsetCommitRequest;
 import org.apache.kafka.common.requests.OffsetDeleteRequest;
+import org.apache.kafka.common.requests.ShareGroupHeartbeatRequest;
 import org.apache.kafka.common.requests.StreamsGroupHeartbeatRequest;
 import org.apache.kafka.common.requests.SyncGroupRequest;
 import org.apache.kafka.common.requests.TxnOffsetCommitRequest;
@@ -37,6 +40,14 @@ final class GroupAccess {
                             r.data().groupId(),
                             Stream.ofNullable(r.data().subscribedTopicNames())
                                     .flatMap(List::stream));
+            case ShareGroupHeartbeatRequest r ->
+                    subscriber(
+                            caller,
+                            r.data().groupId(),
+                            Stream.ofNullable(r.data().subscribedTopicNames())
+                                    .flatMap(List::stream));
+            case AlterShareGroupOffsetsRequest r -> member(caller, r.data().groupId());
+            case DeleteShareGroupOffsetsRequest r -> deleter(caller, r.data().groupId());
             case StreamsGroupHeartbeatRequest r ->
                     subscriber(
                             caller,
@@ -52,16 +63,19 @@ final class GroupAccess {
                                             r.data().transactionalId())
                             ? member(caller, r.data().groupId())
                             : Errors.TRANSACTIONAL_ID_AUTHORIZATION_FAILED;
-            case OffsetDeleteRequest r ->
-                    caller.allowsOnGroup(Operation.DELETE, r.data().groupId())
-                            ? Errors.NONE
-                            : Errors.GROUP_AUTHORIZATION_FAILED;
+            case OffsetDeleteRequest r -> deleter(caller, r.data().groupId());
             default -> Errors.NONE;
         };
     }
 
     private static Errors member(CallerContext caller, String group) {
         return caller.allowsOnGroup(Operation.READ, group)
+                ? Errors.NONE
+                : Errors.GROUP_AUTHORIZATION_FAILED;
+    }
+
+    private static Errors deleter(CallerContext caller, String group) {
+        return caller.allowsOnGroup(Operation.DELETE, group)
                 ? Errors.NONE
                 : Errors.GROUP_AUTHORIZATION_FAILED;
     }

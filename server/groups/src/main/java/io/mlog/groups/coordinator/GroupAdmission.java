@@ -107,6 +107,35 @@ final class GroupAdmission {
                 : holding(release, request);
     }
 
+    /**
+     * Passes on a request after which a share group has state of so many bytes more. That state
+     * stays after the members leave, so it may not use their reserve.
+     */
+    <R> CompletableFuture<R> shareState(
+            PartitionLedger ledger,
+            String group,
+            long bytes,
+            Supplier<CompletableFuture<R>> request,
+            Function<String, R> rejected) {
+        if (bytes <= 0) {
+            return request.get();
+        }
+        Growth growth;
+        Runnable release = null;
+        synchronized (ledger) {
+            growth = ledger.exists(group) ? Growth.LARGER_GROUP : Growth.NEW_GROUP;
+            long needed = bytes + (growth == Growth.NEW_GROUP ? HeapCosts.group(group) : 0);
+            if (ledger.fits(growth, needed)) {
+                release = ledger.reserve(needed);
+            }
+        }
+        return release == null
+                ? CompletableFuture.completedFuture(
+                        rejected.apply(
+                                reject(ledger, group, growth, "a new partition of share group")))
+                : holding(release, request);
+    }
+
     /** Releases a reservation when the request is answered. */
     static <R> CompletableFuture<R> holding(
             Runnable release, Supplier<CompletableFuture<R>> request) {

@@ -36,6 +36,7 @@ final class GroupAnswers {
     private final OffsetFetches fetches;
     private final Deletions deletions;
     private final StreamsHeartbeats streams;
+    private final ShareAnswers shares;
 
     GroupAnswers(
             GroupCoordinator coordinator,
@@ -43,7 +44,9 @@ final class GroupAnswers {
             GroupAdmission admission,
             Descriptions descriptions,
             Deletions deletions,
-            StreamsHeartbeats streams) {
+            StreamsHeartbeats streams,
+            ShareAnswers shares) {
+        this.shares = shares;
         this.descriptions = descriptions;
         this.requests = requests;
         this.streams = streams;
@@ -92,9 +95,7 @@ final class GroupAnswers {
             case DeleteGroupsRequest delete ->
                     deletions.groups(delete.data().groupsNames(), caller);
             case OffsetDeleteRequest delete -> deletions.offsets(delete.data(), caller, topics);
-            default ->
-                    throw new IllegalStateException(
-                            request.message().apiKey() + " has no response type");
+            default -> shares.answer(request, caller, topics);
         };
     }
 

@@ -24,6 +24,12 @@ import org.apache.kafka.coordinator.group.generated.LegacyOffsetCommitKey;
 import org.apache.kafka.coordinator.group.generated.LegacyOffsetCommitValue;
 import org.apache.kafka.coordinator.group.generated.OffsetCommitKey;
 import org.apache.kafka.coordinator.group.generated.OffsetCommitValue;
+import org.apache.kafka.coordinator.group.generated.ShareGroupMemberMetadataKey;
+import org.apache.kafka.coordinator.group.generated.ShareGroupMemberMetadataValue;
+import org.apache.kafka.coordinator.group.generated.ShareGroupMetadataKey;
+import org.apache.kafka.coordinator.group.generated.ShareGroupMetadataValue;
+import org.apache.kafka.coordinator.group.generated.ShareGroupTargetAssignmentMetadataKey;
+import org.apache.kafka.coordinator.group.generated.ShareGroupTargetAssignmentMetadataValue;
 import org.apache.kafka.coordinator.group.generated.StreamsGroupMemberMetadataKey;
 import org.apache.kafka.coordinator.group.generated.StreamsGroupMemberMetadataValue;
 import org.apache.kafka.coordinator.group.generated.StreamsGroupMetadataKey;
@@ -172,6 +178,28 @@ final class JournalRecorder implements RecordObserver {
                 }
                 yield at.groupId();
             }
+            default -> share(key, value, atMs);
+        };
+    }
+
+    private @Nullable String share(ApiMessage key, @Nullable ApiMessage value, long atMs) {
+        return switch (key) {
+            case ShareGroupMetadataKey at -> {
+                epoch(
+                        at.groupId(),
+                        value instanceof ShareGroupMetadataValue group ? group.epoch() : GONE);
+                yield at.groupId();
+            }
+            case ShareGroupMemberMetadataKey at -> {
+                member(at, (ShareGroupMemberMetadataValue) value, atMs);
+                yield at.groupId();
+            }
+            case ShareGroupTargetAssignmentMetadataKey at -> {
+                if (value instanceof ShareGroupTargetAssignmentMetadataValue assignment) {
+                    journal.assigned(at.groupId(), atMs, assignment.assignmentEpoch());
+                }
+                yield at.groupId();
+            }
             default -> null;
         };
     }
@@ -250,7 +278,11 @@ final class JournalRecorder implements RecordObserver {
                         host(value.clientHost()),
                         consumerSessionTimeoutMs,
                         value.rebalanceTimeoutMs());
-        journal.member(at.groupId(), atMs, member, "joined, subscribed to " + subscription(value));
+        journal.member(
+                at.groupId(),
+                atMs,
+                member,
+                joined(value.subscribedTopicNames(), text(value.subscribedTopicRegex())));
     }
 
     /** Each of an application's threads is a member. */
@@ -274,10 +306,31 @@ final class JournalRecorder implements RecordObserver {
                 at.groupId(), atMs, member, "joined as a thread of process " + value.processId());
     }
 
-    private static String subscription(ConsumerGroupMemberMetadataValue member) {
-        List<String> topics = member.subscribedTopicNames();
+    private void member(
+            ShareGroupMemberMetadataKey at,
+            @Nullable ShareGroupMemberMetadataValue value,
+            long atMs) {
+        if (value == null) {
+            journal.memberGone(at.groupId(), atMs, at.memberId());
+            return;
+        }
+        Member member =
+                new Member(
+                        at.memberId(),
+                        "",
+                        value.clientId(),
+                        host(value.clientHost()),
+                        consumerSessionTimeoutMs,
+                        Member.NO_REBALANCE_TIMEOUT);
+        journal.member(at.groupId(), atMs, member, joined(value.subscribedTopicNames(), ""));
+    }
+
+    private static String joined(List<String> topics, String regex) {
+        return "joined, subscribed to " + subscription(topics, regex);
+    }
+
+    private static String subscription(List<String> topics, String regex) {
         if (topics.isEmpty()) {
-            String regex = text(member.subscribedTopicRegex());
             return regex.isEmpty() ? "nothing" : "/" + regex + "/";
         }
         return topics.size() <= TOPICS_NAMED

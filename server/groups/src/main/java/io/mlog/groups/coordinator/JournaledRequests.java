@@ -20,6 +20,8 @@ import org.apache.kafka.common.message.OffsetCommitRequestData;
 import org.apache.kafka.common.message.OffsetCommitResponseData;
 import org.apache.kafka.common.message.OffsetDeleteRequestData;
 import org.apache.kafka.common.message.OffsetDeleteResponseData;
+import org.apache.kafka.common.message.ShareGroupHeartbeatRequestData;
+import org.apache.kafka.common.message.ShareGroupHeartbeatResponseData;
 import org.apache.kafka.common.message.StreamsGroupHeartbeatRequestData;
 import org.apache.kafka.common.message.SyncGroupRequestData;
 import org.apache.kafka.common.message.SyncGroupResponseData;
@@ -41,12 +43,15 @@ final class JournaledRequests {
     private final GroupJournal journal;
     private final GroupAdmission admission;
     private final MemberAdmission members;
+    private final ShareAdmission shares;
 
     JournaledRequests(
             GroupCoordinator coordinator,
             GroupJournal journal,
             GroupAdmission admission,
+            ShareAdmission shares,
             Supplier<TopicDirectory> topics) {
+        this.shares = shares;
         this.admission = admission;
         this.members = new MemberAdmission(coordinator, admission, topics);
         this.coordinator = coordinator;
@@ -112,6 +117,21 @@ final class JournaledRequests {
                                 request.memberId(),
                                 text(request.instanceId()),
                                 failure == null && answer.data().errorCode() == Errors.NONE.code());
+                    }
+                });
+    }
+
+    CompletableFuture<ShareGroupHeartbeatResponseData> heartbeat(
+            ShareGroupHeartbeatRequestData request, CallerContext caller) {
+        beats(request.groupId(), request.memberId(), request.memberEpoch(), null);
+        return shares.heartbeat(request, caller)
+                .whenComplete((answer, failure) -> {
+                    if (request.memberEpoch() == LEAVE_EPOCH) {
+                        journal.leaveAnswered(
+                                request.groupId(),
+                                request.memberId(),
+                                "",
+                                failure == null && answer.errorCode() == Errors.NONE.code());
                     }
                 });
     }

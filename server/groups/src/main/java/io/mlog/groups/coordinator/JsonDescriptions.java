@@ -18,6 +18,7 @@ import org.apache.kafka.common.errors.ApiException;
 import org.apache.kafka.common.message.ConsumerGroupDescribeResponseData;
 import org.apache.kafka.common.message.DescribeGroupsResponseData;
 import org.apache.kafka.common.message.ListGroupsRequestData;
+import org.apache.kafka.common.message.ShareGroupDescribeResponseData;
 import org.apache.kafka.common.message.StreamsGroupDescribeResponseData;
 import org.apache.kafka.common.protocol.ApiKeys;
 import org.apache.kafka.common.protocol.Errors;
@@ -165,10 +166,27 @@ final class JsonDescriptions {
                 .exceptionally(e -> {
                     throw Refusals.of(Futures.error(e), group);
                 })
-                .thenApply(answer -> {
+                .thenCompose(answer -> {
                     DescribeGroupsResponseData.DescribedGroup described = answer.getFirst();
                     return switch (Errors.forCode(described.errorCode())) {
-                        case NONE -> Optional.of(classic(described));
+                        case NONE ->
+                                CompletableFuture.completedFuture(Optional.of(classic(described)));
+                        case GROUP_ID_NOT_FOUND -> describeShare(group);
+                        default -> throw Refusals.of(Errors.forCode(described.errorCode()), group);
+                    };
+                });
+    }
+
+    private CompletableFuture<Optional<GroupDescription>> describeShare(String group) {
+        CallerContext caller = CallerContext.ourselves(ApiKeys.SHARE_GROUP_DESCRIBE.id, 1);
+        return Futures.asked(() -> coordinator.shareGroupDescribe(caller, List.of(group)))
+                .exceptionally(e -> {
+                    throw Refusals.of(Futures.error(e), group);
+                })
+                .thenApply(answer -> {
+                    ShareGroupDescribeResponseData.DescribedGroup described = answer.getFirst();
+                    return switch (Errors.forCode(described.errorCode())) {
+                        case NONE -> Optional.of(JsonShares.description(described));
                         case GROUP_ID_NOT_FOUND -> Optional.empty();
                         default -> throw Refusals.of(Errors.forCode(described.errorCode()), group);
                     };

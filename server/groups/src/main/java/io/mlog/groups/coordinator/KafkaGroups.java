@@ -9,6 +9,7 @@ import io.mlog.groups.OffsetsTopic;
 import io.mlog.groups.TopicCreation;
 import io.mlog.groups.api.ParsedRequest;
 import io.mlog.groups.embed.EmbeddedCoordinator;
+import io.mlog.groups.embed.LazyShareStorage;
 import io.mlog.groups.embed.ShareStorage;
 import io.mlog.groups.journal.GroupJournal;
 import io.mlog.groups.memory.GroupMemory;
@@ -53,6 +54,7 @@ public final class KafkaGroups implements GroupCoordination {
     private final GroupAnswers answers;
     private final JsonCommits commits;
     private final JsonHeartbeats heartbeats;
+    private final JsonShares shares;
     private final JsonDescriptions descriptions;
     private final TransactionalOffsets markers;
     private final GroupMemory memory;
@@ -68,6 +70,7 @@ public final class KafkaGroups implements GroupCoordination {
             GroupsConfig config,
             CoordinatorLogs logs,
             TopicCreation creation,
+            ShareStorage storage,
             MemoryBudget budget,
             Time time,
             Timer timer,
@@ -79,12 +82,16 @@ public final class KafkaGroups implements GroupCoordination {
                         budget.shareBytes(MemoryKind.GROUPS) / JOURNAL_PARTS_OF_SHARE);
         memory = new GroupMemory(budget, time::hiResClockMs);
         large = new LargeResponses(memory, budget);
+        LazyShareStorage lazy = new LazyShareStorage(storage);
+        ShareStates states = new ShareStates(lazy::persister, memory, () -> topics);
         coordinator =
                 new EmbeddedCoordinator(
                         config,
                         logs,
                         new JournalRecorder(journal, config.consumerSessionTimeoutMs()),
                         memory,
+                        states,
+                        lazy,
                         time,
                         timer);
         GroupCoordinator service = coordinator.requests();
@@ -94,10 +101,12 @@ public final class KafkaGroups implements GroupCoordination {
                         coordinator::reload,
                         time::hiResClockMs,
                         config.offsetMetadataMaxBytes());
+        ShareAdmission growth = new ShareAdmission(service, admission, () -> topics);
         JournaledRequests requests =
-                new JournaledRequests(service, journal, admission, () -> topics);
+                new JournaledRequests(service, journal, admission, growth, () -> topics);
+        ShareHeartbeats members = new ShareHeartbeats(requests, memory, time::hiResClockMs);
         Descriptions described = new Descriptions(service, memory);
-        Deletions deletions = new Deletions(requests, memory, coordinator);
+        Deletions deletions = new Deletions(requests, memory, coordinator, states);
         answers =
                 new GroupAnswers(
                         service,
@@ -105,7 +114,13 @@ public final class KafkaGroups implements GroupCoordination {
                         admission,
                         described,
                         deletions,
-                        new StreamsHeartbeats(requests, journal, creation, time::hiResClockMs));
+                        new StreamsHeartbeats(requests, journal, creation, time::hiResClockMs),
+                        new ShareAnswers(
+                                storage,
+                                members,
+                                described,
+                                new ShareOffsets(service, admission, growth, states)));
+        shares = new JsonShares(storage, members, admission, states);
         markers = new TransactionalOffsets(service, admission);
         commits = new JsonCommits(service, requests, journal, admission);
         heartbeats = new JsonHeartbeats(requests);
@@ -128,6 +143,7 @@ public final class KafkaGroups implements GroupCoordination {
                 config,
                 logs,
                 creation,
+                shares,
                 budget,
                 Time.SYSTEM,
                 new SystemTimerReaper("group-timer", new SystemTimer("group")),
@@ -210,6 +226,16 @@ public final class KafkaGroups implements GroupCoordination {
     }
 
     @Override
+    public CompletableFuture<GroupMembership> shareHeartbeat(GroupHeartbeat heartbeat) {
+        return shares.heartbeat(heartbeat, topics);
+    }
+
+    @Override
+    public CompletableFuture<Map<TopicPartition, Long>> shareOffsets(String group) {
+        return large.build(large.bytesOfShareOffsets(group), () -> shares.offsets(group));
+    }
+
+    @Override
     public CompletableFuture<List<GroupListing>> list() {
         return large.build(large.bytesOfList(), descriptions::list);
     }
@@ -249,15 +275,5 @@ public final class KafkaGroups implements GroupCoordination {
                 .completeOnTimeout(Boolean.FALSE, giveUp.toMillis(), TimeUnit.MILLISECONDS)
                 .join();
         coordinator.close();
-    }
-
-    @Override
-    public CompletableFuture<GroupMembership> shareHeartbeat(GroupHeartbeat heartbeat) {
-        throw new UnsupportedOperationException();
-    }
-
-    @Override
-    public CompletableFuture<Map<TopicPartition, Long>> shareOffsets(String group) {
-        throw new UnsupportedOperationException();
     }
 }

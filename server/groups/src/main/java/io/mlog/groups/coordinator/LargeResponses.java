@@ -11,12 +11,15 @@ import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Supplier;
 import java.util.stream.Stream;
+import org.apache.kafka.common.message.DescribeShareGroupOffsetsRequestData.DescribeShareGroupOffsetsRequestGroup;
 import org.apache.kafka.common.message.OffsetFetchRequestData.OffsetFetchRequestGroup;
 import org.apache.kafka.common.requests.AbstractRequest;
 import org.apache.kafka.common.requests.ConsumerGroupDescribeRequest;
 import org.apache.kafka.common.requests.DescribeGroupsRequest;
+import org.apache.kafka.common.requests.DescribeShareGroupOffsetsRequest;
 import org.apache.kafka.common.requests.ListGroupsRequest;
 import org.apache.kafka.common.requests.OffsetFetchRequest;
+import org.apache.kafka.common.requests.ShareGroupDescribeRequest;
 import org.apache.kafka.common.requests.StreamsGroupDescribeRequest;
 import org.jspecify.annotations.Nullable;
 
@@ -37,6 +40,7 @@ final class LargeResponses {
 
     private static final int BYTES_PER_LISTED_GROUP = 300;
     private static final int LONGEST_OFFSET_BYTES = 4_300;
+    private static final long SHARE_OFFSET_BYTES = 200;
 
     private final GroupMemory memory;
     private final long limitBytes;
@@ -61,6 +65,11 @@ final class LargeResponses {
             case DescribeGroupsRequest describe -> descriptions(describe.data().groups());
             case ConsumerGroupDescribeRequest describe -> descriptions(describe.data().groupIds());
             case StreamsGroupDescribeRequest describe -> descriptions(describe.data().groupIds());
+            case ShareGroupDescribeRequest describe -> descriptions(describe.data().groupIds());
+            case DescribeShareGroupOffsetsRequest describe ->
+                    checked(
+                            describe.groups().stream().mapToLong(this::bytesOf).sum(),
+                            describe.groupIds().stream());
             case ListGroupsRequest _ -> bytesOfList();
             default -> 0;
         };
@@ -98,6 +107,20 @@ final class LargeResponses {
                         .count();
         return Math.min(ledger.bytes(group), distinct * LONGEST_OFFSET_BYTES)
                 + (partitions - distinct) * LONGEST_OFFSET_BYTES;
+    }
+
+    private long bytesOf(DescribeShareGroupOffsetsRequestGroup request) {
+        if (request.topics() != null) {
+            return SHARE_OFFSET_BYTES
+                    * request.topics().stream().mapToLong(topic -> topic.partitions().size()).sum();
+        }
+        return bytesOfShareOffsets(request.groupId());
+    }
+
+    /** For all start offsets of a share group. */
+    long bytesOfShareOffsets(String group) {
+        PartitionLedger ledger = loaded(group);
+        return ledger == null ? 0 : SHARE_OFFSET_BYTES * ledger.sharePartitions(group).count();
     }
 
     private long descriptions(List<String> groups) {

@@ -209,14 +209,14 @@ final class MemberAdmission {
     }
 
     /** An unknown member that does not join is rejected by the coordinator, and then joins. */
-    private static long growth(int memberEpoch, long bytes, long before) {
+    static long growth(int memberEpoch, long bytes, long before) {
         if (memberEpoch < 0 || (memberEpoch > 0 && before == 0)) {
             return 0;
         }
         return before == 0 ? bytes + HeapCosts.EMPTY_ASSIGNMENTS : Math.max(0, bytes - before);
     }
 
-    private <R> CompletableFuture<R> admit(
+    <R> CompletableFuture<R> admit(
             PartitionLedger ledger,
             String group,
             long memberBytes,
@@ -237,7 +237,7 @@ final class MemberAdmission {
                 rejected);
     }
 
-    private long assignment(Stream<String> subscribed) {
+    long assignment(Stream<String> subscribed) {
         TopicDirectory known = topics.get();
         return subscribed.distinct().mapToLong(known::partitions).sum()
                 * HeapCosts.ASSIGNED_PARTITION;

@@ -47,7 +47,10 @@ final class Refusals {
                             "the coordinator of group '" + group + "' is still loading; try again";
                     case COORDINATOR_NOT_AVAILABLE ->
                             "the coordinator of group '" + group + "' is not available; try again";
-                    case GROUP_ID_NOT_FOUND -> "group '" + group + "' does not exist";
+                    case GROUP_ID_NOT_FOUND ->
+                            why != null && why.contains(" is not a ")
+                                    ? "group '" + group + "' has another type: " + why
+                                    : "group '" + group + "' does not exist";
                     case NON_EMPTY_GROUP ->
                             "group '" + group + "' has active members; stop its consumers first";
                     case UNKNOWN_MEMBER_ID -> "group '" + group + "' has no such member: " + what;

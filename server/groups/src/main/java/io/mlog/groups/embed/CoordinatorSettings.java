@@ -11,6 +11,9 @@ final class CoordinatorSettings {
     private static final int LEAST_HEARTBEAT_INTERVAL_MS = 100;
     private static final int MOST_HEARTBEAT_INTERVAL_MS = 15_000;
 
+    /** The coordinator does not accept a higher limit. */
+    private static final int MAX_SHARE_GROUP_SIZE = 1_000;
+
     private CoordinatorSettings() {}
 
     static GroupCoordinatorConfig of(GroupsConfig config) {
@@ -32,6 +35,7 @@ final class CoordinatorSettings {
         classic(settings, config);
         consumer(settings, config);
         streams(settings, config);
+        share(settings, config);
         return settings;
     }
 
@@ -107,8 +111,50 @@ final class CoordinatorSettings {
         settings.put(GroupCoordinatorConfig.STREAMS_GROUP_ASSIGNOR_OFFLOAD_ENABLE_CONFIG, false);
     }
 
-    /** Share groups are not offered, but the coordinator requires their configuration. */
+    /**
+     * As for KIP-848 groups. A member never has to give up a partition first, so every change is
+     * assigned at once. An initialization of state that got no response, because the coordinator
+     * moved, is repeated as early as Kafka allows: after the write timeout.
+     */
+    private static void share(Map<String, Object> settings, GroupsConfig config) {
+        int session = config.consumerSessionTimeoutMs();
+        settings.put(GroupCoordinatorConfig.SHARE_GROUP_SESSION_TIMEOUT_MS_CONFIG, session);
+        settings.put(
+                GroupCoordinatorConfig.SHARE_GROUP_MIN_SESSION_TIMEOUT_MS_CONFIG,
+                Math.min(session, config.minSessionTimeoutMs()));
+        settings.put(
+                GroupCoordinatorConfig.SHARE_GROUP_MAX_SESSION_TIMEOUT_MS_CONFIG,
+                Math.max(session, config.maxSessionTimeoutMs()));
+        int heartbeat = config.consumerHeartbeatIntervalMs();
+        settings.put(GroupCoordinatorConfig.SHARE_GROUP_HEARTBEAT_INTERVAL_MS_CONFIG, heartbeat);
+        settings.put(
+                GroupCoordinatorConfig.SHARE_GROUP_MIN_HEARTBEAT_INTERVAL_MS_CONFIG,
+                Math.min(heartbeat, LEAST_HEARTBEAT_INTERVAL_MS));
+        settings.put(
+                GroupCoordinatorConfig.SHARE_GROUP_MAX_HEARTBEAT_INTERVAL_MS_CONFIG,
+                Math.max(heartbeat, MOST_HEARTBEAT_INTERVAL_MS));
+        settings.put(
+                GroupCoordinatorConfig.SHARE_GROUP_MAX_SIZE_CONFIG,
+                Math.min(config.maxGroupSize(), MAX_SHARE_GROUP_SIZE));
+        settings.put(GroupCoordinatorConfig.SHARE_GROUP_ASSIGNMENT_INTERVAL_MS_CONFIG, 0);
+        settings.put(GroupCoordinatorConfig.SHARE_GROUP_ASSIGNOR_OFFLOAD_ENABLE_CONFIG, false);
+        settings.put(
+                GroupCoordinatorConfig.SHARE_GROUP_INITIALIZE_RETRY_INTERVAL_MS_CONFIG,
+                config.writeTimeoutMs());
+    }
+
+    /**
+     * Kafka's defaults for delivery, and the widest ranges that it allows for a group's configs.
+     */
     static ShareGroupConfig share() {
-        return ShareGroupConfig.fromProps(Map.of());
+        return ShareGroupConfig.fromProps(
+                Map.of(
+                        ShareGroupConfig.SHARE_GROUP_MIN_RECORD_LOCK_DURATION_MS_CONFIG, 1_000,
+                        ShareGroupConfig.SHARE_GROUP_MAX_RECORD_LOCK_DURATION_MS_CONFIG, 3_600_000,
+                        ShareGroupConfig.SHARE_GROUP_MIN_DELIVERY_COUNT_LIMIT_CONFIG, 2,
+                        ShareGroupConfig.SHARE_GROUP_MAX_DELIVERY_COUNT_LIMIT_CONFIG, 25,
+                        ShareGroupConfig.SHARE_GROUP_MIN_PARTITION_MAX_RECORD_LOCKS_CONFIG, 100,
+                        ShareGroupConfig.SHARE_GROUP_MAX_PARTITION_MAX_RECORD_LOCKS_CONFIG,
+                                10_000));
     }
 }

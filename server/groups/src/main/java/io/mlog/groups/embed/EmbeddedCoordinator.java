@@ -14,6 +14,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.TimeUnit;
+import java.util.function.Supplier;
 import org.apache.kafka.common.KafkaException;
 import org.apache.kafka.common.internals.Plugin;
 import org.apache.kafka.common.metrics.Metrics;
@@ -24,7 +25,8 @@ import org.apache.kafka.coordinator.group.GroupCoordinator;
 import org.apache.kafka.coordinator.group.GroupCoordinatorConfig;
 import org.apache.kafka.coordinator.group.GroupCoordinatorService;
 import org.apache.kafka.coordinator.group.metrics.GroupCoordinatorMetrics;
-import org.apache.kafka.server.share.persister.NoOpStatePersister;
+import org.apache.kafka.server.share.persister.Persister;
+import org.apache.kafka.server.util.PartitionMetadataClient;
 import org.apache.kafka.server.util.timer.Timer;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -59,6 +61,8 @@ public final class EmbeddedCoordinator implements AutoCloseable {
             CoordinatorLogs logs,
             RecordObserver passing,
             GroupMemory memory,
+            Persister shareStates,
+            PartitionMetadataClient endOffsets,
             Time time,
             Timer timer) {
         this.memory = memory;
@@ -76,12 +80,12 @@ public final class EmbeddedCoordinator implements AutoCloseable {
                         .withCoordinatorRuntimeMetrics(new SilentRuntimeMetrics())
                         .withGroupCoordinatorMetrics(new GroupCoordinatorMetrics(yammer, metrics))
                         .withGroupConfigManager(configs)
-                        .withPersister(new NoOpStatePersister())
+                        .withPersister(shareStates)
                         .withAuthorizerPlugin(
                                 Optional.of(
                                         Plugin.wrapInstance(
                                                 new CallerAuthorizer(), metrics, "authorizer")))
-                        .withPartitionMetadataClient(new NoPartitionOffsets())
+                        .withPartitionMetadataClient(endOffsets)
                         .build();
         service.startup(() -> OffsetsTopic.PARTITIONS);
         feed = new TopicUpdates(this::apply);
@@ -164,9 +168,17 @@ public final class EmbeddedCoordinator implements AutoCloseable {
 
     /** Deletes a group that did not fit into memory; fails with Kafka's exceptions. */
     public CompletableFuture<Void> deleteUnloaded(String group) {
+        return writeBetweenLoads(() -> deletion.delete(group));
+    }
+
+    /** Records that the state of a share group that did not fit into memory is being deleted. */
+    public CompletableFuture<Void> markUnloadedStateDeleting(String group) {
+        return writeBetweenLoads(() -> deletion.markStateDeleting(group));
+    }
+
+    private CompletableFuture<Void> writeBetweenLoads(Supplier<CompletableFuture<Void>> write) {
         try {
-            return CompletableFuture.supplyAsync(
-                            () -> deletion.delete(group), loader.betweenLoads())
+            return CompletableFuture.supplyAsync(write, loader.betweenLoads())
                     .thenCompose(committed ->
                             committed
                                     .orTimeout(writeTimeoutMs, TimeUnit.MILLISECONDS)

@@ -41,10 +41,7 @@ public final class GroupConfigTable {
                 own != null ? ConfigEntry.Source.GROUP : ConfigEntry.Source.DEFAULT,
                 false,
                 type(key.type),
-                (name.startsWith("share.") || name.startsWith("errors.")
-                                ? "Has no effect: share groups are not supported. "
-                                : "")
-                        + key.documentation,
+                key.documentation,
                 own == null
                         ? List.of()
                         : List.of(new ConfigEntry.Fallback(otherwise, ConfigEntry.Source.DEFAULT)));

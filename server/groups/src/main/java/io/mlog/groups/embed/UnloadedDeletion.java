@@ -21,6 +21,10 @@ import org.apache.kafka.common.record.internal.SimpleRecord;
 import org.apache.kafka.common.utils.Time;
 import org.apache.kafka.coordinator.common.runtime.CoordinatorRecord;
 import org.apache.kafka.coordinator.group.GroupCoordinatorRecordSerde;
+import org.apache.kafka.coordinator.group.generated.ShareGroupStatePartitionMetadataKey;
+import org.apache.kafka.coordinator.group.generated.ShareGroupStatePartitionMetadataValue;
+import org.apache.kafka.coordinator.group.generated.ShareGroupStatePartitionMetadataValue.TopicInfo;
+import org.apache.kafka.server.common.ApiMessageAndVersion;
 
 /**
  * Deletes a group that did not fit into memory, by writing the tombstones that the coordinator
@@ -45,6 +49,36 @@ final class UnloadedDeletion {
 
     /** Completes when the tombstones are committed; throws Kafka's exceptions. */
     CompletableFuture<Void> delete(String group) {
+        Target target = targetOf(group);
+        CompletableFuture<Void> committed = CompletableFuture.completedFuture(null);
+        Deque<ApiMessage> keys = new ArrayDeque<>(target.ledger.keys(group));
+        while (!keys.isEmpty()) {
+            committed = append(target, takeBatch(keys, target.log.maxBatchBytes()));
+        }
+        return committed;
+    }
+
+    /** Lists all topics of a share group as being deleted; otherwise like {@link #delete}. */
+    CompletableFuture<Void> markStateDeleting(String group) {
+        Target target = targetOf(group);
+        ShareGroupStatePartitionMetadataValue value = new ShareGroupStatePartitionMetadataValue();
+        target.ledger
+                .sharePartitions(group)
+                .topics()
+                .forEach((id, name) ->
+                        value.deletingTopics()
+                                .add(new TopicInfo().setTopicId(id).setTopicName(name)));
+        return append(
+                target,
+                List.of(
+                        CoordinatorRecord.record(
+                                new ShareGroupStatePartitionMetadataKey().setGroupId(group),
+                                new ApiMessageAndVersion(value, (short) 0))));
+    }
+
+    private record Target(CoordinatorLog log, Tenure tenure, PartitionLedger ledger) {}
+
+    private Target targetOf(String group) {
         int partition = OffsetsTopic.partitionFor(group);
         // The tenure first: a load that begins in between removes the ledger.
         Tenure tenure = tenures.present(partition);
@@ -59,39 +93,44 @@ final class UnloadedDeletion {
                             : Errors.GROUP_ID_NOT_FOUND)
                     .exception();
         }
-        CompletableFuture<Void> committed = CompletableFuture.completedFuture(null);
-        Deque<ApiMessage> keys = new ArrayDeque<>(ledger.keys(group));
-        while (!keys.isEmpty()) {
-            committed = appendBatch(log, tenure, ledger, keys);
-        }
-        return committed;
+        return new Target(log, tenure, ledger);
     }
 
-    /** Appends tombstones for as many of the first keys as fit into a batch, and removes those. */
-    private CompletableFuture<Void> appendBatch(
-            CoordinatorLog log, Tenure tenure, PartitionLedger ledger, Deque<ApiMessage> keys) {
-        long nowMs = time.milliseconds();
+    /** Removes as many of the first keys as fit into a batch, and returns their tombstones. */
+    private List<CoordinatorRecord> takeBatch(Deque<ApiMessage> keys, int maxBatchBytes) {
         List<CoordinatorRecord> tombstones = new ArrayList<>();
-        List<SimpleRecord> encoded = new ArrayList<>();
         int bytes = 0;
-        while (!keys.isEmpty() && bytes < log.maxBatchBytes() / 2) {
+        while (!keys.isEmpty() && bytes < maxBatchBytes / 2) {
             tombstones.add(CoordinatorRecord.tombstone(keys.removeFirst()));
-            byte[] key = serde.serializeKey(tombstones.getLast());
-            encoded.add(new SimpleRecord(nowMs, key, null));
-            bytes += key.length + RECORD_OVERHEAD_BYTES;
+            bytes += serde.serializeKey(tombstones.getLast()).length + RECORD_OVERHEAD_BYTES;
         }
-        MemoryRecords batch =
-                MemoryRecords.withRecords(Compression.NONE, encoded.toArray(SimpleRecord[]::new));
+        return tombstones;
+    }
+
+    private CompletableFuture<Void> append(Target to, List<CoordinatorRecord> records) {
+        long nowMs = time.milliseconds();
+        SimpleRecord[] encoded =
+                records.stream()
+                        .map(each ->
+                                new SimpleRecord(
+                                        nowMs,
+                                        serde.serializeKey(each),
+                                        serde.serializeValue(each)))
+                        .toArray(SimpleRecord[]::new);
+        MemoryRecords batch = MemoryRecords.withRecords(Compression.NONE, encoded);
         CompletableFuture<Void> committed;
         try {
-            committed = tenure.log().insert(log, tenure.epoch(), batch.buffer(), encoded.size());
+            committed =
+                    to.tenure
+                            .log()
+                            .insert(to.log, to.tenure.epoch(), batch.buffer(), encoded.length);
         } catch (MlogException e) {
             throw (e.code() == ErrorCode.NOT_LEADER
                             ? Errors.NOT_COORDINATOR
                             : Errors.COORDINATOR_NOT_AVAILABLE)
                     .exception(e.reason());
         }
-        tombstones.forEach(each -> ledger.apply(0, nowMs, PartitionLedger.NO_TRANSACTION, each, 0));
+        records.forEach(each -> to.ledger.apply(0, nowMs, PartitionLedger.NO_TRANSACTION, each, 0));
         return committed;
     }
 }

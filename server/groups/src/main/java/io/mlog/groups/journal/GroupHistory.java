@@ -243,6 +243,12 @@ final class GroupHistory {
             left(atMs, who, reason);
         } else if (loading) {
             add(atMs, Kind.LEFT, who + " left or was removed under a previous coordinator");
+        } else if (gone.member.rebalanceTimeoutMs() == Member.NO_REBALANCE_TIMEOUT) {
+            // Only silence removes such a member, whatever session timeout its group has set.
+            because(
+                    atMs,
+                    Kind.EXPIRED,
+                    who + " did not send a heartbeat for " + (atMs - gone.lastSeenMs) + " ms");
         } else if (atMs - gone.lastSeenMs >= gone.member.sessionTimeoutMs()) {
             because(
                     atMs,

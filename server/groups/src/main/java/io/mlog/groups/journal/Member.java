@@ -14,6 +14,9 @@ public record Member(
         String host,
         int sessionTimeoutMs,
         int rebalanceTimeoutMs) {
+    /** For members of share groups, which never have to give up partitions. */
+    public static final int NO_REBALANCE_TIMEOUT = Integer.MIN_VALUE;
+
     /** The member as a part of a sentence. */
     String described() {
         return (instanceId.isEmpty() ? "member " : "static member " + instanceId + " = ")

@@ -49,6 +49,8 @@ final class GroupAccount {
     /** The same for open transactions, by producer id. */
     private Map<Long, Map<TopicPartition, Long>> pending = Map.of();
 
+    SharePartitions sharePartitions = SharePartitions.NONE;
+
     private @Nullable MemberAccount members;
     private long bytes;
     private int offsetCount;
@@ -60,7 +62,7 @@ final class GroupAccount {
     }
 
     long bytes() {
-        return bytes + memberBytes();
+        return bytes + memberBytes() + sharePartitions.bytes();
     }
 
     long memberBytes() {
@@ -73,7 +75,8 @@ final class GroupAccount {
                 ? bytes()
                 : OWN_BYTES
                         + HeapCosts.text(name)
-                        + (long) OWN_BYTES_PER_TOPIC * offsets.size()
+                        + (long) OWN_BYTES_PER_TOPIC
+                                * (offsets.size() + sharePartitions.topicCount())
                         + (long) OWN_BYTES_PER_OFFSET * offsetCount;
     }
 

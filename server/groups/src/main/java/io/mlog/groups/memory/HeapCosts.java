@@ -28,6 +28,7 @@ public final class HeapCosts {
     private static final int RECORD = 400;
     private static final int MEMBER = 1_200;
     private static final int NAMED_TOPIC = 480;
+    private static final int SHARE_PARTITION = 1_500;
     private static final int STRING = 48;
 
     /** Ids and names are also in timers, log prefixes, the journal and the ledger. */
@@ -71,13 +72,18 @@ public final class HeapCosts {
         return PROTOCOL + COPIES_OF_NAME * text(name) + 4L * metadata.length;
     }
 
-    /** A member of a consumer or streams group, without its subscription and assignments. */
+    /** A member of a group that is not classic, without its subscription and assignments. */
     public static long member(String group, String memberId, @Nullable String... fields) {
         long bytes = MEMBER + 2 * COPIES_OF_ID * (text(group) + text(memberId));
         for (String field : fields) {
             bytes += COPIES_OF_NAME * text(field);
         }
         return bytes;
+    }
+
+    /** A partition of a share group. This includes its entry in the state coordinator. */
+    public static long sharePartition(String group) {
+        return SHARE_PARTITION + COPIES_OF_NAME * text(group);
     }
 
     /** Names in a subscription, a resolved regular expression, a topology or client tags. */
@@ -90,7 +96,7 @@ public final class HeapCosts {
         return RECORD + (long) PER_BYTE_OF_ASSIGNMENT * valueBytes;
     }
 
-    /** A record of a consumer or streams group that is neither a member nor an assignment. */
+    /** A record of a group that is neither a member nor an assignment. */
     static long record(String group, ApiMessage value, int valueBytes) {
         long names =
                 switch (value) {

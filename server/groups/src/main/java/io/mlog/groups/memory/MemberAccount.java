@@ -1,6 +1,5 @@
 package io.mlog.groups.memory;
 
-import java.util.Comparator;
 import java.util.HashMap;
 import java.util.Map;
 import java.util.stream.Stream;
@@ -9,6 +8,8 @@ import org.apache.kafka.coordinator.group.generated.ConsumerGroupMemberMetadataK
 import org.apache.kafka.coordinator.group.generated.ConsumerGroupMemberMetadataValue;
 import org.apache.kafka.coordinator.group.generated.GroupMetadataKey;
 import org.apache.kafka.coordinator.group.generated.GroupMetadataValue;
+import org.apache.kafka.coordinator.group.generated.ShareGroupMemberMetadataKey;
+import org.apache.kafka.coordinator.group.generated.ShareGroupMemberMetadataValue;
 import org.apache.kafka.coordinator.group.generated.StreamsGroupMemberMetadataKey;
 import org.apache.kafka.coordinator.group.generated.StreamsGroupMemberMetadataValue;
 import org.jspecify.annotations.Nullable;
@@ -16,9 +17,10 @@ import org.jspecify.annotations.Nullable;
 /**
  * The heap that the members of one group take. Guarded by its {@link PartitionLedger}.
  *
- * <p>Consumer and streams groups write everything in records. A classic group writes its members
- * only when a rebalance ends, and only one protocol of each, so its members are also counted from
- * their JoinGroup requests. A member that is in no record is counted until its session ends.
+ * <p>Consumer, streams and share groups write everything in records. A classic group writes its
+ * members only when a rebalance ends, and only one protocol of each, so its members are also
+ * counted from their JoinGroup requests. A member that is in no record is counted until its session
+ * ends.
  */
 final class MemberAccount {
     private final Map<ApiMessage, Long> records = new HashMap<>();
@@ -68,7 +70,7 @@ final class MemberAccount {
         return records.keySet().stream()
                 .flatMap(RecordKeys::withPrerequisites)
                 .distinct()
-                .sorted(Comparator.comparingInt(ApiMessage::apiKey).reversed());
+                .sorted(RecordKeys.TOMBSTONE_ORDER);
     }
 
     void apply(String group, ApiMessage key, @Nullable ApiMessage value, int valueBytes) {
@@ -128,6 +130,11 @@ final class MemberAccount {
                             member.userEndpoint() == null ? null : member.userEndpoint().host())
                     + HeapCosts.names(
                             member.clientTags().stream().map(tag -> tag.key() + tag.value()));
+        }
+        if (key instanceof ShareGroupMemberMetadataKey at
+                && value instanceof ShareGroupMemberMetadataValue member) {
+            return HeapCosts.member(group, at.memberId(), member.clientId(), member.rackId())
+                    + HeapCosts.names(member.subscribedTopicNames().stream());
         }
         return RecordKeys.isOfAssignment(key)
                 ? HeapCosts.assignment(valueBytes)

@@ -20,6 +20,8 @@ import org.apache.kafka.coordinator.group.generated.LegacyOffsetCommitKey;
 import org.apache.kafka.coordinator.group.generated.LegacyOffsetCommitValue;
 import org.apache.kafka.coordinator.group.generated.OffsetCommitKey;
 import org.apache.kafka.coordinator.group.generated.OffsetCommitValue;
+import org.apache.kafka.coordinator.group.generated.ShareGroupStatePartitionMetadataKey;
+import org.apache.kafka.coordinator.group.generated.ShareGroupStatePartitionMetadataValue;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -94,6 +96,12 @@ public final class PartitionLedger {
                             Math.max(account.usualMemberBytes, account.memberBytes());
                 }
             }
+        }
+        if (key instanceof ShareGroupStatePartitionMetadataKey) {
+            account.sharePartitions =
+                    value instanceof ShareGroupStatePartitionMetadataValue listed
+                            ? new SharePartitions(group, listed)
+                            : SharePartitions.NONE;
         }
         account.recorded &= value != null || !RecordKeys.isOfGroup(key);
         addOrForget(account);
@@ -377,6 +385,10 @@ public final class PartitionLedger {
     /** The partitions in which the group has an offset. */
     public synchronized List<TopicPartition> partitions(String group) {
         return of(group, List.of(), GroupAccount::partitions);
+    }
+
+    public synchronized SharePartitions sharePartitions(String group) {
+        return of(group, SharePartitions.NONE, account -> account.sharePartitions);
     }
 
     /** The keys whose tombstones, in this order, delete the group. */

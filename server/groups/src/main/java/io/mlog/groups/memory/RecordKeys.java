@@ -1,5 +1,6 @@
 package io.mlog.groups.memory;
 
+import java.util.Comparator;
 import java.util.stream.Stream;
 import org.apache.kafka.common.protocol.ApiMessage;
 import org.apache.kafka.coordinator.group.generated.ConsumerGroupCurrentMemberAssignmentKey;
@@ -12,6 +13,12 @@ import org.apache.kafka.coordinator.group.generated.ConsumerGroupTargetAssignmen
 import org.apache.kafka.coordinator.group.generated.GroupMetadataKey;
 import org.apache.kafka.coordinator.group.generated.LegacyOffsetCommitKey;
 import org.apache.kafka.coordinator.group.generated.OffsetCommitKey;
+import org.apache.kafka.coordinator.group.generated.ShareGroupCurrentMemberAssignmentKey;
+import org.apache.kafka.coordinator.group.generated.ShareGroupMemberMetadataKey;
+import org.apache.kafka.coordinator.group.generated.ShareGroupMetadataKey;
+import org.apache.kafka.coordinator.group.generated.ShareGroupStatePartitionMetadataKey;
+import org.apache.kafka.coordinator.group.generated.ShareGroupTargetAssignmentMemberKey;
+import org.apache.kafka.coordinator.group.generated.ShareGroupTargetAssignmentMetadataKey;
 import org.apache.kafka.coordinator.group.generated.StreamsGroupCurrentMemberAssignmentKey;
 import org.apache.kafka.coordinator.group.generated.StreamsGroupMemberMetadataKey;
 import org.apache.kafka.coordinator.group.generated.StreamsGroupMetadataKey;
@@ -22,9 +29,14 @@ import org.jspecify.annotations.Nullable;
 
 /** Reads the keys of the coordinator's records. */
 final class RecordKeys {
+    /** The order in which the coordinator can replay the tombstones of a group. */
+    static final Comparator<ApiMessage> TOMBSTONE_ORDER =
+            Comparator.comparing(RecordKeys::isOfGroup)
+                    .thenComparing(Comparator.comparingInt(ApiMessage::apiKey).reversed());
+
     private RecordKeys() {}
 
-    /** The group that the record belongs to; null for share groups, which are not offered. */
+    /** The group that the record belongs to; null for an unknown kind of record. */
     static @Nullable String group(ApiMessage key) {
         return switch (key) {
             case OffsetCommitKey at -> at.group();
@@ -43,6 +55,12 @@ final class RecordKeys {
             case StreamsGroupTargetAssignmentMemberKey at -> at.groupId();
             case StreamsGroupCurrentMemberAssignmentKey at -> at.groupId();
             case StreamsGroupTopologyKey at -> at.groupId();
+            case ShareGroupMetadataKey at -> at.groupId();
+            case ShareGroupMemberMetadataKey at -> at.groupId();
+            case ShareGroupTargetAssignmentMetadataKey at -> at.groupId();
+            case ShareGroupTargetAssignmentMemberKey at -> at.groupId();
+            case ShareGroupCurrentMemberAssignmentKey at -> at.groupId();
+            case ShareGroupStatePartitionMetadataKey at -> at.groupId();
             default -> null;
         };
     }
@@ -51,19 +69,23 @@ final class RecordKeys {
     static boolean isOfGroup(ApiMessage key) {
         return key instanceof GroupMetadataKey
                 || key instanceof ConsumerGroupMetadataKey
-                || key instanceof StreamsGroupMetadataKey;
+                || key instanceof StreamsGroupMetadataKey
+                || key instanceof ShareGroupMetadataKey;
     }
 
     static boolean isOfMember(ApiMessage key) {
         return key instanceof ConsumerGroupMemberMetadataKey
-                || key instanceof StreamsGroupMemberMetadataKey;
+                || key instanceof StreamsGroupMemberMetadataKey
+                || key instanceof ShareGroupMemberMetadataKey;
     }
 
     static boolean isOfAssignment(ApiMessage key) {
         return key instanceof ConsumerGroupTargetAssignmentMemberKey
                 || key instanceof ConsumerGroupCurrentMemberAssignmentKey
                 || key instanceof StreamsGroupTargetAssignmentMemberKey
-                || key instanceof StreamsGroupCurrentMemberAssignmentKey;
+                || key instanceof StreamsGroupCurrentMemberAssignmentKey
+                || key instanceof ShareGroupTargetAssignmentMemberKey
+                || key instanceof ShareGroupCurrentMemberAssignmentKey;
     }
 
     /**
@@ -93,6 +115,22 @@ final class RecordKeys {
                             new StreamsGroupCurrentMemberAssignmentKey()
                                     .setGroupId(at.groupId())
                                     .setMemberId(at.memberId()));
+            case ShareGroupMetadataKey at ->
+                    Stream.of(
+                            key,
+                            new ShareGroupTargetAssignmentMetadataKey().setGroupId(at.groupId()));
+            case ShareGroupMemberMetadataKey at ->
+                    Stream.of(
+                            key,
+                            new ShareGroupCurrentMemberAssignmentKey()
+                                    .setGroupId(at.groupId())
+                                    .setMemberId(at.memberId()));
+            // An offset reset creates a group with this record alone.
+            case ShareGroupStatePartitionMetadataKey at ->
+                    Stream.concat(
+                            Stream.of(key),
+                            withPrerequisites(
+                                    new ShareGroupMetadataKey().setGroupId(at.groupId())));
             default -> Stream.of(key);
         };
     }

@@ -10,17 +10,21 @@ import io.mlog.services.GroupApi;
 import io.mlog.services.GroupRequest;
 import java.nio.ByteBuffer;
 import java.util.List;
+import java.util.Optional;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.apache.kafka.common.Uuid;
+import org.apache.kafka.common.message.AlterShareGroupOffsetsResponseData;
 import org.apache.kafka.common.message.ConsumerGroupDescribeRequestData;
 import org.apache.kafka.common.message.ConsumerGroupDescribeResponseData;
 import org.apache.kafka.common.message.ConsumerGroupHeartbeatRequestData;
 import org.apache.kafka.common.message.ConsumerGroupHeartbeatResponseData;
 import org.apache.kafka.common.message.DeleteGroupsRequestData;
 import org.apache.kafka.common.message.DeleteGroupsResponseData;
+import org.apache.kafka.common.message.DeleteShareGroupOffsetsResponseData;
 import org.apache.kafka.common.message.DescribeGroupsRequestData;
 import org.apache.kafka.common.message.DescribeGroupsResponseData;
+import org.apache.kafka.common.message.DescribeShareGroupOffsetsResponseData;
 import org.apache.kafka.common.message.HeartbeatRequestData;
 import org.apache.kafka.common.message.HeartbeatResponseData;
 import org.apache.kafka.common.message.JoinGroupRequestData;
@@ -44,6 +48,10 @@ import org.apache.kafka.common.message.OffsetFetchRequestData.OffsetFetchRequest
 import org.apache.kafka.common.message.OffsetFetchRequestData.OffsetFetchRequestTopic;
 import org.apache.kafka.common.message.OffsetFetchRequestData.OffsetFetchRequestTopics;
 import org.apache.kafka.common.message.OffsetFetchResponseData;
+import org.apache.kafka.common.message.ShareGroupDescribeRequestData;
+import org.apache.kafka.common.message.ShareGroupDescribeResponseData;
+import org.apache.kafka.common.message.ShareGroupHeartbeatRequestData;
+import org.apache.kafka.common.message.ShareGroupHeartbeatResponseData;
 import org.apache.kafka.common.message.StreamsGroupDescribeRequestData;
 import org.apache.kafka.common.message.StreamsGroupDescribeResponseData;
 import org.apache.kafka.common.message.StreamsGroupHeartbeatRequestData;
@@ -87,6 +95,27 @@ final class EveryVersionTest {
                                         response(kind.api)));
                 assertThat(errors(answer)).as("%s", kind).doesNotContain(Errors.NOT_COORDINATOR);
             });
+        }
+    }
+
+    @Test
+    void shareRequestsAreRejectedWithTheReasonWhileShareGroupsAreUnavailable() {
+        try (GroupsBroker broker = GroupsBroker.leading()) {
+            broker.shares.unavailable = Optional.of("finish the upgrade first");
+            for (Kind kind : kinds().filter(each -> each.api.name().contains("SHARE")).toList()) {
+                ApiMessage answer =
+                        GroupsBroker.await(
+                                broker.ask(
+                                        ApiKeys.forId(kind.api.key()),
+                                        kind.version,
+                                        request(kind),
+                                        response(kind.api)));
+                assertThat(errors(answer)).as("%s", kind).containsOnly(Errors.UNSUPPORTED_VERSION);
+                assertThat(answer.toString()).contains("finish the upgrade first");
+            }
+            assertThatThrownBy(() -> GroupsBroker.await(broker.groups.shareOffsets(GROUP)))
+                    .hasMessage("finish the upgrade first");
+            assertThat(broker.shares.starts).hasValue(0);
         }
     }
 
@@ -161,6 +190,13 @@ final class EveryVersionTest {
                     case StreamsGroupHeartbeatResponseData a -> Stream.of(a.errorCode());
                     case StreamsGroupDescribeResponseData a ->
                             a.groups().stream().map(g -> g.errorCode());
+                    case ShareGroupHeartbeatResponseData a -> Stream.of(a.errorCode());
+                    case ShareGroupDescribeResponseData a ->
+                            a.groups().stream().map(g -> g.errorCode());
+                    case DescribeShareGroupOffsetsResponseData a ->
+                            a.groups().stream().map(g -> g.errorCode());
+                    case AlterShareGroupOffsetsResponseData a -> Stream.of(a.errorCode());
+                    case DeleteShareGroupOffsetsResponseData a -> Stream.of(a.errorCode());
                     default -> throw new AssertionError(answer);
                 };
         return codes.map(Errors::forCode).toList();
@@ -196,6 +232,11 @@ final class EveryVersionTest {
             case CONSUMER_GROUP_DESCRIBE -> new ConsumerGroupDescribeResponseData();
             case STREAMS_GROUP_HEARTBEAT -> new StreamsGroupHeartbeatResponseData();
             case STREAMS_GROUP_DESCRIBE -> new StreamsGroupDescribeResponseData();
+            case SHARE_GROUP_HEARTBEAT -> new ShareGroupHeartbeatResponseData();
+            case SHARE_GROUP_DESCRIBE -> new ShareGroupDescribeResponseData();
+            case DESCRIBE_SHARE_GROUP_OFFSETS -> new DescribeShareGroupOffsetsResponseData();
+            case ALTER_SHARE_GROUP_OFFSETS -> new AlterShareGroupOffsetsResponseData();
+            case DELETE_SHARE_GROUP_OFFSETS -> new DeleteShareGroupOffsetsResponseData();
         };
     }
 
@@ -226,6 +267,16 @@ final class EveryVersionTest {
                             .setMemberEpoch(5);
             case STREAMS_GROUP_DESCRIBE ->
                     new StreamsGroupDescribeRequestData().setGroupIds(List.of(GROUP));
+            case SHARE_GROUP_HEARTBEAT ->
+                    new ShareGroupHeartbeatRequestData()
+                            .setGroupId(GROUP)
+                            .setMemberId("m")
+                            .setMemberEpoch(5);
+            case SHARE_GROUP_DESCRIBE ->
+                    new ShareGroupDescribeRequestData().setGroupIds(List.of(GROUP));
+            case DESCRIBE_SHARE_GROUP_OFFSETS -> ShareAdmin.describeRequest(GROUP, "orders");
+            case ALTER_SHARE_GROUP_OFFSETS -> ShareAdmin.alterRequest("reset", "orders", 0, 7);
+            case DELETE_SHARE_GROUP_OFFSETS -> ShareAdmin.deleteRequest(GROUP, "orders");
         };
     }
 

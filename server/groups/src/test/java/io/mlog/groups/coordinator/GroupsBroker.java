@@ -44,6 +44,7 @@ final class GroupsBroker implements AutoCloseable {
 
     final ManualTime time = new ManualTime();
     final MemoryLogs logs;
+    final MemoryShares shares;
     final KafkaGroups groups;
     final FakeCreation creation = new FakeCreation(this);
     private final Map<String, GroupTopics.Topic> topics = new LinkedHashMap<>();
@@ -56,7 +57,8 @@ final class GroupsBroker implements AutoCloseable {
 
     GroupsBroker(MemoryLogs logs, GroupsConfig config, MemoryBudget budget) {
         this.logs = logs;
-        groups = new KafkaGroups(config, logs, creation, budget, time, time, GIVE_UP);
+        shares = logs.shares;
+        groups = new KafkaGroups(config, logs, creation, shares, budget, time, time, GIVE_UP);
     }
 
     /** A broker that leads every partition, and the topic {@code orders} of 4 partitions. */

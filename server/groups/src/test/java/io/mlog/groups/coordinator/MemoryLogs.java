@@ -9,6 +9,9 @@ import java.util.stream.Stream;
 
 /** All partitions of the offsets topic in memory. */
 final class MemoryLogs implements CoordinatorLogs {
+    /** What the cluster stores for share groups besides these logs. */
+    final MemoryShares shares = new MemoryShares();
+
     private final MemoryLog[] logs =
             Stream.generate(MemoryLog::new)
                     .limit(OffsetsTopic.PARTITIONS)

@@ -9,6 +9,8 @@ import io.mlog.model.MlogException;
 import io.mlog.services.ConfigEntry;
 import java.util.Map;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 class GroupConfigTableTest {
     private final GroupConfigTable table = new GroupConfigTable(GroupsConfig.DEFAULTS);
@@ -37,11 +39,27 @@ class GroupConfigTableTest {
     }
 
     @Test
-    void whatHasNoEffectSaysSo() {
+    void shareGroupsHaveTheBrokersDefaults() {
         assertThat(entry(Map.of(), "share.auto.offset.reset").documentation())
-                .startsWith("Has no effect");
-        assertThat(entry(Map.of(), "streams.num.standby.replicas").documentation())
                 .doesNotContain("no effect");
+        assertThat(entry(Map.of(), "share.heartbeat.interval.ms").value()).isEqualTo("1000");
+        assertThat(entry(Map.of(), "share.assignment.interval.ms").value()).isEqualTo("0");
+        assertThat(entry(Map.of(), "share.record.lock.duration.ms").value()).isEqualTo("30000");
+    }
+
+    @ParameterizedTest
+    @CsvSource({
+        "share.record.lock.duration.ms, 1000, 3600000",
+        "share.delivery.count.limit, 2, 25",
+        "share.partition.max.record.locks, 100, 10000",
+        "share.heartbeat.interval.ms, 100, 15000",
+        "share.session.timeout.ms, 6000, 1800000"
+    })
+    void shareConfigsHaveTheWidestRanges(String name, int min, int max) {
+        table.check(Map.of(name, Integer.toString(min)));
+        table.check(Map.of(name, Integer.toString(max)));
+        refused(Map.of(name, Integer.toString(min - 1)), name);
+        refused(Map.of(name, Integer.toString(max + 1)), name);
     }
 
     @Test
