@@ -106,7 +106,7 @@ final class Deletions {
      * the group neither counts on state that is gone, nor has it forgotten state that is left.
      */
     private CompletableFuture<Void> unloaded(String group, PartitionLedger ledger) {
-        Set<Uuid> shared = ledger.sharePartitions(group).topics().keySet();
+        Set<Uuid> shared = ledger.sharePartitions(group).topicIds();
         if (shared.isEmpty()) {
             return coordinator.deleteUnloaded(group);
         }

@@ -104,7 +104,9 @@ public final class KafkaGroups implements GroupCoordination {
         ShareAdmission growth = new ShareAdmission(service, admission, () -> topics);
         JournaledRequests requests =
                 new JournaledRequests(service, journal, admission, growth, () -> topics);
-        ShareHeartbeats members = new ShareHeartbeats(requests, memory, time::hiResClockMs);
+        ShareHeartbeats members =
+                new ShareHeartbeats(
+                        requests, memory, coordinator::forgetTopics, time::hiResClockMs);
         Descriptions described = new Descriptions(service, memory);
         Deletions deletions = new Deletions(requests, memory, coordinator, states);
         answers =

@@ -34,7 +34,8 @@ final class ShareAdmission {
     private final Supplier<TopicDirectory> topics;
 
     /**
-     * Members that start together need the state of a topic once, so only the first reserves it.
+     * Members that start together need the state and the assignment of a topic once, so only the
+     * first reserves them.
      */
     private final Set<Subscription> reserved = ConcurrentHashMap.newKeySet();
 
@@ -67,6 +68,7 @@ final class ShareAdmission {
                             .filter(reserved::add)
                             .toList();
             long bytes = first.stream().mapToLong(each -> missingBytes(known, each)).sum();
+            long assignment = members.assignment(first.stream().map(Subscription::topic));
             return GroupAdmission.holding(
                     () -> first.forEach(reserved::remove),
                     () ->
@@ -74,7 +76,7 @@ final class ShareAdmission {
                                     ledger,
                                     group,
                                     bytes,
-                                    () -> member(ledger, request, names, caller),
+                                    () -> member(ledger, request, names, assignment, caller),
                                     ShareAdmission::rejected));
         }
     }
@@ -83,6 +85,7 @@ final class ShareAdmission {
             PartitionLedger ledger,
             ShareGroupHeartbeatRequestData request,
             List<String> names,
+            long assignmentBytes,
             CallerContext caller) {
         String group = request.groupId();
         long bytes =
@@ -98,7 +101,7 @@ final class ShareAdmission {
                 ledger,
                 group,
                 MemberAdmission.growth(request.memberEpoch(), bytes, before),
-                members.assignment(names.stream()),
+                assignmentBytes,
                 () -> coordinator.shareGroupHeartbeat(caller, request),
                 ShareAdmission::rejected);
     }
@@ -140,6 +143,8 @@ final class ShareAdmission {
         Uuid id = topics.get().id(to.topic);
         long missing = partitions.filter(partition -> !known.has(id, partition)).count();
         return missing * HeapCosts.sharePartition(to.group)
-                + (missing == 0 || known.has(id) ? 0 : HeapCosts.names(Stream.of(to.topic)));
+                + (missing == 0 || known.topicIds().contains(id)
+                        ? 0
+                        : HeapCosts.names(Stream.of(to.topic)));
     }
 }

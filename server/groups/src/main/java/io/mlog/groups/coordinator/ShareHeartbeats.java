@@ -8,9 +8,13 @@ import io.mlog.services.ShareService;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.concurrent.CompletableFuture;
+import java.util.function.Consumer;
 import java.util.function.LongSupplier;
+import java.util.stream.Collectors;
 import java.util.stream.Stream;
+import org.apache.kafka.common.Uuid;
 import org.apache.kafka.common.message.ShareGroupHeartbeatRequestData;
 import org.apache.kafka.common.message.ShareGroupHeartbeatResponseData;
 import org.apache.kafka.common.protocol.Errors;
@@ -31,10 +35,16 @@ final class ShareHeartbeats {
 
     private final JournaledRequests requests;
     private final GroupMemory memory;
+    private final Consumer<Set<Uuid>> forgetTopics;
     private final LongSupplier nowMs;
     private final Map<String, Long> waitingSinceMs = new LinkedHashMap<>(); // guarded by this
 
-    ShareHeartbeats(JournaledRequests requests, GroupMemory memory, LongSupplier nowMs) {
+    ShareHeartbeats(
+            JournaledRequests requests,
+            GroupMemory memory,
+            Consumer<Set<Uuid>> forgetTopics,
+            LongSupplier nowMs) {
+        this.forgetTopics = forgetTopics;
         this.requests = requests;
         this.memory = memory;
         this.nowMs = nowMs;
@@ -52,6 +62,7 @@ final class ShareHeartbeats {
                                             .formatted(length, ShareService.MAX_MEMBER_ID_LENGTH)));
         }
         SharePartitions before = partitions(request.groupId());
+        forgetDeleted(before, topics);
         boolean subscribes = needsState(request, before, topics);
         return requests.heartbeat(request, caller)
                 .thenApply(response -> {
@@ -63,6 +74,20 @@ final class ShareHeartbeats {
                     }
                     return response;
                 });
+    }
+
+    /**
+     * While a group lists a deleted topic with the name of a subscribed one, the coordinator
+     * computes a new assignment with every heartbeat.
+     */
+    private void forgetDeleted(SharePartitions listed, TopicDirectory topics) {
+        Set<Uuid> deleted =
+                listed.topicIds().stream()
+                        .filter(id -> topics.name(id).isEmpty())
+                        .collect(Collectors.toSet());
+        if (!deleted.isEmpty()) {
+            forgetTopics.accept(deleted);
+        }
     }
 
     private static boolean needsState(

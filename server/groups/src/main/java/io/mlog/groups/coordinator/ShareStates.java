@@ -4,7 +4,7 @@ import static io.mlog.groups.coordinator.TopicLists.filter;
 import static io.mlog.groups.coordinator.TopicLists.map;
 import static io.mlog.groups.coordinator.TopicLists.topic;
 
-import io.mlog.groups.coordinator.TopicLists.Key;
+import io.mlog.groups.coordinator.TopicLists.PartitionKey;
 import io.mlog.groups.memory.GroupMemory;
 import io.mlog.groups.memory.SharePartitions;
 import io.mlog.model.TopicPartition;
@@ -92,7 +92,7 @@ final class ShareStates implements Persister {
                                 .build());
     }
 
-    private CompletableFuture<Map<Key, PartitionErrorData>> initializeAbsent(
+    private CompletableFuture<Map<PartitionKey, PartitionErrorData>> initializeAbsent(
             String group, List<TopicData<PartitionStateData>> wanted) {
         return summaries(group, wanted)
                 .thenCompose(found -> {
@@ -100,7 +100,9 @@ final class ShareStates implements Persister {
                     // writes.
                     SharePartitions known = partitions(group);
                     List<TopicData<PartitionStateData>> absent =
-                            filter(wanted, (id, at) -> isAbsent(found.get(new Key(id, at))));
+                            filter(
+                                    wanted,
+                                    (id, at) -> isAbsent(found.get(new PartitionKey(id, at))));
                     return initialize(group, map(absent, (id, state) -> start(known, id, state)));
                 });
     }
@@ -123,7 +125,7 @@ final class ShareStates implements Persister {
                 || (summary.stateEpoch() <= 0 && summary.startOffset() == NO_START_OFFSET);
     }
 
-    private CompletableFuture<Map<Key, PartitionErrorData>> initialize(
+    private CompletableFuture<Map<PartitionKey, PartitionErrorData>> initialize(
             String group, List<TopicData<PartitionStateData>> states) {
         InitializeShareGroupStateParameters request =
                 new InitializeShareGroupStateParameters.Builder()
@@ -164,7 +166,7 @@ final class ShareStates implements Persister {
                                 .forEach(each -> Errors.forCode(each.errorCode()).maybeThrow()));
     }
 
-    private CompletableFuture<Map<Key, PartitionErrorData>> delete(
+    private CompletableFuture<Map<PartitionKey, PartitionErrorData>> delete(
             String group, List<TopicData<PartitionIdData>> partitions) {
         DeleteShareGroupStateParameters request =
                 new DeleteShareGroupStateParameters.Builder()
@@ -201,7 +203,7 @@ final class ShareStates implements Persister {
         SharePartitions partitions = partitions(group);
         TopicDirectory known = topics.get();
         List<TopicData<PartitionIdData>> wanted =
-                partitions.topics().keySet().stream()
+                partitions.topicIds().stream()
                         .filter(id -> known.name(id).isPresent())
                         .map(id -> topic(id, partitions.initialized(id)))
                         .filter(topic -> !topic.partitions().isEmpty())
@@ -220,7 +222,7 @@ final class ShareStates implements Persister {
 
     /** Fails if a partition cannot be read; the coordinator would report it as never consumed. */
     private <P extends PartitionIdData>
-            CompletableFuture<Map<Key, PartitionStateSummaryData>> summaries(
+            CompletableFuture<Map<PartitionKey, PartitionStateSummaryData>> summaries(
                     String group, List<TopicData<P>> partitions) {
         List<TopicData<PartitionIdLeaderEpochData>> asked =
                 map(
@@ -249,7 +251,7 @@ final class ShareStates implements Persister {
         }
     }
 
-    private <R, P extends PartitionIdData> CompletableFuture<Map<Key, P>> send(
+    private <R, P extends PartitionIdData> CompletableFuture<Map<PartitionKey, P>> send(
             List<?> partitions,
             Function<Persister, CompletableFuture<R>> call,
             Function<R, List<TopicData<P>>> results) {
@@ -263,21 +265,21 @@ final class ShareStates implements Persister {
     }
 
     private static PartitionStateSummaryData orAbsent(
-            Map<Key, PartitionStateSummaryData> found, Uuid topicId, int partition) {
+            Map<PartitionKey, PartitionStateSummaryData> found, Uuid topicId, int partition) {
         return found.getOrDefault(
-                new Key(topicId, partition),
+                new PartitionKey(topicId, partition),
                 PartitionFactory.newPartitionStateSummaryData(
                         partition, 0, NO_START_OFFSET, -1, 0, Errors.NONE.code(), null));
     }
 
     /** The partitions that were not sent count as done. */
     private static <P extends PartitionIdData> List<TopicData<PartitionErrorData>> outcomes(
-            List<TopicData<P>> wanted, Map<Key, PartitionErrorData> results) {
+            List<TopicData<P>> wanted, Map<PartitionKey, PartitionErrorData> results) {
         return map(
                 wanted,
                 (id, at) ->
                         results.getOrDefault(
-                                new Key(id, at.partition()),
+                                new PartitionKey(id, at.partition()),
                                 PartitionFactory.newPartitionErrorData(
                                         at.partition(), Errors.NONE.code(), null)));
     }

@@ -13,7 +13,7 @@ import org.apache.kafka.server.share.persister.TopicData;
 
 /** Transforms the lists of partitions by topic that a persister takes and returns. */
 final class TopicLists {
-    record Key(Uuid topicId, int partition) {}
+    record PartitionKey(Uuid topicId, int partition) {}
 
     private TopicLists() {}
 
@@ -48,11 +48,12 @@ final class TopicLists {
                 .toList();
     }
 
-    static <P extends PartitionIdData> Map<Key, P> byKey(List<TopicData<P>> topics) {
-        Map<Key, P> partitions = new HashMap<>();
+    static <P extends PartitionIdData> Map<PartitionKey, P> byKey(List<TopicData<P>> topics) {
+        Map<PartitionKey, P> partitions = new HashMap<>();
         for (TopicData<P> topic : topics) {
             topic.partitions()
-                    .forEach(at -> partitions.put(new Key(topic.topicId(), at.partition()), at));
+                    .forEach(at ->
+                            partitions.put(new PartitionKey(topic.topicId(), at.partition()), at));
         }
         return partitions;
     }

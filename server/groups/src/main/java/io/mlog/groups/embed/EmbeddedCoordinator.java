@@ -10,12 +10,14 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.OptionalInt;
 import java.util.Properties;
+import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Supplier;
 import org.apache.kafka.common.KafkaException;
+import org.apache.kafka.common.Uuid;
 import org.apache.kafka.common.internals.Plugin;
 import org.apache.kafka.common.metrics.Metrics;
 import org.apache.kafka.common.protocol.Errors;
@@ -42,12 +44,12 @@ public final class EmbeddedCoordinator implements AutoCloseable {
     private static final int NO_NODE_ID = -1;
 
     private final LoadEpochs tenures = new LoadEpochs();
-    private final KafkaMetadataView image = new KafkaMetadataView();
     private final Map<Integer, Integer> leading = new ConcurrentHashMap<>();
     private final MetricsRegistry yammer = new MetricsRegistry();
     private final Metrics metrics = new Metrics();
     private final GroupCoordinatorService service;
     private final GroupConfigManager configs;
+    private final CoordinatorTopics known;
     private final TopicUpdates feed;
     private final GroupMemory memory;
     private final LogLoader loader;
@@ -88,7 +90,8 @@ public final class EmbeddedCoordinator implements AutoCloseable {
                         .withPartitionMetadataClient(endOffsets)
                         .build();
         service.startup(() -> OffsetsTopic.PARTITIONS);
-        feed = new TopicUpdates(this::apply);
+        known = new CoordinatorTopics(service);
+        feed = new TopicUpdates(known::apply);
     }
 
     /** The object that answers requests. */
@@ -127,9 +130,12 @@ public final class EmbeddedCoordinator implements AutoCloseable {
         }
     }
 
-    private void apply(GroupTopics topics) {
-        KafkaMetadataView.Step step = image.next(topics);
-        service.onMetadataUpdate(step.delta(), step.image());
+    /**
+     * Makes share groups forget topics that were deleted while the groups were not loaded. Never
+     * blocks, and may have no effect; the caller repeats it while it finds such topics.
+     */
+    public void forgetTopics(Set<Uuid> topicIds) {
+        known.repeatDeletion(topicIds);
     }
 
     /**

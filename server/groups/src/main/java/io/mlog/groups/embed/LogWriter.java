@@ -184,10 +184,10 @@ final class LogWriter implements PartitionWriter {
                                         : failure));
     }
 
-    /** Only share groups shorten their log, and those are not offered. */
+    /** The offsets topic is compacted; only the state coordinator of share groups calls this. */
     @Override
     public CompletableFuture<Void> deleteRecords(TopicPartition partition, long beforeOffset) {
         return CompletableFuture.failedFuture(
-                new UnsupportedVersionException("share groups are not supported"));
+                new UnsupportedVersionException("the offsets topic cannot be truncated"));
     }
 }

@@ -76,7 +76,7 @@ final class GroupAccount {
                 : OWN_BYTES
                         + HeapCosts.text(name)
                         + (long) OWN_BYTES_PER_TOPIC
-                                * (offsets.size() + sharePartitions.topicCount())
+                                * (offsets.size() + sharePartitions.topicIds().size())
                         + (long) OWN_BYTES_PER_OFFSET * offsetCount;
     }
 

@@ -1,8 +1,10 @@
 package io.mlog.groups.memory;
 
 import java.util.BitSet;
+import java.util.Collections;
 import java.util.HashMap;
 import java.util.Map;
+import java.util.Set;
 import java.util.stream.IntStream;
 import org.apache.kafka.common.Uuid;
 import org.apache.kafka.coordinator.group.generated.ShareGroupStatePartitionMetadataValue;
@@ -29,7 +31,8 @@ public final class SharePartitions {
         value.initializedTopics().forEach(topic -> add(topic, true));
         value.initializingTopics().forEach(topic -> add(topic, false));
         value.deletingTopics().forEach(topic -> topic(topic.topicId(), topic.topicName()));
-        initializing = !value.initializingTopics().isEmpty();
+        initializing =
+                topics.values().stream().anyMatch(topic -> !topic.all.equals(topic.initialized));
         count = topics.values().stream().mapToInt(topic -> topic.all.cardinality()).sum();
         bytes =
                 count * HeapCosts.sharePartition(group)
@@ -50,15 +53,16 @@ public final class SharePartitions {
         return topics.computeIfAbsent(id, _ -> new Topic(name, new BitSet(), new BitSet()));
     }
 
-    /** The names of all topics in the record, by ID. Some of the topics may have been deleted. */
+    /** All topics in the record. Some of them may have been deleted. */
+    public Set<Uuid> topicIds() {
+        return Collections.unmodifiableSet(topics.keySet());
+    }
+
+    /** The names of those topics. */
     public Map<Uuid, String> topics() {
         Map<Uuid, String> names = new HashMap<>();
         topics.forEach((id, topic) -> names.put(id, topic.name));
         return names;
-    }
-
-    public boolean has(Uuid topicId) {
-        return topics.containsKey(topicId);
     }
 
     /** Whether the partition's state is initialized, or its initialization has begun. */
@@ -81,10 +85,6 @@ public final class SharePartitions {
     /** The number of partitions. */
     public int count() {
         return count;
-    }
-
-    int topicCount() {
-        return topics.size();
     }
 
     long bytes() {

@@ -9,16 +9,22 @@ import io.mlog.services.GroupRequest;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.List;
 import java.util.stream.IntStream;
+import org.apache.kafka.common.message.AlterShareGroupOffsetsRequestData;
+import org.apache.kafka.common.message.AlterShareGroupOffsetsResponseData;
 import org.apache.kafka.common.message.DeleteGroupsRequestData;
 import org.apache.kafka.common.message.DescribeGroupsRequestData;
+import org.apache.kafka.common.message.DescribeShareGroupOffsetsRequestData;
+import org.apache.kafka.common.message.DescribeShareGroupOffsetsResponseData;
 import org.apache.kafka.common.message.JoinGroupRequestData;
 import org.apache.kafka.common.message.JoinGroupRequestData.JoinGroupRequestProtocol;
 import org.apache.kafka.common.message.SyncGroupRequestData;
 import org.apache.kafka.common.message.SyncGroupRequestData.SyncGroupRequestAssignment;
 import org.apache.kafka.common.protocol.ApiKeys;
 import org.apache.kafka.common.protocol.ApiMessage;
+import org.apache.kafka.common.protocol.Errors;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
@@ -109,6 +115,49 @@ final class HostileRequestTest {
                                         body.flip(),
                                         GroupsBroker.CALLER)));
         assertThat(answer.remaining()).isGreaterThan(names.size() * names.getFirst().length());
+    }
+
+    @Test
+    void shareOffsetsOfAtMost256TopicsAreAlteredAtOnce() {
+        AlterShareGroupOffsetsRequestData request =
+                new AlterShareGroupOffsetsRequestData().setGroupId("g".repeat(300));
+        equalHashes(256).forEach(name -> request.topics().add(ShareAdmin.altered(name, 0, 0)));
+        assertThat(
+                        new ShareAdmin(broker)
+                                .send(request, new AlterShareGroupOffsetsResponseData())
+                                .responses())
+                .hasSize(256);
+
+        request.topics().add(ShareAdmin.altered("more", 0, 0));
+        refused(
+                ApiKeys.ALTER_SHARE_GROUP_OFFSETS,
+                0,
+                request,
+                "a list of 257 elements; the limit for this list is 256");
+    }
+
+    @Test
+    @Timeout(20)
+    void shareOffsetsOfTopicsWithEqualHashesAreDeletedInNoTime() {
+        ShareAdmin admin = new ShareAdmin(broker);
+        new ShareMember(broker, "g", "m", "orders").awaitPartitions(4).leave();
+        assertThat(admin.deleteOffsets("g", equalHashes(30_000).toArray(String[]::new)).responses())
+                .hasSize(30_000);
+    }
+
+    @Test
+    void repeatingAShareGroupCannotMultiplyTheResponse() {
+        broker.topic("wide", 500);
+        new ShareMember(broker, "g", "m", "wide").awaitPartitions(500);
+        DescribeShareGroupOffsetsRequestData request = ShareAdmin.describeRequest("g");
+        request.setGroups(Collections.nCopies(1_000, request.groups().getFirst()));
+
+        assertThat(
+                        new ShareAdmin(broker)
+                                .send(request, new DescribeShareGroupOffsetsResponseData())
+                                .groups())
+                .hasSize(1_000)
+                .allMatch(group -> group.errorCode() == Errors.INVALID_REQUEST.code());
     }
 
     /** {@code Aa} and {@code BB} have the same hash, and so has whatever is made of them. */

@@ -1,0 +1,76 @@
+package io.mlog.groups.embed;
+
+import io.mlog.groups.GroupTopics;
+import java.util.Set;
+import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.concurrent.locks.ReentrantLock;
+import org.apache.kafka.common.Uuid;
+import org.apache.kafka.common.errors.CoordinatorNotAvailableException;
+import org.apache.kafka.common.metadata.RemoveTopicRecord;
+import org.apache.kafka.common.metadata.TopicRecord;
+import org.apache.kafka.coordinator.group.GroupCoordinator;
+import org.apache.kafka.image.MetadataDelta;
+import org.apache.kafka.image.MetadataImage;
+import org.apache.kafka.image.MetadataProvenance;
+
+/** Tells the coordinator about the cluster's topics, one change at a time. Any thread. */
+final class CoordinatorTopics {
+    private final GroupCoordinator coordinator;
+    private final KafkaMetadataView view = new KafkaMetadataView();
+    private final ReentrantLock lock = new ReentrantLock();
+    private final AtomicBoolean repeating = new AtomicBoolean();
+    private MetadataImage image = MetadataImage.EMPTY; // guarded by lock
+
+    CoordinatorTopics(GroupCoordinator coordinator) {
+        this.coordinator = coordinator;
+    }
+
+    /** Blocks until the coordinator has removed deleted topics from its groups. */
+    void apply(GroupTopics topics) {
+        lock.lock();
+        try {
+            KafkaMetadataView.Step step = view.next(topics);
+            image = step.image();
+            coordinator.onMetadataUpdate(step.delta(), image);
+        } finally {
+            lock.unlock();
+        }
+    }
+
+    /**
+     * Reports deletions again in the background, unless an earlier such report is still running.
+     */
+    void repeatDeletion(Set<Uuid> topicIds) {
+        if (repeating.compareAndSet(false, true)) {
+            Thread.ofPlatform().name("group-deleted-topics").daemon().start(() -> report(topicIds));
+        }
+    }
+
+    private void report(Set<Uuid> topicIds) {
+        lock.lock();
+        try {
+            coordinator.onMetadataUpdate(deletionOf(topicIds), image);
+        } catch (CoordinatorNotAvailableException ended) {
+            // The groups' next coordinator finds the same topics.
+        } finally {
+            lock.unlock();
+            repeating.set(false);
+        }
+    }
+
+    /**
+     * The topics get names that no topic can have: the coordinator deletes committed offsets by
+     * name, and a new topic may have the old name.
+     */
+    private static MetadataDelta deletionOf(Set<Uuid> topicIds) {
+        MetadataDelta creation = new MetadataDelta.Builder().setImage(MetadataImage.EMPTY).build();
+        topicIds.forEach(
+                id -> creation.replay(new TopicRecord().setTopicId(id).setName("deleted " + id)));
+        MetadataDelta deletion =
+                new MetadataDelta.Builder()
+                        .setImage(creation.apply(MetadataProvenance.EMPTY))
+                        .build();
+        topicIds.forEach(id -> deletion.replay(new RemoveTopicRecord().setTopicId(id)));
+        return deletion;
+    }
+}
