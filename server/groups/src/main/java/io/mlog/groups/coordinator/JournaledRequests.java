@@ -217,7 +217,7 @@ final class JournaledRequests {
         return coordinator.deleteGroups(caller, groups, BufferSupplier.NO_CACHING);
     }
 
-    private static String described(CallerContext caller) {
+    static String described(CallerContext caller) {
         return caller.isOurselves()
                 ? "an mlog client"
                 : "client " + caller.clientId() + " at " + caller.caller().host();

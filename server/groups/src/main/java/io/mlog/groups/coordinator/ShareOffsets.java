@@ -1,7 +1,9 @@
 package io.mlog.groups.coordinator;
 
+import io.mlog.groups.journal.GroupJournal;
 import io.mlog.model.Operation;
 import java.util.ArrayList;
+import java.util.Collection;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.LinkedHashMap;
@@ -44,16 +46,19 @@ final class ShareOffsets {
     private final GroupAdmission admission;
     private final ShareAdmission growth;
     private final ShareStates states;
+    private final GroupJournal journal;
 
     ShareOffsets(
             GroupCoordinator coordinator,
             GroupAdmission admission,
             ShareAdmission growth,
-            ShareStates states) {
+            ShareStates states,
+            GroupJournal journal) {
         this.coordinator = coordinator;
         this.admission = admission;
         this.growth = growth;
         this.states = states;
+        this.journal = journal;
     }
 
     CompletableFuture<DescribeShareGroupOffsetsResponseData> describe(
@@ -131,39 +136,78 @@ final class ShareOffsets {
             AlterShareGroupOffsetsRequestData request,
             CallerContext caller,
             TopicDirectory topics) {
-        AlterShareGroupOffsetsRequestData valid =
-                new AlterShareGroupOffsetsRequestData().setGroupId(request.groupId());
+        var asked = lastOffsets(request);
         AlterShareGroupOffsetsResponse.Builder response =
                 new AlterShareGroupOffsetsResponse.Builder();
-        Map<String, Uuid> ids = new HashMap<>();
-        lastOffsets(request)
-                .forEach((name, partitions) -> {
-                    boolean allowed = caller.allowsOnTopic(Operation.READ, name);
-                    ids.put(name, allowed ? topics.id(name) : Uuid.ZERO_UUID);
-                    AlterShareGroupOffsetsRequestTopic topic =
-                            new AlterShareGroupOffsetsRequestTopic().setTopicName(name);
-                    partitions.forEach((index, partition) -> {
-                        ApiError error =
-                                allowed
-                                        ? check(name, partition, topics)
-                                        : new ApiError(TOPIC_DENIED);
-                        if (error.isSuccess()) {
-                            topic.partitions().add(partition);
-                        } else {
-                            response.addPartition(name, index, ids, error);
-                        }
-                    });
-                    if (!topic.partitions().isEmpty()) {
-                        valid.topics().add(topic);
-                    }
-                });
+        AlterShareGroupOffsetsRequestData valid =
+                new AlterShareGroupOffsetsRequestData().setGroupId(request.groupId());
+        asked.forEach((name, partitions) -> {
+            AlterShareGroupOffsetsRequestTopic topic =
+                    valid(name, partitions.values(), caller, topics, response);
+            if (!topic.partitions().isEmpty()) {
+                valid.topics().add(topic);
+            }
+        });
         return states.resetting(request.groupId(), () -> growth.alter(valid, caller))
-                .thenApply(altered ->
-                        altered.errorCode() == Errors.NONE.code()
-                                ? response.merge(altered, ids).build().data()
-                                : AlterShareGroupOffsetsRequest.getErrorResponseData(
-                                        Errors.forCode(altered.errorCode()),
-                                        altered.errorMessage()));
+                .thenApply(altered -> {
+                    if (altered.errorCode() != Errors.NONE.code()) {
+                        return AlterShareGroupOffsetsRequest.getErrorResponseData(
+                                Errors.forCode(altered.errorCode()), altered.errorMessage());
+                    }
+                    journal.startOffsetsChanged(
+                            request.groupId(),
+                            JournaledRequests.described(caller),
+                            changes(asked, altered),
+                            false);
+                    Map<String, Uuid> ids = new HashMap<>();
+                    altered.responses()
+                            .forEach(topic -> ids.put(topic.topicName(), topic.topicId()));
+                    return response.merge(altered, ids).build().data();
+                });
+    }
+
+    /** The partitions that can be reset; the others are added to the response with their errors. */
+    private static AlterShareGroupOffsetsRequestTopic valid(
+            String name,
+            Collection<AlterShareGroupOffsetsRequestPartition> partitions,
+            CallerContext caller,
+            TopicDirectory topics,
+            AlterShareGroupOffsetsResponse.Builder response) {
+        boolean allowed = caller.allowsOnTopic(Operation.READ, name);
+        Map<String, Uuid> id = Map.of(name, allowed ? topics.id(name) : Uuid.ZERO_UUID);
+        AlterShareGroupOffsetsRequestTopic topic =
+                new AlterShareGroupOffsetsRequestTopic().setTopicName(name);
+        for (AlterShareGroupOffsetsRequestPartition partition : partitions) {
+            ApiError error = allowed ? check(name, partition, topics) : new ApiError(TOPIC_DENIED);
+            if (error.isSuccess()) {
+                topic.partitions().add(partition);
+            } else {
+                response.addPartition(name, partition.partitionIndex(), id, error);
+            }
+        }
+        return topic;
+    }
+
+    private static List<String> changes(
+            Map<String, Map<Integer, AlterShareGroupOffsetsRequestPartition>> asked,
+            AlterShareGroupOffsetsResponseData altered) {
+        List<String> changes = new ArrayList<>();
+        for (var topic : altered.responses()) {
+            var partitions = asked.getOrDefault(topic.topicName(), Map.of());
+            for (var result : topic.partitions()) {
+                AlterShareGroupOffsetsRequestPartition set =
+                        partitions.get(result.partitionIndex());
+                if (set != null && result.errorCode() == Errors.NONE.code()) {
+                    changes.add(
+                            topic.topicName()
+                                    + "-"
+                                    + set.partitionIndex()
+                                    + " to "
+                                    + set.startOffset());
+                }
+            }
+        }
+        return changes;
     }
 
     /** If the request names a partition twice, the last offset counts. */
@@ -216,10 +260,25 @@ final class ShareOffsets {
         }
         return coordinator
                 .deleteShareGroupOffsets(caller, allowed)
-                .thenApply(deleted ->
-                        deleted.errorCode() == Errors.NONE.code()
-                                ? deleted.setResponses(concat(denied, named(deleted.responses())))
-                                : deleted);
+                .thenApply(deleted -> {
+                    if (deleted.errorCode() != Errors.NONE.code()) {
+                        return deleted;
+                    }
+                    deleted.setResponses(concat(denied, named(deleted.responses())));
+                    journal.startOffsetsChanged(
+                            request.groupId(),
+                            JournaledRequests.described(caller),
+                            changes(deleted),
+                            true);
+                    return deleted;
+                });
+    }
+
+    private static List<String> changes(DeleteShareGroupOffsetsResponseData deleted) {
+        return deleted.responses().stream()
+                .filter(topic -> topic.errorCode() == Errors.NONE.code())
+                .map(DeleteShareGroupOffsetsResponseTopic::topicName)
+                .toList();
     }
 
     /**

@@ -326,6 +326,11 @@ final class GroupHistory {
         }
     }
 
+    /** A client has changed start offsets of a share group; no record of the group shows that. */
+    synchronized void startOffsetsChanged(long atMs, String who, OffsetMoves changes) {
+        add(atMs, Kind.OFFSETS_RESET, changes.sentence(" by " + who));
+    }
+
     private @Nullable Presence find(String memberId, String instanceId) {
         Presence member = members.get(memberId);
         if (member != null || instanceId.isEmpty()) {

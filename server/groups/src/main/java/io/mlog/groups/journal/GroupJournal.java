@@ -168,6 +168,10 @@ public final class GroupJournal {
     /** All records of one batch about that group were passed. */
     public void batchEnds(String group, long atMs) {
         known(group, history -> history.batchEnds(atMs));
+        trim();
+    }
+
+    private void trim() {
         while (bytes.get() > maxBytes && histories.size() > 1) {
             dropOldest();
         }
@@ -216,6 +220,21 @@ public final class GroupJournal {
      */
     public void lacks(String group, String what) {
         known(group, history -> history.lacks(nowMs.getAsLong(), what));
+    }
+
+    /**
+     * A client has set or deleted start offsets of a share group.
+     *
+     * @param changes such as {@code orders-0 to 5}, or the topics of a deletion; may be empty
+     */
+    public void startOffsetsChanged(
+            String group, String who, List<String> changes, boolean deletion) {
+        if (!changes.isEmpty()) {
+            OffsetMoves moves = new OffsetMoves();
+            changes.forEach(change -> moves.changed(change, deletion));
+            history(group).startOffsetsChanged(nowMs.getAsLong(), who, moves);
+            trim();
+        }
     }
 
     private void known(String group, Consumer<GroupHistory> told) {

@@ -21,6 +21,12 @@ final class OffsetMoves {
         add(topic + "-" + partition + " (was " + from + ")");
     }
 
+    /** A change of a share group, whose previous offsets the group coordinator does not know. */
+    void changed(String what, boolean deletion) {
+        deleted |= deletion;
+        add(what);
+    }
+
     private void add(String move) {
         moves++;
         if (named.size() < NAMED) {

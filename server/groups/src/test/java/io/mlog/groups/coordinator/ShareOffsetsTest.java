@@ -7,6 +7,7 @@ import static org.assertj.core.api.Assertions.tuple;
 
 import io.mlog.model.ErrorCode;
 import io.mlog.model.TopicPartition;
+import io.mlog.services.GroupEvent;
 import java.util.Map;
 import org.apache.kafka.common.message.AlterShareGroupOffsetsRequestData;
 import org.apache.kafka.common.message.AlterShareGroupOffsetsResponseData;
@@ -114,6 +115,23 @@ final class ShareOffsetsTest {
                 .hasSize(1);
         assertThat(broker.shares.startOffsets("work")).isEqualTo(Map.of(0, 7L, 1, 6L));
         assertThat(admin.describe("work").groupState()).isEqualTo("Empty");
+    }
+
+    @Test
+    void journalTellsOfSuccessfulChanges() {
+        member.awaitPartitions(4);
+        admin.alter("work", "orders", 1, 4);
+        member.leave();
+        admin.alter("work", "orders", 9, 4);
+        admin.alter("work", "orders", 1, 5);
+        admin.deleteOffsets("work", "orders", "missing");
+
+        assertThat(broker.groups.journal("work"))
+                .filteredOn(event -> event.kind() == GroupEvent.Kind.OFFSETS_RESET)
+                .extracting(GroupEvent::what)
+                .containsExactly(
+                        "offsets set by client app at 10.0.0.7: orders-1 to 5",
+                        "offsets deleted by client app at 10.0.0.7: orders");
     }
 
     @Test
