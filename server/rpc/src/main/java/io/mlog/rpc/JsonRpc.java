@@ -54,6 +54,7 @@ public final class JsonRpc implements JsonService, MetricSource {
         new ClusterHandler(services).addTo(handlers);
         new PlacementHandler(services).addTo(handlers);
         new GroupHandler(services).addTo(handlers);
+        new ShareRequests(services, workers).addTo(handlers);
         new TransactionHandler(services).addTo(handlers);
         new ConfigHandler(services).addTo(handlers);
         new SecurityHandler(services.security()).addTo(handlers);

@@ -1,0 +1,76 @@
+package io.mlog.rpc;
+
+import io.mlog.model.MlogException;
+import io.mlog.model.TopicPartition;
+import io.mlog.protocol.DescribeDeliveries;
+import io.mlog.services.DeliveryStatus;
+import io.mlog.services.ShareService;
+import java.util.List;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionException;
+
+/** DescribeDeliveries. */
+final class DeliveriesHandler {
+    private final ShareService shares;
+
+    DeliveriesHandler(ShareService shares) {
+        this.shares = shares;
+    }
+
+    void describe(DescribeDeliveries.Request request, Call call) {
+        List<CompletableFuture<DescribeDeliveries.Result>> results =
+                request.partitions().stream().map(each -> result(request.group(), each)).toList();
+        call.answerWhenDone(
+                CompletableFuture.allOf(results.toArray(CompletableFuture<?>[]::new)),
+                _ ->
+                        new DescribeDeliveries.Response(
+                                results.stream().map(CompletableFuture::join).toList()));
+    }
+
+    private CompletableFuture<DescribeDeliveries.Result> result(
+            String group, TopicPartition partition) {
+        return shares.status(group, partition)
+                .handle((status, failure) ->
+                        new DescribeDeliveries.Result(
+                                partition.topic(),
+                                partition.partition(),
+                                Optional.ofNullable(status).map(DeliveriesHandler::deliveries),
+                                Optional.ofNullable(failure).map(DeliveriesHandler::reason)));
+    }
+
+    /** An internal error fails the whole request, which also logs it. */
+    private static String reason(Throwable failure) {
+        if (MlogException.causeOf(failure) instanceof MlogException error) {
+            return error.reason();
+        }
+        throw new CompletionException(MlogException.causeOf(failure));
+    }
+
+    private static DescribeDeliveries.Deliveries deliveries(DeliveryStatus status) {
+        return new DescribeDeliveries.Deliveries(
+                status.startOffset(),
+                status.backlog(),
+                status.inFlight(),
+                status.awaitingRedelivery(),
+                status.awaitingDeadLetter(),
+                status.full(),
+                status.deliveryLimit(),
+                status.redeliveries(),
+                status.deadLettered(),
+                status.discarded(),
+                unlessEmpty(status.problem()),
+                status.unfinished().stream()
+                        .map(each ->
+                                new DescribeDeliveries.Unfinished(
+                                        each.offset(),
+                                        each.deliveryCount(),
+                                        unlessEmpty(each.memberId()),
+                                        each.lockRemainingMs()))
+                        .toList());
+    }
+
+    private static Optional<String> unlessEmpty(String text) {
+        return text.isEmpty() ? Optional.empty() : Optional.of(text);
+    }
+}

@@ -1,0 +1,40 @@
+package io.mlog.rpc;
+
+import io.mlog.model.TopicPartition;
+import io.mlog.protocol.DescribeShareOffsets;
+import io.mlog.services.Caller;
+import io.mlog.services.Services;
+import java.util.Map;
+
+/** The requests that the coordinator of a share group serves. */
+final class ShareGroupHandler {
+    private final Services services;
+    private final GroupAnswers groups;
+
+    ShareGroupHandler(Services services) {
+        this.services = services;
+        this.groups = new GroupAnswers(services);
+    }
+
+    void offsets(DescribeShareOffsets.Request request, Call call) {
+        groups.answerWhenDone(
+                call,
+                request.group(),
+                services.groups().shareOffsets(request.group()),
+                offsets -> visible(offsets, call.caller()));
+    }
+
+    private static DescribeShareOffsets.Response visible(
+            Map<TopicPartition, Long> offsets, Caller caller) {
+        return new DescribeShareOffsets.Response(
+                offsets.entrySet().stream()
+                        .filter(each -> caller.sees(each.getKey().topic()))
+                        .sorted(Map.Entry.comparingByKey())
+                        .map(each ->
+                                new DescribeShareOffsets.StartOffset(
+                                        each.getKey().topic(),
+                                        each.getKey().partition(),
+                                        each.getValue()))
+                        .toList());
+    }
+}
