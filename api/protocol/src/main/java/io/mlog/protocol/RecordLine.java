@@ -90,6 +90,7 @@ public record RecordLine(OptionalInt partition, NewRecord record) {
                 case "timestampMs" -> timestampMs = in.timestampMs();
                 case "headers" -> headers = in.list(() -> header(in));
                 case "decoded", "decodedKey", "decodeError", "decodeKeyError" -> in.skip();
+                case "receipt", "deliveryCount", "lockDurationMs" -> in.skip();
                 default ->
                         throw unknown(
                                 field,

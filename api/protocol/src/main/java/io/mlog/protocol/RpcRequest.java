@@ -68,6 +68,9 @@ public sealed interface RpcRequest<R extends RpcResponse> extends Message
                 ReassignPartitions.Request,
                 Search.Request,
                 SetOffsets.Request,
+                ShareAcknowledge.Request,
+                ShareFetch.Request,
+                ShareGroupHeartbeat.Request,
                 StartBalance.Request {
     /** The class of the response to a successful request. */
     Class<R> responseType();

@@ -64,6 +64,9 @@ public sealed interface RpcResponse extends Message
                 ReassignPartitions.Response,
                 Search.Response,
                 SetOffsets.Response,
+                ShareAcknowledge.Response,
+                ShareFetch.Response,
+                ShareGroupHeartbeat.Response,
                 StartBalance.Response {
     /** The {@code type} field, such as {@code ProduceResponse}. */
     @Override

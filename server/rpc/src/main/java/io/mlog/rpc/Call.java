@@ -16,6 +16,7 @@ import io.mlog.protocol.ResponseCodec;
 import io.mlog.protocol.RpcRequest;
 import io.mlog.protocol.RpcResponse;
 import io.mlog.protocol.Search;
+import io.mlog.protocol.ShareFetch;
 import io.mlog.services.Caller;
 import io.mlog.services.GroupCaller;
 import io.mlog.services.Login;
@@ -136,6 +137,7 @@ final class Call {
         ByteBuffer payload = PayloadWriter.ofThread().write(id, response);
         if (response instanceof Fetch.Response
                 || response instanceof FetchBatch.Response
+                || response instanceof ShareFetch.Response
                 || response instanceof Search.Response) {
             charge(QuotaKey.CONSUMER_BYTE_RATE, payload.remaining());
         }

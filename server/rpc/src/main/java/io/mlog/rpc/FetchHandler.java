@@ -42,7 +42,7 @@ final class FetchHandler {
     private static final int MAX_SKIPS = 16;
 
     /** How long a worker waits for the memory that other work holds. */
-    private static final long MEMORY_WAIT_MS = 20_000;
+    static final long MEMORY_WAIT_MS = 20_000;
 
     private final Services services;
     private final GroupAnswers groups;

@@ -54,7 +54,7 @@ public final class JsonRpc implements JsonService, MetricSource {
         new ClusterHandler(services).addTo(handlers);
         new PlacementHandler(services).addTo(handlers);
         new GroupHandler(services).addTo(handlers);
-        new ShareRequests(services, workers).addTo(handlers);
+        new ShareRequests(services, limits, workers, memory).addTo(handlers);
         new TransactionHandler(services).addTo(handlers);
         new ConfigHandler(services).addTo(handlers);
         new SecurityHandler(services.security()).addTo(handlers);

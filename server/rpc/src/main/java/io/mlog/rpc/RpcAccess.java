@@ -70,6 +70,9 @@ import io.mlog.protocol.ReassignPartitions;
 import io.mlog.protocol.RpcRequest;
 import io.mlog.protocol.Search;
 import io.mlog.protocol.SetOffsets;
+import io.mlog.protocol.ShareAcknowledge;
+import io.mlog.protocol.ShareFetch;
+import io.mlog.protocol.ShareGroupHeartbeat;
 import io.mlog.protocol.StartBalance;
 import io.mlog.services.Caller;
 import io.mlog.services.ConfigService;
@@ -147,6 +150,20 @@ final class RpcAccess {
                 r.topics()
                         .orElse(List.of())
                         .forEach(topic -> caller.require(DESCRIBE, TOPIC, topic));
+            }
+            case ShareGroupHeartbeat.Request r -> {
+                caller.require(READ, GROUP, r.group());
+                r.topics()
+                        .orElse(List.of())
+                        .forEach(topic -> caller.require(DESCRIBE, TOPIC, topic));
+            }
+            case ShareFetch.Request r -> {
+                caller.require(READ, GROUP, r.group());
+                r.partitions().forEach(each -> caller.require(READ, TOPIC, each.topic()));
+            }
+            case ShareAcknowledge.Request r -> {
+                caller.require(READ, GROUP, r.group());
+                r.partitions().forEach(each -> caller.require(READ, TOPIC, each.topic()));
             }
             case DescribeGroup.Request r -> caller.require(DESCRIBE, GROUP, r.group());
             case DescribeShareOffsets.Request r -> caller.require(DESCRIBE, GROUP, r.group());

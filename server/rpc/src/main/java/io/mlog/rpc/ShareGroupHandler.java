@@ -2,9 +2,12 @@ package io.mlog.rpc;
 
 import io.mlog.model.TopicPartition;
 import io.mlog.protocol.DescribeShareOffsets;
+import io.mlog.protocol.ShareGroupHeartbeat;
 import io.mlog.services.Caller;
+import io.mlog.services.GroupHeartbeat;
 import io.mlog.services.Services;
 import java.util.Map;
+import java.util.Optional;
 
 /** The requests that the coordinator of a share group serves. */
 final class ShareGroupHandler {
@@ -14,6 +17,27 @@ final class ShareGroupHandler {
     ShareGroupHandler(Services services) {
         this.services = services;
         this.groups = new GroupAnswers(services);
+    }
+
+    void heartbeat(ShareGroupHeartbeat.Request request, Call call) {
+        GroupHeartbeat heartbeat =
+                new GroupHeartbeat(
+                        request.group(),
+                        request.memberId(),
+                        request.memberEpoch(),
+                        -1,
+                        request.topics(),
+                        Optional.empty(),
+                        call.groupCaller());
+        groups.answerWhenDone(
+                call,
+                request.group(),
+                services.groups().shareHeartbeat(heartbeat),
+                membership ->
+                        new ShareGroupHeartbeat.Response(
+                                membership.memberEpoch(),
+                                membership.heartbeatIntervalMs(),
+                                membership.assignment()));
     }
 
     void offsets(DescribeShareOffsets.Request request, Call call) {

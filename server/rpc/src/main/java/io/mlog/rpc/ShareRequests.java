@@ -3,6 +3,10 @@ package io.mlog.rpc;
 import io.mlog.protocol.DescribeDeliveries;
 import io.mlog.protocol.DescribeShareOffsets;
 import io.mlog.protocol.RpcRequest;
+import io.mlog.protocol.ShareAcknowledge;
+import io.mlog.protocol.ShareFetch;
+import io.mlog.protocol.ShareGroupHeartbeat;
+import io.mlog.services.MemoryBudget;
 import io.mlog.services.Services;
 import io.mlog.services.ShareService;
 import java.util.List;
@@ -12,33 +16,60 @@ import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Routes the requests of share groups. Their handlers have no state and are created for each
- * request, so that a broker without share groups never loads them. Any thread.
+ * Routes the requests of share groups. Their handlers are created for each request, so that a
+ * broker without share groups never loads them. Any thread.
  */
 final class ShareRequests {
     private final Services services;
+    private final RpcLimits limits;
     private final Executor workers;
+    private final MemoryBudget memory;
     private volatile @Nullable ShareService started;
 
-    ShareRequests(Services services, Executor workers) {
+    ShareRequests(Services services, RpcLimits limits, Executor workers, MemoryBudget memory) {
         this.services = services;
+        this.limits = limits;
         this.workers = workers;
+        this.memory = memory;
     }
 
     void addTo(RequestHandlers requests) {
         for (Class<? extends RpcRequest<?>> type :
-                List.of(DescribeShareOffsets.Request.class, DescribeDeliveries.Request.class)) {
+                List.of(
+                        ShareGroupHeartbeat.Request.class,
+                        ShareFetch.Request.class,
+                        ShareAcknowledge.Request.class,
+                        DescribeShareOffsets.Request.class,
+                        DescribeDeliveries.Request.class)) {
             requests.on(type, this::serve);
         }
     }
 
     private void serve(RpcRequest<?> request, Call call) {
         switch (request) {
+            case ShareGroupHeartbeat.Request r ->
+                    new ShareGroupHandler(services).heartbeat(r, call);
+            case ShareFetch.Request r -> withShares(call, shares -> fetch(shares, r, call));
+            case ShareAcknowledge.Request r ->
+                    withShares(
+                            call,
+                            shares ->
+                                    new ShareAcknowledgeHandler(shares, services.topics())
+                                            .acknowledge(r, call));
             case DescribeShareOffsets.Request r -> new ShareGroupHandler(services).offsets(r, call);
             case DescribeDeliveries.Request r ->
                     withShares(call, shares -> new DeliveriesHandler(shares).describe(r, call));
             default -> throw new IllegalStateException("no handler for " + request.type());
         }
+    }
+
+    private void fetch(ShareService shares, ShareFetch.Request request, Call call) {
+        new ShareFetchCall(
+                        new ShareFetchCall.Context(
+                                shares, services.topics(), limits, workers, memory),
+                        request,
+                        call)
+                .start();
     }
 
     /** Starting the service blocks, so a worker does it. {@code next} runs on the event loop. */

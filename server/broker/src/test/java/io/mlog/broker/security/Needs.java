@@ -165,10 +165,13 @@ final class Needs {
                     row("DeleteTopic DeleteRecords", "DELETE TOPIC"),
                     row("AlterTopic", "ALTER TOPIC", "ALTER_CONFIGS TOPIC")
                             .as("with partitions and configs"),
-                    row("GroupHeartbeat", "READ GROUP", "DESCRIBE TOPIC"),
-                    row("CommitOffset SetOffsets", "READ GROUP", "READ TOPIC"),
-                    row("FetchOffset", "DESCRIBE GROUP", "DESCRIBE TOPIC"),
-                    row("DescribeGroup", "DESCRIBE GROUP"),
+                    row("GroupHeartbeat ShareGroupHeartbeat", "READ GROUP", "DESCRIBE TOPIC"),
+                    row(
+                            "CommitOffset SetOffsets ShareFetch ShareAcknowledge",
+                            "READ GROUP",
+                            "READ TOPIC"),
+                    row("FetchOffset DescribeDeliveries", "DESCRIBE GROUP", "DESCRIBE TOPIC"),
+                    row("DescribeGroup DescribeShareOffsets", "DESCRIBE GROUP"),
                     row("ListGroups", "DESCRIBE GROUP").listing(),
                     row("DeleteGroup", "DELETE GROUP"),
                     row("DescribeConfigs", "DESCRIBE_CONFIGS GROUP").with("group", true),

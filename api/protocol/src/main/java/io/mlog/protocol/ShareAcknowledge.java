@@ -1,0 +1,106 @@
+package io.mlog.protocol;
+
+import io.mlog.model.TopicId;
+import java.io.IOException;
+import java.util.List;
+import java.util.Locale;
+import java.util.Optional;
+
+/** Ends or renews the locks of records that {@link ShareFetch} has acquired. */
+public final class ShareAcknowledge {
+    private ShareAcknowledge() {}
+
+    /** What happens to a record. */
+    public enum Action {
+        /** The record was processed and is not delivered again. */
+        ACCEPT,
+        /** The record is delivered again, unless it has reached the group's delivery limit. */
+        RELEASE,
+        /** The record is not delivered again. It goes to the group's dead-letter topic, if any. */
+        REJECT,
+        /** The lock duration starts again. */
+        RENEW;
+
+        private String word() {
+            return name().toLowerCase(Locale.ROOT);
+        }
+
+        @Codec
+        static void write(JsonWriter out, Action action) throws IOException {
+            out.value(action.word());
+        }
+
+        @Codec
+        static Action read(JsonReader in) throws IOException {
+            String word = in.string();
+            for (Action action : values()) {
+                if (action.word().equalsIgnoreCase(word)) {
+                    return action;
+                }
+            }
+            throw in.refuse("field 'action' must be accept, release, reject or renew");
+        }
+    }
+
+    /**
+     * The request.
+     *
+     * @param memberId the one with which the records were acquired
+     */
+    public record Request(String group, String memberId, List<Partition> partitions)
+            implements RpcRequest<Response> {
+        public Request {
+            ShareFetch.checkMember(group, memberId);
+            partitions = List.copyOf(partitions);
+        }
+
+        @Override
+        public Class<Response> responseType() {
+            return Response.class;
+        }
+    }
+
+    /**
+     * The acknowledgements for a partition, which are applied together or not at all.
+     *
+     * @param topicId from the fetch; guards against a topic that was deleted and recreated
+     * @param offsets ascending and not overlapping
+     */
+    public record Partition(
+            String topic, int partition, Optional<TopicId> topicId, List<Offsets> offsets) {
+        public Partition {
+            Range.check("partition", partition, 0, Integer.MAX_VALUE);
+            offsets = List.copyOf(offsets);
+            Range.check(!offsets.isEmpty(), "field 'offsets' is empty");
+            for (int i = 1; i < offsets.size(); i++) {
+                Range.check(
+                        offsets.get(i - 1).last() < offsets.get(i).first(),
+                        "the ranges in field 'offsets' must be ascending and must not overlap");
+            }
+        }
+    }
+
+    /** The action for an inclusive range of offsets. */
+    public record Offsets(
+            @Between(min = 0) long first, @Between(min = 0) long last, Action action) {
+        public Offsets {
+            Range.check("first", first, 0, Long.MAX_VALUE);
+            Range.check("last", last, first, Long.MAX_VALUE);
+        }
+    }
+
+    /**
+     * The result.
+     *
+     * @param partitions one result for each requested partition, in their order
+     * @param lockDurationMs how long renewed records stay locked
+     */
+    public record Response(List<Result> partitions, int lockDurationMs) implements RpcResponse {
+        public Response {
+            partitions = List.copyOf(partitions);
+        }
+    }
+
+    /** Without an error, the partition's acknowledgements are durable. */
+    public record Result(String topic, int partition, Optional<Refusal> error) {}
+}

@@ -1,0 +1,56 @@
+package io.mlog.protocol;
+
+import io.mlog.model.TopicPartition;
+import java.util.List;
+import java.util.Optional;
+
+/** The heartbeat with which a member joins a share group, stays in it and leaves it (KIP-932). */
+public final class ShareGroupHeartbeat {
+    private ShareGroupHeartbeat() {}
+
+    /**
+     * The request.
+     *
+     * @param memberId chosen by the member and constant for its lifetime
+     * @param memberEpoch {@value GroupHeartbeat#JOIN} to join, {@value GroupHeartbeat#LEAVE} to
+     *     leave, otherwise the epoch from the last response
+     * @param topics the topics to read; required to join, later empty when unchanged
+     */
+    public record Request(
+            String group,
+            String memberId,
+            @Between(min = GroupHeartbeat.LEAVE) int memberEpoch,
+            Optional<List<String>> topics)
+            implements RpcRequest<Response> {
+        public Request {
+            ShareFetch.checkMember(group, memberId);
+            Range.check("memberEpoch", memberEpoch, GroupHeartbeat.LEAVE, Integer.MAX_VALUE);
+            Range.check(
+                    memberEpoch != GroupHeartbeat.JOIN || topics.isPresent(),
+                    "field 'topics' is missing: it is required when joining a group (memberEpoch 0)");
+            topics = topics.map(List::copyOf);
+        }
+
+        @Override
+        public Class<Response> responseType() {
+            return Response.class;
+        }
+    }
+
+    /**
+     * The membership.
+     *
+     * @param memberEpoch the epoch for the next heartbeat
+     * @param heartbeatIntervalMs time until the next heartbeat is due
+     * @param assignment partitions that the member must read from now on; empty when unchanged
+     */
+    public record Response(
+            @Between(min = GroupHeartbeat.LEAVE) int memberEpoch,
+            int heartbeatIntervalMs,
+            Optional<List<TopicPartition>> assignment)
+            implements RpcResponse {
+        public Response {
+            assignment = assignment.map(List::copyOf);
+        }
+    }
+}

@@ -1,0 +1,115 @@
+package io.mlog.rpc;
+
+import io.mlog.model.ErrorCode;
+import io.mlog.model.MlogException;
+import io.mlog.model.TopicPartition;
+import io.mlog.protocol.Refusal;
+import io.mlog.protocol.ShareAcknowledge;
+import io.mlog.services.Acknowledgement;
+import io.mlog.services.ShareService;
+import io.mlog.services.TopicService;
+import java.util.List;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionException;
+
+/** ShareAcknowledge. */
+final class ShareAcknowledgeHandler {
+    private final ShareService shares;
+    private final TopicService topics;
+
+    ShareAcknowledgeHandler(ShareService shares, TopicService topics) {
+        this.shares = shares;
+        this.topics = topics;
+    }
+
+    void acknowledge(ShareAcknowledge.Request request, Call call) {
+        List<CompletableFuture<ShareAcknowledge.Result>> results =
+                request.partitions().stream().map(each -> result(request, each)).toList();
+        call.answerWhenDone(
+                CompletableFuture.allOf(results.toArray(CompletableFuture<?>[]::new)),
+                _ ->
+                        new ShareAcknowledge.Response(
+                                results.stream().map(CompletableFuture::join).toList(),
+                                shares.lockDurationMs(request.group())));
+    }
+
+    private CompletableFuture<ShareAcknowledge.Result> result(
+            ShareAcknowledge.Request request, ShareAcknowledge.Partition wanted) {
+        return apply(request, wanted)
+                .handle((_, failure) ->
+                        new ShareAcknowledge.Result(
+                                wanted.topic(),
+                                wanted.partition(),
+                                Optional.ofNullable(failure)
+                                        .map(ShareAcknowledgeHandler::refusal)));
+    }
+
+    /**
+     * The service ignores offsets below the start offset, as Kafka does. That would confirm a lock
+     * which expired long ago, so they are rejected here.
+     */
+    private CompletableFuture<Void> apply(
+            ShareAcknowledge.Request request, ShareAcknowledge.Partition wanted) {
+        if (isRecreated(wanted)) {
+            return CompletableFuture.failedFuture(
+                    new MlogException(
+                            ErrorCode.UNKNOWN_TOPIC_ID,
+                            "the records belong to another topic, or topic %s was deleted and created again"
+                                    .formatted(wanted.topic())));
+        }
+        TopicPartition partition = new TopicPartition(wanted.topic(), wanted.partition());
+        long firstOffset = wanted.offsets().getFirst().first();
+        return shares.status(request.group(), partition)
+                .thenCompose(status -> {
+                    if (firstOffset < status.startOffset()) {
+                        throw new MlogException(
+                                ErrorCode.INVALID_RECORD_STATE,
+                                "the group has already finished offset %d of %s"
+                                        .formatted(firstOffset, partition));
+                    }
+                    return shares.acknowledge(
+                            request.group(),
+                            request.memberId(),
+                            partition,
+                            wanted.offsets().stream()
+                                    .map(ShareAcknowledgeHandler::acknowledgement)
+                                    .toList());
+                });
+    }
+
+    private boolean isRecreated(ShareAcknowledge.Partition wanted) {
+        return wanted.topicId().isPresent()
+                && topics.metadata()
+                        .topic(wanted.topic())
+                        .filter(topic -> !topic.id().equals(wanted.topicId().get()))
+                        .isPresent();
+    }
+
+    private static Acknowledgement acknowledgement(ShareAcknowledge.Offsets offsets) {
+        return Acknowledgement.of(
+                offsets.first(),
+                offsets.last(),
+                switch (offsets.action()) {
+                    case ACCEPT -> Acknowledgement.ACCEPT;
+                    case RELEASE -> Acknowledgement.RELEASE;
+                    case REJECT -> Acknowledgement.REJECT;
+                    case RENEW -> Acknowledgement.RENEW;
+                });
+    }
+
+    /**
+     * The request has checked its ranges, so INVALID_REQUEST means that this leader has never
+     * delivered the offsets, as after a leader change.
+     */
+    private static Refusal refusal(Throwable failure) {
+        if (MlogException.causeOf(failure) instanceof MlogException error) {
+            return new Refusal(
+                    error.code() == ErrorCode.INVALID_REQUEST
+                            ? ErrorCode.INVALID_RECORD_STATE
+                            : error.code(),
+                    error.reason());
+        }
+        throw new CompletionException(MlogException.causeOf(failure));
+    }
+}
