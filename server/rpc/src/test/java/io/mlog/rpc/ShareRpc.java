@@ -1,0 +1,216 @@
+package io.mlog.rpc;
+
+import io.mlog.fixtures.FakeBroker;
+import io.mlog.fixtures.FakeSecurity;
+import io.mlog.fixtures.FakeTopics;
+import io.mlog.fixtures.Unused;
+import io.mlog.metrics.RequestMetrics;
+import io.mlog.model.HostPort;
+import io.mlog.model.TopicPartition;
+import io.mlog.protocol.RequestCodec;
+import io.mlog.protocol.ResponseCodec;
+import io.mlog.protocol.RpcRequest;
+import io.mlog.protocol.RpcResponse;
+import io.mlog.services.Acknowledgement;
+import io.mlog.services.AcquiredRecords;
+import io.mlog.services.DeliveryStatus;
+import io.mlog.services.Login;
+import io.mlog.services.MemoryBudget;
+import io.mlog.services.Services;
+import io.mlog.services.ShareFetchCommand;
+import io.mlog.services.ShareService;
+import io.mlog.services.Throttle;
+import io.mlog.services.WaitingFetch;
+import java.io.ByteArrayOutputStream;
+import java.io.IOException;
+import java.io.OutputStream;
+import java.nio.ByteBuffer;
+import java.time.InstantSource;
+import java.util.ArrayDeque;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Queue;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.RejectedExecutionException;
+import java.util.function.Consumer;
+import java.util.function.Supplier;
+
+/** One JSON request over a fake {@link ShareService}, on the test's thread. */
+final class ShareRpc implements ShareService, JsonExchange {
+    final FakeTopics topics = new FakeTopics();
+    final Queue<Consumer<List<AcquiredRecords>>> fetches = new ArrayDeque<>();
+    final List<Acknowledgement> acknowledged = new ArrayList<>();
+    final List<RpcResponse> responses = new ArrayList<>();
+    final Queue<Runnable> paused = new ArrayDeque<>();
+    CompletableFuture<Void> durable = CompletableFuture.completedFuture(null);
+    long startOffset;
+    int workerTasks;
+    boolean workersFull;
+    boolean hasRoom = true;
+    boolean cancelled;
+
+    private final FakeSecurity security = new FakeSecurity();
+    private Runnable abandon = () -> {};
+
+    void send(RpcRequest<?> request) throws IOException {
+        Services unused = Unused.services();
+        Services services =
+                new Services(
+                        unused.records(),
+                        unused.replicas(),
+                        topics,
+                        unused.placement(),
+                        unused.balance(),
+                        unused.groups(),
+                        unused.remoteOffsets(),
+                        unused.transactions(),
+                        new FakeBroker(),
+                        unused.configs(),
+                        security,
+                        unused.schemas(),
+                        () -> this);
+        ByteArrayOutputStream payload = new ByteArrayOutputStream();
+        RequestCodec.encode(1, request, payload);
+        new JsonRpc(
+                        services,
+                        RpcLimits.DEFAULTS,
+                        InstantSource.system(),
+                        new RequestMetrics(),
+                        this::work,
+                        MemoryBudget.ofWholeHeap())
+                .handle(ByteBuffer.wrap(payload.toByteArray()), this);
+        workerTasks = 0;
+    }
+
+    private void work(Runnable task) {
+        if (workersFull) {
+            throw new RejectedExecutionException();
+        }
+        workerTasks++;
+        task.run();
+    }
+
+    /** Completes the waiting fetch. */
+    void acquire(AcquiredRecords... acquired) {
+        fetches.remove().accept(List.of(acquired));
+    }
+
+    void disconnect() {
+        paused.clear();
+        abandon.run();
+    }
+
+    @Override
+    public WaitingFetch fetch(ShareFetchCommand command, Consumer<List<AcquiredRecords>> done) {
+        fetches.add(done);
+        return () -> cancelled = true;
+    }
+
+    @Override
+    public CompletableFuture<Void> acknowledge(
+            String group,
+            String memberId,
+            TopicPartition partition,
+            List<Acknowledgement> acknowledgements) {
+        acknowledged.addAll(acknowledgements);
+        return durable;
+    }
+
+    @Override
+    public CompletableFuture<Void> release(
+            String group, String memberId, TopicPartition partition) {
+        throw new AssertionError("this would also release the records of earlier fetches");
+    }
+
+    @Override
+    public CompletableFuture<DeliveryStatus> status(String group, TopicPartition partition) {
+        return CompletableFuture.completedFuture(
+                new DeliveryStatus(startOffset, 0, 0, 0, 0, false, 5, 0, 0, 0, "", List.of()));
+    }
+
+    @Override
+    public int lockDurationMs(String group) {
+        return 30_000;
+    }
+
+    @Override
+    public CompletableFuture<Integer> stateCoordinatorOf(String key) {
+        throw new AssertionError("only Kafka requests need this");
+    }
+
+    @Override
+    public CompletableFuture<ByteBuffer> handleState(short apiKey, short version, ByteBuffer body) {
+        throw new AssertionError("only Kafka requests need this");
+    }
+
+    @Override
+    public void reply(Supplier<ByteBuffer> payload) {
+        ByteBuffer buffer = payload.get();
+        byte[] bytes = new byte[buffer.remaining()];
+        buffer.get(bytes);
+        responses.add(ResponseCodec.decode(bytes).response());
+    }
+
+    @Override
+    public int replyLarge(Consumer<OutputStream> encoder) {
+        ByteArrayOutputStream out = new ByteArrayOutputStream();
+        encoder.accept(out);
+        reply(() -> ByteBuffer.wrap(out.toByteArray()));
+        return out.size();
+    }
+
+    @Override
+    public boolean hasRoomForLargeReply() {
+        return hasRoom;
+    }
+
+    @Override
+    public void executeAfterPause(Runnable task) {
+        paused.add(task);
+    }
+
+    @Override
+    public void replyNothing() {
+        throw new AssertionError("every request here has a response");
+    }
+
+    @Override
+    public void whenAbandoned(Runnable cancel) {
+        abandon = cancel;
+    }
+
+    @Override
+    public void execute(Runnable task) {
+        task.run();
+    }
+
+    @Override
+    public void executeLater(Runnable task) {
+        task.run();
+    }
+
+    @Override
+    public HostPort localAddress() {
+        return new HostPort("127.0.0.1", 9094);
+    }
+
+    @Override
+    public String listener() {
+        return "";
+    }
+
+    @Override
+    public HostPort remoteAddress() {
+        return localAddress();
+    }
+
+    @Override
+    public Login login() {
+        return security;
+    }
+
+    @Override
+    public Throttle throttle() {
+        return security;
+    }
+}
