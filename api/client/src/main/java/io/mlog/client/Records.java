@@ -7,6 +7,7 @@ import io.mlog.protocol.FetchBatch;
 import io.mlog.protocol.ListOffsets;
 import io.mlog.protocol.NewRecord;
 import io.mlog.protocol.ProduceBatch;
+import io.mlog.protocol.ShareAcknowledge;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
@@ -127,5 +128,22 @@ public final class Records {
                                                         .begin(end.orElseThrow(), count)));
         found.whenComplete((offset, failure) -> ended.set(true));
         return found;
+    }
+
+    /**
+     * Acknowledges records that {@link ShareMember#acquire} has locked. The future completes when
+     * that is durable, and fails with the partition's error. The request is repeated after a
+     * temporary error, so INVALID_RECORD_STATE can also mean that an earlier attempt was applied.
+     */
+    public CompletableFuture<ShareAcknowledge.Response> acknowledge(
+            String group, String holderId, ShareAcknowledge.Partition acknowledgements) {
+        return caller.leader(
+                new TopicPartition(acknowledgements.topic(), acknowledgements.partition()),
+                new ShareAcknowledge.Request(group, holderId, List.of(acknowledgements)),
+                caller.requestDeadline());
+    }
+
+    ClusterCaller caller() {
+        return caller;
     }
 }

@@ -7,8 +7,10 @@ import io.mlog.model.TopicPartition;
 import io.mlog.protocol.DeleteGroup;
 import io.mlog.protocol.ErrorResponse;
 import io.mlog.protocol.FindTopicLeader;
+import io.mlog.protocol.Refusal;
 import io.mlog.protocol.RpcRequest;
 import io.mlog.protocol.RpcResponse;
+import io.mlog.protocol.ShareAcknowledge;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
@@ -165,6 +167,10 @@ final class RetryingCall<R extends RpcResponse> {
             failed(address, MlogException.causeOf(failure));
         } else if (reply instanceof ErrorResponse error) {
             refused(address, error);
+        } else if (reply instanceof ShareAcknowledge.Response acknowledged
+                && acknowledged.partitions().size() == 1
+                && acknowledged.partitions().get(0).error().isPresent()) {
+            acknowledgementFailed(address, acknowledged.partitions().get(0).error().get());
         } else if (request.responseType().isInstance(reply)) {
             result.complete(request.responseType().cast(reply));
         } else {
@@ -173,6 +179,14 @@ final class RetryingCall<R extends RpcResponse> {
                             ErrorCode.UNKNOWN_SERVER_ERROR,
                             address + " sent the wrong type of response to " + request.type()));
         }
+    }
+
+    /** The ID of a deleted topic never becomes valid again. */
+    private void acknowledgementFailed(HostPort address, Refusal error) {
+        boolean retriable = error.code().retriable() && error.code() != ErrorCode.UNKNOWN_TOPIC_ID;
+        refused(
+                address,
+                new ErrorResponse(error.code(), error.message(), Optional.empty(), retriable));
     }
 
     private void failed(HostPort address, Throwable failure) {

@@ -1,0 +1,290 @@
+package io.mlog.client;
+
+import io.mlog.model.ErrorCode;
+import io.mlog.model.HostPort;
+import io.mlog.model.MlogException;
+import io.mlog.model.TopicId;
+import io.mlog.model.TopicPartition;
+import io.mlog.protocol.DescribeTopic;
+import io.mlog.protocol.ErrorResponse;
+import io.mlog.protocol.FetchBatch;
+import io.mlog.protocol.GroupHeartbeat;
+import io.mlog.protocol.Refusal;
+import io.mlog.protocol.RpcResponse;
+import io.mlog.protocol.ShareFetch;
+import io.mlog.protocol.ShareGroupHeartbeat;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.OptionalInt;
+import java.util.Set;
+import java.util.UUID;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicInteger;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * A membership in a share group, for programs that acquire records on behalf of other workers.
+ * Applications use {@link ShareConsumer}. A member has no connection or thread: each call uses the
+ * connections of the given client. It reads all partitions of its topic, whatever its assignment.
+ *
+ * <p>Thread-safe, but only one heartbeat may be in progress at a time.
+ */
+public final class ShareMember {
+    private static final long LEAVE_TIMEOUT_MS = 2000;
+    private static final long LEADERS_MAX_AGE_NANOS = TimeUnit.SECONDS.toNanos(2);
+
+    /** The longest wait at one of several leaders, by which it delays the records of the others. */
+    private static final int SHORT_WAIT_MS = 50;
+
+    private final String group;
+    private final String topic;
+    private final String memberId = UUID.randomUUID().toString();
+
+    /** The leaders that have served this member since it joined. */
+    private final Set<HostPort> opened = ConcurrentHashMap.newKeySet();
+
+    private final AtomicInteger turn = new AtomicInteger(memberId.hashCode());
+    private volatile int epoch = GroupHeartbeat.JOIN;
+    private volatile boolean left;
+    private volatile @Nullable Leaders leaders;
+
+    /** The size of the largest record in the last response. */
+    private volatile long recordBytes = 1;
+
+    /** The leader of each partition, by its number. */
+    private record Leaders(List<Optional<HostPort>> addresses, long atNanos) {}
+
+    /** Creates a member that joins with its first heartbeat. */
+    public ShareMember(String group, String topic) {
+        this.group = group;
+        this.topic = topic;
+    }
+
+    String memberId() {
+        return memberId;
+    }
+
+    /**
+     * Joins the group or stays in it. Joins again if the coordinator has removed the member.
+     *
+     * @return the time until the next heartbeat is due
+     */
+    public CompletableFuture<Duration> heartbeat(AdminClient client) {
+        ClusterCaller caller = client.records().caller();
+        return beat(caller, epoch)
+                .exceptionallyCompose(failure ->
+                        !left && isRemoved(failure)
+                                ? beat(caller, GroupHeartbeat.JOIN)
+                                : CompletableFuture.failedFuture(failure));
+    }
+
+    private CompletableFuture<Duration> beat(ClusterCaller caller, int sentEpoch) {
+        boolean joining = sentEpoch == GroupHeartbeat.JOIN;
+        ShareGroupHeartbeat.Request request =
+                new ShareGroupHeartbeat.Request(
+                        group,
+                        memberId,
+                        sentEpoch,
+                        joining ? Optional.of(List.of(topic)) : Optional.empty());
+        return caller.coordinator(group, request, caller.requestDeadline())
+                .thenApply(response -> {
+                    epoch = response.memberEpoch();
+                    if (joining) {
+                        opened.clear();
+                    }
+                    return Duration.ofMillis(response.heartbeatIntervalMs());
+                });
+    }
+
+    private static boolean isRemoved(Throwable failure) {
+        return MlogException.causeOf(failure) instanceof MlogException error
+                && (error.code() == ErrorCode.UNKNOWN_MEMBER_ID
+                        || error.code() == ErrorCode.FENCED_MEMBER_EPOCH
+                        || error.code() == ErrorCode.GROUP_ID_NOT_FOUND);
+    }
+
+    /**
+     * Leaves the group, and blocks for at most two seconds. If the coordinator cannot be reached,
+     * it removes the member after the session timeout. Locks are not released.
+     */
+    public void leave(AdminClient client) {
+        left = true;
+        ClusterCaller caller = client.records().caller();
+        ShareGroupHeartbeat.Request request =
+                new ShareGroupHeartbeat.Request(
+                        group, memberId, GroupHeartbeat.LEAVE, Optional.empty());
+        caller.await(
+                caller.coordinator(group, request, Deadline.in(LEAVE_TIMEOUT_MS, caller.clock()))
+                        .handle((response, failure) -> failure == null));
+    }
+
+    /**
+     * Locks at most {@code maxRecords} records, and blocks meanwhile. It asks one leader after the
+     * other, so that it never locks more, and each call begins at another partition.
+     *
+     * @param holderId names the holder of the locks; {@link Records#acknowledge} needs it
+     * @param maxResponseBytes see {@link ShareFetch.Request}; applies to each leader
+     * @param maxWait the longest wait for a record; the call may return earlier without one
+     * @return the records, and an error for each partition that could not be read
+     * @throws MlogException if the topic cannot be described; nothing was locked
+     */
+    public ShareFetch.Response acquire(
+            AdminClient client,
+            String holderId,
+            int maxRecords,
+            OptionalInt maxResponseBytes,
+            Duration maxWait) {
+        Limits.atLeast("maxRecords", maxRecords, 1);
+        Round round = new Round(client.records().caller(), holderId, maxRecords, maxResponseBytes);
+        List<Map.Entry<Optional<HostPort>, List<TopicPartition>>> order =
+                List.copyOf(byLeader(client).entrySet());
+        int waitMs = (int) Math.min(maxWait.toMillis(), Limits.LONGEST.toMillis());
+        for (int i = 0; i < order.size() && round.wantsMore(); i++) {
+            round.fetch(
+                    order.get(i).getKey(), order.get(i).getValue(), order.size() == 1 ? waitMs : 0);
+        }
+        if (order.size() > 1 && waitMs > 0 && round.results.isEmpty()) {
+            round.fetch(
+                    order.get(0).getKey(),
+                    order.get(0).getValue(),
+                    Math.min(waitMs, SHORT_WAIT_MS));
+        }
+        return round.end();
+    }
+
+    private Map<Optional<HostPort>, List<TopicPartition>> byLeader(AdminClient client) {
+        Leaders known = leaders;
+        if (known == null || System.nanoTime() - known.atNanos > LEADERS_MAX_AGE_NANOS) {
+            known =
+                    new Leaders(
+                            client.describeTopic(topic).partitions().stream()
+                                    .map(DescribeTopic.Partition::leaderAddr)
+                                    .toList(),
+                            System.nanoTime());
+            leaders = known;
+        }
+        int count = known.addresses.size();
+        int first = Math.floorMod(turn.getAndIncrement(), count);
+        Map<Optional<HostPort>, List<TopicPartition>> byLeader = new LinkedHashMap<>();
+        for (int i = 0; i < count; i++) {
+            int partition = (first + i) % count;
+            byLeader.computeIfAbsent(known.addresses.get(partition), leader -> new ArrayList<>())
+                    .add(new TopicPartition(topic, partition));
+        }
+        return byLeader;
+    }
+
+    /**
+     * The fetches of one {@link #acquire}. A failure does not throw, as it would lose the locks.
+     */
+    private final class Round {
+        private final ClusterCaller caller;
+        private final String holderId;
+        private final OptionalInt maxResponseBytes;
+        private final int maxBytes;
+        private final List<ShareFetch.Partition> results = new ArrayList<>();
+        private int recordsLeft;
+        private long bytes;
+        private long largestBytes;
+        private int lockDurationMs;
+
+        Round(ClusterCaller caller, String holderId, int maxRecords, OptionalInt maxResponseBytes) {
+            this.caller = caller;
+            this.holderId = holderId;
+            this.maxResponseBytes = maxResponseBytes;
+            int limitBytes = maxResponseBytes.orElse(FetchBatch.MAX_BYTES);
+            maxBytes = Math.max(1, Math.min(FetchBatch.DEFAULT_MAX_BYTES, limitBytes / 4));
+            // The broker releases what does not fit, which would use up the records' deliveries.
+            recordsLeft = (int) Math.max(1, Math.min(maxRecords, limitBytes / recordBytes));
+        }
+
+        boolean wantsMore() {
+            return recordsLeft > 0 && bytes < maxBytes;
+        }
+
+        void fetch(Optional<HostPort> leader, List<TopicPartition> partitions, int waitMs) {
+            if (leader.isEmpty()) {
+                fail(partitions, ErrorCode.LEADER_NOT_AVAILABLE, "the partition has no leader");
+                return;
+            }
+            HostPort address = leader.get();
+            RpcResponse response =
+                    send(
+                            address,
+                            new ShareFetch.Request(
+                                    group,
+                                    holderId,
+                                    partitions,
+                                    recordsLeft,
+                                    true,
+                                    maxBytes,
+                                    maxResponseBytes,
+                                    waitMs,
+                                    !opened.contains(address)));
+            if (response instanceof ShareFetch.Response fetched) {
+                take(fetched);
+                if (fetched.partitions().stream().allMatch(each -> each.error().isEmpty())) {
+                    opened.add(address);
+                }
+            } else if (response instanceof ErrorResponse error) {
+                fail(partitions, error.code(), error.message());
+            } else {
+                fail(
+                        partitions,
+                        ErrorCode.UNKNOWN_SERVER_ERROR,
+                        address + " sent the wrong type of response");
+            }
+        }
+
+        private RpcResponse send(HostPort address, ShareFetch.Request request) {
+            long timeoutMs = caller.requestDeadline().allowedMs() + request.maxWaitMs();
+            return caller.onLoop(() -> caller.once(address, request, timeoutMs))
+                    .exceptionally(failure ->
+                            MlogException.causeOf(failure) instanceof MlogException error
+                                    ? ErrorResponse.of(error)
+                                    : ErrorResponse.of(
+                                            ErrorCode.REQUEST_TIMED_OUT,
+                                            String.valueOf(
+                                                    MlogException.causeOf(failure).getMessage())))
+                    .join();
+        }
+
+        private void take(ShareFetch.Response fetched) {
+            lockDurationMs = fetched.lockDurationMs();
+            for (ShareFetch.Partition partition : fetched.partitions()) {
+                results.add(partition);
+                recordsLeft -= partition.records().size();
+                for (ShareFetch.Acquired record : partition.records()) {
+                    long size =
+                            record.omitted() ? maxResponseBytes.orElse(0) : record.encodedBytes();
+                    bytes += size;
+                    largestBytes = Math.max(largestBytes, size);
+                }
+            }
+        }
+
+        private void fail(List<TopicPartition> partitions, ErrorCode code, String message) {
+            Optional<Refusal> error = Optional.of(new Refusal(code, message));
+            partitions.forEach(each ->
+                    results.add(
+                            new ShareFetch.Partition(
+                                    topic, each.partition(), TopicId.ZERO, List.of(), error)));
+        }
+
+        ShareFetch.Response end() {
+            if (largestBytes > 0) {
+                recordBytes = largestBytes;
+            }
+            if (results.stream().anyMatch(each -> each.error().isPresent())) {
+                leaders = null;
+            }
+            return new ShareFetch.Response(results, lockDurationMs);
+        }
+    }
+}

@@ -1,0 +1,132 @@
+package io.mlog.client;
+
+import io.mlog.model.ErrorCode;
+import io.mlog.model.HostPort;
+import io.mlog.model.MlogException;
+import io.mlog.model.TopicPartition;
+import io.mlog.protocol.AlterConfigs;
+import io.mlog.protocol.DescribeConfigs;
+import io.mlog.protocol.DescribeShareOffsets;
+import io.mlog.protocol.DescribeTopic;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.TimeUnit;
+
+/**
+ * Where a share group starts to read a topic. The group config {@code share.auto.offset.reset}
+ * decides that at the group's first fetch, and its default is {@code latest}. The methods block,
+ * and throw {@link MlogException}.
+ */
+public final class ShareStart {
+    private static final String CONFIG = "share.auto.offset.reset";
+    private static final String EARLIEST = "earliest";
+    private static final long RETRY_MS = 20;
+
+    private ShareStart() {}
+
+    /** Whether the group has not read the topic yet, and will skip the records that it has now. */
+    public static boolean isAtEnd(AdminClient client, String group, String topic) {
+        return !startedTopics(client, group).contains(topic)
+                && config(client.describeGroupConfigs(group))
+                        .flatMap(DescribeConfigs.Config::value)
+                        .equals(Optional.of("latest"));
+    }
+
+    /**
+     * Makes a new group start at the earliest offset, by setting its config. Call it before the
+     * first poll. It never rewinds a group: it does nothing if the group has already read the
+     * topic.
+     *
+     * @throws MlogException INVALID_CONFIG if the group would start elsewhere and is not new,
+     *     because it reads other topics or has its own value for the config
+     */
+    public static void atBeginning(AdminClient client, String group, String topic) {
+        Set<String> started = startedTopics(client, group);
+        if (started.contains(topic)) {
+            return;
+        }
+        DescribeConfigs.Response configs = client.describeGroupConfigs(group);
+        if (!isEarliest(configs)) {
+            if (!started.isEmpty()
+                    || config(configs)
+                            .filter(config -> config.source().equals("group"))
+                            .isPresent()) {
+                throw new MlogException(
+                        ErrorCode.INVALID_CONFIG,
+                        ("share group %s is not new, and does not start new topics at their beginning:"
+                                        + " to change that, set its config %s=%s with 'mlog config --group'")
+                                .formatted(group, CONFIG, EARLIEST));
+            }
+            client.alterConfigs(
+                    new AlterConfigs.Request(
+                            Optional.empty(),
+                            Optional.of(group),
+                            Map.of(CONFIG, Optional.of(EARLIEST))));
+        }
+        Set<HostPort> checked = new HashSet<>();
+        for (DescribeTopic.Partition each : client.describeTopic(topic).partitions()) {
+            if (each.leaderAddr().filter(checked::add).isPresent()) {
+                awaitConfig(
+                        client.records().caller(),
+                        group,
+                        new TopicPartition(topic, each.partition()));
+            }
+        }
+    }
+
+    /** A leader that has not seen the config yet would start the group at the end. */
+    private static void awaitConfig(ClusterCaller caller, String group, TopicPartition partition) {
+        Deadline deadline = caller.requestDeadline();
+        while (!isEarliest(
+                caller.await(
+                        caller.leader(
+                                partition,
+                                new DescribeConfigs.Request(Optional.of(group)),
+                                deadline)))) {
+            caller.await(
+                    new CompletableFuture<Boolean>()
+                            .completeOnTimeout(true, RETRY_MS, TimeUnit.MILLISECONDS));
+        }
+    }
+
+    private static Set<String> startedTopics(AdminClient client, String group) {
+        ClusterCaller caller = client.records().caller();
+        List<DescribeShareOffsets.StartOffset> offsets;
+        try {
+            offsets =
+                    caller.await(
+                                    caller.coordinator(
+                                            group,
+                                            new DescribeShareOffsets.Request(group),
+                                            caller.requestDeadline()))
+                            .partitions();
+        } catch (MlogException e) {
+            if (e.code() != ErrorCode.GROUP_ID_NOT_FOUND) {
+                throw e;
+            }
+            offsets = List.of();
+        }
+        Set<String> topics = new HashSet<>();
+        offsets.stream()
+                .filter(each -> each.startOffset() >= 0)
+                .forEach(each -> topics.add(each.topic()));
+        return topics;
+    }
+
+    private static boolean isEarliest(DescribeConfigs.Response configs) {
+        return config(configs)
+                .flatMap(DescribeConfigs.Config::value)
+                .filter(EARLIEST::equalsIgnoreCase)
+                .isPresent();
+    }
+
+    private static Optional<DescribeConfigs.Config> config(DescribeConfigs.Response configs) {
+        return configs.configs().stream()
+                .filter(config -> config.name().equals(CONFIG))
+                .findFirst();
+    }
+}

@@ -1,0 +1,183 @@
+package io.mlog.client;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.mlog.model.ErrorCode;
+import io.mlog.model.TopicId;
+import io.mlog.protocol.Bytes;
+import io.mlog.protocol.DescribeTopic;
+import io.mlog.protocol.FetchedRecord;
+import io.mlog.protocol.Refusal;
+import io.mlog.protocol.RpcRequest;
+import io.mlog.protocol.ShareAcknowledge;
+import io.mlog.protocol.ShareFetch;
+import io.mlog.protocol.ShareGroupHeartbeat;
+import java.io.IOException;
+import java.time.Duration;
+import java.util.List;
+import java.util.Optional;
+import java.util.OptionalInt;
+import java.util.stream.LongStream;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Test;
+
+/** Each of two brokers leads one partition, and has three records for every fetch. */
+class ShareMemberTest {
+    private static final TopicId ID = new TopicId(1, 2);
+
+    private final FakeBroker first = new FakeBroker(new FakeLogs());
+    private final FakeBroker second = new FakeBroker(new FakeLogs());
+    private final AdminClient client = AdminClient.connect(first.address().toString());
+    private final ShareMember member = new ShareMember("workers", "jobs");
+
+    ShareMemberTest() throws IOException {
+        first.script(this::serve);
+        second.script(this::serve);
+    }
+
+    @AfterEach
+    void close() throws IOException {
+        client.close();
+        first.close();
+        second.close();
+    }
+
+    @Test
+    void theLeadersTogetherLockNoMoreThanRequested() {
+        assertThat(acquire(5).partitions())
+                .extracting(each -> each.records().size())
+                .containsExactly(3, 2);
+        assertThat(fetches()).allMatch(ShareFetch.Request::exact);
+    }
+
+    @Test
+    void eachCallBeginsAtAnotherLeaderAndOnlyTheFirstFetchThereIsOpening() {
+        for (int i = 0; i < 4; i++) {
+            acquire(1);
+        }
+
+        for (FakeBroker leader : List.of(first, second)) {
+            assertThat(leader.received(ShareFetch.Request.class))
+                    .extracting(ShareFetch.Request::opening)
+                    .containsExactly(true, false);
+        }
+    }
+
+    @Test
+    void aFailedLeaderDoesNotLoseTheRecordsOfAnother() throws IOException {
+        second.die();
+
+        List<ShareFetch.Partition> results = acquire(5).partitions();
+
+        assertThat(results).flatExtracting(ShareFetch.Partition::records).hasSize(3);
+        assertThat(results)
+                .filteredOn(each -> each.error().isPresent())
+                .extracting(ShareFetch.Partition::partition)
+                .containsExactly(1);
+    }
+
+    @Test
+    void afterLargeRecordsItRequestsOnlyAsManyAsFit() {
+        member.acquire(client, "holder", 1, OptionalInt.of(3500), Duration.ZERO);
+        member.acquire(client, "holder", 100, OptionalInt.of(3500), Duration.ZERO);
+
+        assertThat(fetches())
+                .extracting(ShareFetch.Request::maxRecords)
+                .containsExactlyInAnyOrder(1, 2);
+    }
+
+    @Test
+    void aRemovedMemberJoinsAgain() {
+        first.script(request ->
+                ((ShareGroupHeartbeat.Request) request).memberEpoch() == 0
+                        ? new FakeBroker.Verdict.Answer(
+                                new ShareGroupHeartbeat.Response(7, 1000, Optional.empty()))
+                        : FakeBroker.answer(ErrorCode.UNKNOWN_MEMBER_ID, "removed"));
+
+        member.heartbeat(client).join();
+        member.heartbeat(client).join();
+
+        assertThat(first.received(ShareGroupHeartbeat.Request.class))
+                .extracting(ShareGroupHeartbeat.Request::memberEpoch)
+                .containsExactly(0, 7, 0);
+    }
+
+    @Test
+    void anAcknowledgementIsRepeatedAfterATemporaryErrorOfItsPartition() {
+        client.records().describeOrCreate("jobs").join();
+        second.script(request ->
+                new FakeBroker.Verdict.Answer(
+                        new ShareAcknowledge.Response(
+                                List.of(
+                                        new ShareAcknowledge.Result(
+                                                "jobs",
+                                                1,
+                                                Optional.of(
+                                                                new Refusal(
+                                                                        ErrorCode
+                                                                                .COORDINATOR_LOAD_IN_PROGRESS,
+                                                                        "loading"))
+                                                        .filter(error ->
+                                                                second.received().size() == 1))),
+                                1000)));
+        var offsets = new ShareAcknowledge.Offsets(0, 0, ShareAcknowledge.Action.ACCEPT);
+
+        client.records()
+                .acknowledge(
+                        "workers",
+                        "holder",
+                        new ShareAcknowledge.Partition(
+                                "jobs", 1, Optional.of(ID), List.of(offsets)))
+                .join();
+
+        assertThat(second.received()).hasSize(2);
+    }
+
+    private ShareFetch.Response acquire(int maxRecords) {
+        return member.acquire(client, "holder", maxRecords, OptionalInt.empty(), Duration.ZERO);
+    }
+
+    private List<ShareFetch.Request> fetches() {
+        return Stream.of(first, second)
+                .flatMap(each -> each.received(ShareFetch.Request.class).stream())
+                .toList();
+    }
+
+    private FakeBroker.Verdict serve(RpcRequest<?> request) {
+        if (request instanceof ShareFetch.Request fetch) {
+            List<ShareFetch.Acquired> records =
+                    LongStream.range(0, Math.min(3, fetch.maxRecords()))
+                            .mapToObj(offset ->
+                                    new FetchedRecord(
+                                            offset, 0, null, Bytes.of(new byte[1000]), List.of()))
+                            .map(record -> new ShareFetch.Acquired(record, 1, false))
+                            .toList();
+            return new FakeBroker.Verdict.Answer(
+                    new ShareFetch.Response(
+                            List.of(
+                                    new ShareFetch.Partition(
+                                            "jobs",
+                                            fetch.partitions().get(0).partition(),
+                                            ID,
+                                            records,
+                                            Optional.empty())),
+                            1000));
+        }
+        return new FakeBroker.Verdict.Answer(
+                new DescribeTopic.Response(
+                        "jobs", ID, 1, List.of(), List.of(ledBy(0, first), ledBy(1, second))));
+    }
+
+    private static DescribeTopic.Partition ledBy(int partition, FakeBroker leader) {
+        return new DescribeTopic.Partition(
+                partition,
+                Optional.of("node"),
+                Optional.of(leader.address()),
+                0,
+                List.of(),
+                List.of(),
+                Optional.empty(),
+                List.of());
+    }
+}
