@@ -2,13 +2,18 @@ package io.mlog.cli.records;
 
 import io.mlog.cli.terminal.ConnectOptions;
 import io.mlog.cli.terminal.Output;
+import io.mlog.cli.terminal.Printable;
 import io.mlog.cli.terminal.ProcessEnd;
+import io.mlog.cli.terminal.Terminal;
 import io.mlog.cli.topic.TopicOption;
 import io.mlog.client.AdminClient;
 import io.mlog.client.ConsumerClient;
 import io.mlog.client.ConsumerConfig;
 import io.mlog.client.RebalanceListener;
+import io.mlog.client.ShareConsumer;
+import io.mlog.client.ShareStart;
 import io.mlog.client.StartAt;
+import io.mlog.model.MlogException;
 import io.mlog.model.TopicPartition;
 import java.io.FileDescriptor;
 import java.io.FileOutputStream;
@@ -31,6 +36,9 @@ import picocli.CommandLine.Spec;
 abstract class AbstractConsumeCommand implements Callable<Integer> {
     private static final Duration PATIENCE_AT_INTERRUPT = Duration.ofSeconds(3);
 
+    /** Accepting, releasing and leaving may each take two seconds during a failover. */
+    private static final Duration PATIENCE_OF_SHARE_GROUP = Duration.ofSeconds(8);
+
     @Spec private CommandSpec spec = CommandSpec.create();
     @Mixin private ConnectOptions connect = new ConnectOptions();
     @Mixin private TopicOption topic = new TopicOption();
@@ -50,6 +58,16 @@ abstract class AbstractConsumeCommand implements Callable<Integer> {
                     "Consumer group to join. Its members share the partitions and resume at the"
                             + " committed offsets.")
     private Optional<String> group = Optional.empty();
+
+    @Option(
+            names = "--share-group",
+            paramLabel = "NAME",
+            description =
+                    "Share group to join. Its members take single records from the same"
+                            + " partitions. A record is accepted after it is written out. A new"
+                            + " group starts at the end of the topic, unless you add"
+                            + " --from-beginning.")
+    private Optional<String> shareGroup = Optional.empty();
 
     @ArgGroup(exclusive = true, multiplicity = "0..1")
     private StartOptions start = new StartOptions();
@@ -112,22 +130,76 @@ abstract class AbstractConsumeCommand implements Callable<Integer> {
     private Optional<AdminClient> admin = Optional.empty();
 
     @Override
-    public Integer call() throws IOException {
-        ConsumerConfig config = config();
-        long most = max.orElse(Long.MAX_VALUE);
+    public Integer call() throws IOException, InterruptedException {
+        checkOutput();
         RecordForm form =
                 format.<RecordForm>map(given -> given)
                         .orElseGet(() -> RecordForm.of(output.orElse(Output.PLAIN)));
         RecordPrinter printer = new RecordPrinter(new FileOutputStream(FileDescriptor.out), form);
         RecordDecoder decoder = decoder();
-        try (ConsumerClient consumer = ConsumerClient.connect(config, flushing(printer))) {
+        try {
+            if (shareGroup.isPresent()) {
+                share(shareGroup.get(), printer, decoder);
+            } else {
+                consume(printer, decoder);
+            }
+        } finally {
+            admin.ifPresent(AdminClient::close);
+        }
+        return decoder.isIncomplete() ? 1 : 0;
+    }
+
+    private void share(String name, RecordPrinter printer, RecordDecoder decoder)
+            throws IOException, InterruptedException {
+        checkShareOptions(name);
+        try (ShareConsumer consumer =
+                ShareConsumer.connect(connect.connection(), name, topic.name())) {
+            SharePrintLoop loop =
+                    new SharePrintLoop(
+                            consumer, printer, OutputPipe.stdout(), decoder, this::notice);
+            try (ProcessEnd.Watch _ = ProcessEnd.onSignal(PATIENCE_OF_SHARE_GROUP, loop::stop)) {
+                chooseShareStart(name);
+                loop.run(max.orElse(Long.MAX_VALUE));
+            }
+        }
+    }
+
+    private void chooseShareStart(String name) {
+        if (start.chosen().isEmpty() && Terminal.is(Terminal.Stream.ERR)) {
+            noticeSkippedRecords(name);
+        } else if (start.chosen().orElse(null) instanceof StartAt.Beginning) {
+            ShareStart.atBeginning(admin(), name, topic.name());
+        }
+    }
+
+    private void noticeSkippedRecords(String name) {
+        try {
+            if (ShareStart.isAtEnd(admin(), name, topic.name())) {
+                notice(
+                        ("share group %s starts at the end of %s and gets only new records. To include older records,"
+                                        + " start a new group with --from-beginning, or rewind this one with 'mlog group seek'.")
+                                .formatted(name, topic.name()));
+            }
+        } catch (MlogException e) {
+            // Reading needs no permission for the group's configs, so the hint must not need it
+            // either.
+        }
+    }
+
+    private void notice(String text) {
+        spec.commandLine().getErr().println("mlog: " + Printable.line(text));
+        spec.commandLine().getErr().flush();
+    }
+
+    private void consume(RecordPrinter printer, RecordDecoder decoder) throws IOException {
+        try (ConsumerClient consumer = ConsumerClient.connect(config(), flushing(printer))) {
             PrintLoop loop =
                     new PrintLoop(
                             consumer,
                             printer,
                             OutputPipe.stdout(),
                             new PrintLoop.Task(
-                                    most,
+                                    max.orElse(Long.MAX_VALUE),
                                     place(),
                                     untilEnd ? Optional.of(this::ends) : Optional.empty(),
                                     decoder),
@@ -135,10 +207,7 @@ abstract class AbstractConsumeCommand implements Callable<Integer> {
             try (ProcessEnd.Watch _ = ProcessEnd.onSignal(PATIENCE_AT_INTERRUPT, loop::stop)) {
                 loop.run();
             }
-        } finally {
-            admin.ifPresent(AdminClient::close);
         }
-        return decoder.isIncomplete() ? 1 : 0;
     }
 
     /** Whether records are decoded when neither {@code --decode} nor {@code --raw} is given. */
@@ -205,6 +274,46 @@ abstract class AbstractConsumeCommand implements Callable<Integer> {
         };
     }
 
+    private void checkOutput() {
+        if (format.isPresent() && output.isPresent()) {
+            throw wrong("--format and --output cannot be combined");
+        }
+        if (decode && raw) {
+            throw wrong("--decode and --raw cannot be combined");
+        }
+        if (max.filter(count -> count < 1).isPresent()) {
+            throw wrong("--max must be at least 1, but is " + max.get());
+        }
+    }
+
+    private void checkShareOptions(String name) {
+        if (name.isBlank()) {
+            throw wrong("--share-group needs a name");
+        }
+        if (group.isPresent() || id.isPresent()) {
+            throw wrong(
+                    "--share-group cannot be combined with --group or --id, which commit offsets");
+        }
+        if (!partitions.isEmpty()) {
+            throw wrong(
+                    "--share-group cannot be combined with --partition: a member reads all partitions");
+        }
+        if (start.chosen()
+                .filter(at -> !(at instanceof StartAt.Beginning || at instanceof StartAt.End))
+                .isPresent()) {
+            throw wrong(
+                    "--share-group cannot be combined with an offset or a time: move the group with 'mlog group seek'");
+        }
+        if (untilEnd) {
+            throw wrong(
+                    "--share-group cannot be combined with --until-end, because other members may release records at any time: use --max");
+        }
+        if (uncommitted) {
+            throw wrong(
+                    "--share-group cannot be combined with --uncommitted: the group config share.isolation.level decides, and its default is read_uncommitted");
+        }
+    }
+
     private ConsumerConfig config() {
         String topicName = topic.name();
         if (group.isPresent() && id.isPresent()) {
@@ -219,15 +328,6 @@ abstract class AbstractConsumeCommand implements Callable<Integer> {
         if (group.isPresent() && untilEnd) {
             throw wrong(
                     "--until-end cannot be combined with --group, because a member may not read all partitions: use --id, or --max");
-        }
-        if (format.isPresent() && output.isPresent()) {
-            throw wrong("--format and --output cannot be combined");
-        }
-        if (decode && raw) {
-            throw wrong("--decode and --raw cannot be combined");
-        }
-        if (max.filter(count -> count < 1).isPresent()) {
-            throw wrong("--max must be at least 1, but is " + max.get());
         }
         try {
             ConsumerConfig.Builder config =

@@ -22,6 +22,7 @@ import picocli.CommandLine.Command;
         footer = {
             "  mlog consume orders",
             "  mlog consume orders --group billing",
+            "  mlog consume jobs --share-group workers --from-beginning --max 1",
             "  mlog consume orders --new --format '%%p %%o %%k: %%s\\n'",
             "  mlog consume orders --at -15m --output json",
             "  mlog consume orders --decode --until-end | jq .ship.city",

@@ -245,7 +245,7 @@ final class PrintLoop {
     }
 
     /** The reader of the output has closed it, like {@code head}: not an error. */
-    private static boolean isReaderGone(IOException error) {
+    static boolean isReaderGone(IOException error) {
         return String.valueOf(error.getMessage()).contains("Broken pipe");
     }
 }
