@@ -85,6 +85,11 @@ final class Clients implements AutoCloseable {
                     throw problem;
                 }
             }
+            return fetchingLarge(work);
+        }
+
+        /** Runs work that fetches a record which is known to exceed the reader's frame limit. */
+        <T> T fetchingLarge(Function<AdminClient, T> work) {
             return memory.forLargeRead(caller, () -> fetchingAlone(work));
         }
 

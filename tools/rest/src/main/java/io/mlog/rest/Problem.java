@@ -99,7 +99,8 @@ final class Problem extends RuntimeException {
                     CLUSTER_AUTHORIZATION_FAILED ->
                     403;
             case UNKNOWN_TOPIC_OR_PARTITION, RESOURCE_NOT_FOUND -> 404;
-            case NON_EMPTY_GROUP, UNKNOWN_MEMBER_ID -> 409;
+            case NON_EMPTY_GROUP, UNKNOWN_MEMBER_ID, GROUP_ID_NOT_FOUND, GROUP_MAX_SIZE_REACHED ->
+                    409;
             case OFFSET_OUT_OF_RANGE -> 410;
             case MESSAGE_TOO_LARGE, RECORD_LIST_TOO_LARGE -> 413;
             case INVALID_RECORD, INVALID_TIMESTAMP -> 422;

@@ -93,7 +93,7 @@ record ReadOptions(
                                         + ", or a cursor from the Mlog-Next header"));
     }
 
-    private static Duration maxWait(String text) {
+    static Duration maxWait(String text) {
         Matcher parts = WAIT.matcher(text);
         if (parts.matches()) {
             long unitMs =

@@ -75,6 +75,29 @@ final class RecordLines {
         if (events) {
             write("id: " + after.text() + "\ndata: ");
         }
+        fields(partition, record, decoded);
+        write(events ? "}\n\n" : "}\n");
+        records++;
+    }
+
+    /** The lock of a record that a share group delivers. */
+    record Lock(String receipt, int deliveryCount, int durationMs) {}
+
+    /** Adds a line for a record of a share group. */
+    void addLocked(int partition, FetchedRecord record, DecodedRecord decoded, Lock lock) {
+        fields(partition, record, decoded);
+        write(
+                ",\"deliveryCount\":"
+                        + lock.deliveryCount
+                        + ",\"lockDurationMs\":"
+                        + lock.durationMs
+                        + ",\"receipt\":\""
+                        + lock.receipt
+                        + "\"}\n");
+        records++;
+    }
+
+    private void fields(int partition, FetchedRecord record, DecodedRecord decoded) {
         write(
                 "{\"partition\":"
                         + partition
@@ -94,8 +117,6 @@ final class RecordLines {
         write(record.headers().isEmpty() ? "" : "]");
         decodedFields(decoded.key(), "decodedKey", "decodeKeyError");
         decodedFields(decoded.value(), "decoded", "decodeError");
-        write(events ? "}\n\n" : "}\n");
-        records++;
     }
 
     void write(String text) {

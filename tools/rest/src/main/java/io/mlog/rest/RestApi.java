@@ -17,6 +17,7 @@ import java.util.concurrent.Executors;
 import java.util.concurrent.RejectedExecutionException;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Routes the HTTP requests for records. Each request runs on a virtual thread; {@link RestMemory}
@@ -25,15 +26,19 @@ import java.util.stream.Stream;
 public final class RestApi implements RecordApi {
     private final ExecutorService threads =
             Executors.newThreadPerTaskExecutor(Thread.ofVirtual().name("mlog-rest").factory());
+    private final RestMemory memory;
     private final Clients clients;
     private final EndWatchers watchers;
     private final ProduceRoutes produce;
     private final ConsumeRoutes consume;
     private final MetadataRoutes metadata;
 
+    /** Created on first use. Guarded by this object's monitor. */
+    private @Nullable WorkerRoutes workers;
+
     /** Connects to the brokers when a request needs them. */
     public RestApi(Pages.Network network, MemoryBudget budget) {
-        RestMemory memory = new RestMemory(budget);
+        memory = new RestMemory(budget);
         clients = new Clients(network, memory);
         watchers = new EndWatchers(clients, memory, threads);
         produce = new ProduceRoutes(clients, memory);
@@ -91,10 +96,19 @@ public final class RestApi implements RecordApi {
             case CONSUME -> consume.consume(request, query);
             case VALUE -> consume.value(request, query);
             case COMMIT -> metadata.commit(request, query);
+            case RECEIVE -> workers().receive(request, query);
+            case ACCEPT, RELEASE, REJECT, RENEW -> workers().acknowledge(route, request, query);
             case TOPICS -> metadata.topics(request);
             case TOPIC -> metadata.topic(request, query);
             case OPENAPI -> Response.of(200, "application/json", openApi());
         };
+    }
+
+    private synchronized WorkerRoutes workers() {
+        if (workers == null) {
+            workers = new WorkerRoutes(clients, memory, watchers, threads);
+        }
+        return workers;
     }
 
     static String openApi() {
@@ -108,6 +122,11 @@ public final class RestApi implements RecordApi {
 
     @Override
     public void close() {
+        synchronized (this) {
+            if (workers != null) {
+                workers.close();
+            }
+        }
         watchers.close();
         clients.close();
         threads.shutdownNow();

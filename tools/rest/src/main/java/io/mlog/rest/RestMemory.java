@@ -121,6 +121,11 @@ final class RestMemory {
         return leaseNow(WATCHER_BYTES);
     }
 
+    /** The same for a membership in a share group, with its thread. */
+    Lease forMembership(int partitions) {
+        return leaseNow(REQUEST_BYTES + partitions * FOLLOWED_PARTITION_BYTES);
+    }
+
     private Lease leaseNow(long bytes) {
         return followers
                 .tryLease(bytes)

@@ -77,6 +77,7 @@ final class RecordRoutesTest {
     @Test
     void theManualsExamplesPrintWhatItShows(@TempDir Path directory) throws Exception {
         Tools.requireOrSkip("curl");
+        Tools.requireOrSkip("jq");
         String page =
                 Files.readString(Checkout.root().resolve("docs/guides/http.md"))
                         .replace("127.0.0.1:9094", broker.address());
@@ -104,6 +105,7 @@ final class RecordRoutesTest {
     private static String comparable(String output) {
         return output.replaceAll("\"timestampMs\":\\d+", "TIME")
                 .replaceAll("id: \\S+", "ID")
+                .replaceAll("\"receipt\":\"[\\w-]+\"", "RECEIPT")
                 .strip();
     }
 
@@ -118,6 +120,16 @@ final class RecordRoutesTest {
         conforms(
                 web.post("/v1/groups/described/offsets", page.header("Mlog-Next")).json(),
                 schemas.path("Committed"));
+        String queue = "/v1/groups/described-workers/topics/described/";
+        JsonNode job = web.post(queue + "receive?from=start", "").json();
+        conforms(job, schemas.path("Record"));
+        conforms(
+                web.post(queue + "renew", job.toString()).expect(200).json(),
+                schemas.path("Acknowledged"));
+        web.post(queue + "accept", job.toString()).expect(200);
+        conforms(
+                web.post(queue + "accept", job.toString()).expect(409).json(),
+                schemas.path("Problem"));
         conforms(web.get("/v1/topics").json(), schemas.path("Topics"));
         conforms(web.get("/v1/topics/described").json(), schemas.path("Topic"));
         conforms(

@@ -4,6 +4,7 @@ import static io.mlog.systemtests.http.Web.records;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import com.fasterxml.jackson.databind.JsonNode;
 import io.mlog.client.AdminClient;
 import io.mlog.fixtures.Await;
 import io.mlog.model.Acl;
@@ -133,6 +134,40 @@ final class SecureRecordRoutesTest {
                 Map.of(QuotaKey.CONSUMER_BYTE_RATE, 100_000.0),
                 List.of(QuotaKey.PRODUCER_BYTE_RATE));
         repeatUntilThrottled(() -> cem.get(records("metered", "limit=1")));
+    }
+
+    @Test
+    void aWorkerNeedsReadOnTheGroupAndTheTopicAndIsThrottled() throws Exception {
+        superUser
+                .post(records("tasks", "input=lines"), ("x".repeat(50_000) + "\n").repeat(100))
+                .expect(200);
+        JsonNode job = new Worker(superUser, "tasks").receiveOne();
+        Worker dana = new Worker(user("dana"), "tasks");
+        Acl group =
+                new Acl(
+                        ResourceType.GROUP,
+                        "tasks",
+                        false,
+                        "User:dana",
+                        Acl.ANY,
+                        Operation.READ,
+                        true);
+        Acl topic = acl("dana", Operation.READ, "tasks");
+
+        admin.alterAcls(List.of(topic), List.of());
+        assertThat(dana.receive("").expect(403).body()).contains("GROUP_AUTHORIZATION_FAILED");
+        dana.send("accept", job).expect(403);
+        admin.alterAcls(List.of(group, acl("dana", Operation.DESCRIBE, "tasks")), List.of(topic));
+        assertThat(dana.receive("").expect(403).body()).contains("TOPIC_AUTHORIZATION_FAILED");
+        dana.send("accept", job).expect(403);
+        admin.alterAcls(List.of(topic), List.of());
+        dana.send("accept", job).expect(200);
+
+        admin.alterQuota(
+                new QuotaEntity(Optional.of("dana"), Optional.empty()),
+                Map.of(QuotaKey.CONSUMER_BYTE_RATE, 100_000.0),
+                List.of());
+        repeatUntilThrottled(() -> dana.receive(""));
     }
 
     private static void repeatUntilThrottled(Callable<Web.Reply> request) throws Exception {

@@ -1,0 +1,272 @@
+package io.mlog.rest;
+
+import io.mlog.model.ErrorCode;
+import io.mlog.model.MlogException;
+import io.mlog.model.TopicPartition;
+import io.mlog.protocol.DecodedRecord;
+import io.mlog.protocol.FetchedRecord;
+import io.mlog.protocol.Refusal;
+import io.mlog.protocol.ShareAcknowledge;
+import io.mlog.protocol.ShareFetch;
+import io.mlog.services.MemoryQueue;
+import io.mlog.services.RecordApi;
+import io.mlog.services.RecordApi.Response;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.Collections;
+import java.util.Comparator;
+import java.util.HexFormat;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.OptionalInt;
+import java.util.concurrent.ThreadLocalRandom;
+import java.util.concurrent.TimeUnit;
+
+/**
+ * One request that receives records for a share group. It never waits inside a fetch, because such
+ * a fetch could lock a record after the client has gone. Owned by the request's thread.
+ */
+final class Receive {
+    /** Nothing signals a record that was released or whose lock has expired. */
+    private static final long POLL_NANOS = TimeUnit.MILLISECONDS.toNanos(250);
+
+    /** How long even a request without a wait retries, as while a new group is initialized. */
+    private static final long RETRY_NANOS = TimeUnit.SECONDS.toNanos(15);
+
+    private static final long MIN_RETRY_MS = 50;
+    private static final long MAX_RETRY_MS = 1000;
+
+    /** How long a request waits for its turn before it checks that its client is still there. */
+    private static final long TURN_NANOS = TimeUnit.SECONDS.toNanos(2);
+
+    /** Few at a time, because a decoded record can be much larger than its bytes. */
+    private static final int DECODE_RECORDS = 50;
+
+    private final Clients clients;
+    private final RestMemory memory;
+    private final Membership membership;
+    private final RecordApi.Client caller;
+    private final ReceiveOptions options;
+    private final String holderId;
+    private final long startedNanos = System.nanoTime();
+    private final RecordLines out;
+
+    /** Why the last attempt could not read a partition. */
+    private Optional<Problem> problem = Optional.empty();
+
+    private record Locked(Receipt receipt, ShareFetch.Acquired acquired) {}
+
+    Receive(
+            Clients clients,
+            RestMemory memory,
+            Membership membership,
+            RecordApi.Client caller,
+            ReceiveOptions options) {
+        this.clients = clients;
+        this.memory = memory;
+        this.membership = membership;
+        this.caller = caller;
+        this.options = options;
+        this.out = new RecordLines(false, memory.maxFrameBytes(), options.limit());
+        // The random part keeps an old receipt from applying to a later delivery of the record.
+        this.holderId =
+                "http:%s:%s"
+                        .formatted(
+                                options.worker().orElse(caller.host()),
+                                HexFormat.of().toHexDigits(ThreadLocalRandom.current().nextLong()));
+    }
+
+    Response respond() {
+        memory.forRequest(
+                caller,
+                () -> {
+                    membership.awaitJoined(caller, options.fromStart());
+                    attempt();
+                    return out;
+                });
+        if (!isDone()) {
+            try (MemoryQueue.Lease _ = memory.forFollower(0)) {
+                await();
+            } catch (InterruptedException e) {
+                throw Problem.interrupted(e);
+            }
+        }
+        if (out.records() == 0 && problem.isPresent()) {
+            throw problem.get();
+        }
+        return new Response(200, "application/x-ndjson", Map.of(), out.bytes(), Optional.empty());
+    }
+
+    private boolean isDone() {
+        return out.records() > 0
+                || remainingNanos() <= 0
+                || problem.filter(each -> each.status() != 503).isPresent();
+    }
+
+    private long remainingNanos() {
+        long waitNanos = options.maxWait().toNanos();
+        return (problem.isPresent() ? Math.max(waitNanos, RETRY_NANOS) : waitNanos)
+                - (System.nanoTime() - startedNanos);
+    }
+
+    private void await() throws InterruptedException {
+        var _ = caller.finished().thenRun(membership::wake);
+        while (!isDone()) {
+            Problem.checkConnected(caller);
+            if (problem.isPresent()) {
+                long waitedMs = TimeUnit.NANOSECONDS.toMillis(System.nanoTime() - startedNanos);
+                RestMemory.pause(Math.clamp(waitedMs / 8, MIN_RETRY_MS, MAX_RETRY_MS));
+                attempt();
+            } else if (membership.awaitTurn(Math.min(remainingNanos(), TURN_NANOS))) {
+                try {
+                    poll();
+                } finally {
+                    membership.endTurn();
+                }
+            }
+        }
+    }
+
+    /** Begins with an attempt, because the previous request may have left records. */
+    private void poll() throws InterruptedException {
+        attempt();
+        while (!isDone() && problem.isEmpty()) {
+            membership.awaitRecords(Math.min(remainingNanos(), POLL_NANOS));
+            attempt();
+        }
+    }
+
+    private void attempt() {
+        RestMemory.awaitRoomForRecords(caller);
+        clients.with(
+                caller,
+                session -> {
+                    List<Locked> locked = new ArrayList<>();
+                    try {
+                        return memory.forRead(
+                                caller,
+                                memory.readFrameBytes(),
+                                lease -> acquire(session, locked, lease));
+                    } finally {
+                        // What could not be added to the response, or all if there will be no
+                        // response.
+                        boolean responds = !caller.finished().isDone();
+                        release(
+                                session,
+                                locked.subList(responds ? out.records() : 0, locked.size()));
+                    }
+                });
+    }
+
+    private RecordLines acquire(
+            Clients.Session session, List<Locked> locked, MemoryQueue.Lease lease) {
+        Problem.checkConnected(caller);
+        ShareFetch.Response fetched =
+                membership
+                        .member()
+                        .acquire(
+                                session.reader(),
+                                holderId,
+                                options.limit(),
+                                OptionalInt.of(memory.readFrameBytes() / 4 * 3),
+                                Duration.ZERO);
+        for (ShareFetch.Partition partition : fetched.partitions()) {
+            partition
+                    .records()
+                    .forEach(each ->
+                            locked.add(
+                                    new Locked(
+                                            new Receipt(
+                                                    partition.topicId(),
+                                                    partition.partition(),
+                                                    each.record().offset(),
+                                                    holderId),
+                                            each)));
+        }
+        problem =
+                fetched.partitions().stream()
+                        .flatMap(each -> each.error().map(error -> problem(each, error)).stream())
+                        .min(Comparator.comparingInt(Problem::status));
+        if (problem.isEmpty()) {
+            membership.servedTo(caller);
+        }
+        lease.grow(4 * locked.stream().mapToLong(each -> each.acquired.encodedBytes()).sum());
+        try {
+            for (int start = 0; start < locked.size() && !out.isFull(); start += DECODE_RECORDS) {
+                add(
+                        session,
+                        locked.subList(start, Math.min(locked.size(), start + DECODE_RECORDS)),
+                        fetched.lockDurationMs());
+                lease.grow(2L * out.sizeBytes());
+            }
+        } catch (Problem | MlogException failure) {
+            // Another attempt would count as another delivery of the same records.
+            if (out.records() == 0) {
+                throw failure;
+            }
+        }
+        return out;
+    }
+
+    /** The topic exists, so an unknown partition is one that the group is still initializing. */
+    private static Problem problem(ShareFetch.Partition partition, Refusal error) {
+        String detail =
+                "cannot receive from %s-%d: %s"
+                        .formatted(partition.topic(), partition.partition(), error.message());
+        return error.code() == ErrorCode.UNKNOWN_TOPIC_OR_PARTITION
+                ? new Problem(503, error.code(), detail)
+                : Problem.of(new MlogException(error.code(), detail));
+    }
+
+    private void add(Clients.Session session, List<Locked> some, int lockDurationMs) {
+        List<FetchedRecord> records =
+                some.stream()
+                        .map(each ->
+                                each.acquired.omitted()
+                                        ? readLarge(session, each.receipt)
+                                        : each.acquired.record())
+                        .toList();
+        List<DecodedRecord> decoded =
+                options.decode()
+                        ? session.admin().schemas().decode(options.topic(), records)
+                        : Collections.nCopies(records.size(), DecodedRecord.NONE);
+        for (int i = 0; i < records.size(); i++) {
+            Locked each = some.get(i);
+            out.addLocked(
+                    each.receipt.partition(),
+                    records.get(i),
+                    decoded.get(i),
+                    new RecordLines.Lock(
+                            each.receipt.text(options.group()),
+                            each.acquired.deliveryCount(),
+                            lockDurationMs));
+        }
+    }
+
+    /** A record above the reader's frame limit is read by its offset, with more memory. */
+    private FetchedRecord readLarge(Clients.Session session, Receipt receipt) {
+        TopicPartition partition = new TopicPartition(options.topic(), receipt.partition());
+        return session
+                .fetchingLarge(
+                        client -> TopicReader.fetch(client, partition, receipt.offset(), 1, 1))
+                .entries()
+                .stream()
+                .filter(record -> record.offset() == receipt.offset())
+                .findFirst()
+                .orElseThrow(() ->
+                        Problem.busy(
+                                "the large record at offset %d of %s is not committed, and was released"
+                                        .formatted(receipt.offset(), partition)));
+    }
+
+    private void release(Clients.Session session, List<Locked> locked) {
+        if (!locked.isEmpty()) {
+            // After a failure the locks expire.
+            new Acknowledgements(session.admin(), options.group(), options.topic())
+                    .apply(
+                            locked.stream().map(Locked::receipt).toList(),
+                            ShareAcknowledge.Action.RELEASE);
+        }
+    }
+}
