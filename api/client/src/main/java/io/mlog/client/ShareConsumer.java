@@ -15,6 +15,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.OptionalInt;
+import java.util.SortedSet;
 import java.util.TreeSet;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
@@ -86,17 +87,17 @@ public final class ShareConsumer implements AutoCloseable {
 
     private void beatAfter(Duration delay) {
         if (!closed) {
-            var unused =
-                    caller.loop().schedule(this::beat, delay.toMillis(), TimeUnit.MILLISECONDS);
+
+            caller.loop().schedule(this::beat, delay.toMillis(), TimeUnit.MILLISECONDS);
         }
     }
 
     private void beat() {
         if (!closed) {
-            var unused =
-                    member.heartbeat(client)
-                            .exceptionally(this::heartbeatFailed)
-                            .thenAccept(this::beatAfter);
+
+            member.heartbeat(client)
+                    .exceptionally(this::heartbeatFailed)
+                    .thenAccept(this::beatAfter);
         }
     }
 
@@ -226,7 +227,7 @@ public final class ShareConsumer implements AutoCloseable {
     }
 
     private CompletableFuture<Void> send(Collection<Lock> locks, ShareAcknowledge.Action action) {
-        Map<Source, TreeSet<Long>> offsets = new HashMap<>();
+        Map<Source, SortedSet<Long>> offsets = new HashMap<>();
         locks.forEach(lock ->
                 offsets.computeIfAbsent(lock.source, source -> new TreeSet<>()).add(lock.offset));
         List<CompletableFuture<?>> results = new ArrayList<>();
@@ -245,7 +246,7 @@ public final class ShareConsumer implements AutoCloseable {
     }
 
     private static List<ShareAcknowledge.Offsets> ranges(
-            TreeSet<Long> offsets, ShareAcknowledge.Action action) {
+            SortedSet<Long> offsets, ShareAcknowledge.Action action) {
         List<ShareAcknowledge.Offsets> ranges = new ArrayList<>();
         long first = 0;
         for (long offset : offsets) {

@@ -3,7 +3,6 @@ package io.mlog.rpc;
 import static io.mlog.services.Acknowledgement.ACCEPT;
 import static io.mlog.services.Acknowledgement.GAP;
 import static io.mlog.services.Acknowledgement.RELEASE;
-import static io.mlog.services.Acknowledgement.of;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.mlog.fixtures.MemorySlice;
@@ -19,6 +18,7 @@ import io.mlog.records.Codec;
 import io.mlog.records.GapBatch;
 import io.mlog.records.MarkerBatch;
 import io.mlog.records.RecordBatchBuilder;
+import io.mlog.services.Acknowledgement;
 import io.mlog.services.AcquiredRecords;
 import io.mlog.services.AcquiredRecords.Range;
 import java.io.IOException;
@@ -70,7 +70,11 @@ class ShareRequestsTest {
                         gap(10, 8)));
 
         assertThat(returned()).containsExactly("3#1", "4#1", "9#1");
-        assertThat(rpc.acknowledged).containsExactly(of(0, 2, GAP), of(5, 8, GAP), of(10, 14, GAP));
+        assertThat(rpc.acknowledged)
+                .containsExactly(
+                        Acknowledgement.of(0, 2, GAP),
+                        Acknowledgement.of(5, 8, GAP),
+                        Acknowledgement.of(10, 14, GAP));
     }
 
     @Test
@@ -81,7 +85,7 @@ class ShareRequestsTest {
                         List.of(new Range(0, 0, 1)),
                         new MarkerBatch(1, (short) 0, true, 0).encode(0)));
         assertThat(rpc.responses).isEmpty();
-        assertThat(rpc.acknowledged).containsExactly(of(0, 0, GAP));
+        assertThat(rpc.acknowledged).containsExactly(Acknowledgement.of(0, 0, GAP));
 
         rpc.acquire(acquired(List.of(new Range(1, 1, 1)), batch(1, 1, Codec.NONE)));
         assertThat(returned()).containsExactly("1#1");
@@ -93,7 +97,7 @@ class ShareRequestsTest {
         rpc.acquire(acquired(List.of(new Range(0, 4, 1)), batch(0, 5, Codec.GZIP)));
 
         assertThat(returned()).containsExactly("0#1", "1#1");
-        assertThat(rpc.acknowledged).containsExactly(of(2, 4, RELEASE));
+        assertThat(rpc.acknowledged).containsExactly(Acknowledgement.of(2, 4, RELEASE));
         assertThat(rpc.workerTasks).isOne();
     }
 
@@ -117,7 +121,7 @@ class ShareRequestsTest {
 
         assertThat(returned()).containsExactly("0#1");
         assertThat(partition().error().map(Refusal::code)).contains(ErrorCode.CORRUPT_MESSAGE);
-        assertThat(rpc.acknowledged).containsExactly(of(1, 2, RELEASE));
+        assertThat(rpc.acknowledged).containsExactly(Acknowledgement.of(1, 2, RELEASE));
     }
 
     @Test
@@ -151,7 +155,7 @@ class ShareRequestsTest {
         rpc.acquire(acquired(List.of(new Range(0, 1, 1)), batch(0, 2, Codec.NONE)));
 
         assertThat(rpc.cancelled).isTrue();
-        assertThat(rpc.acknowledged).containsExactly(of(0, 1, RELEASE));
+        assertThat(rpc.acknowledged).containsExactly(Acknowledgement.of(0, 1, RELEASE));
     }
 
     @Test
@@ -161,14 +165,14 @@ class ShareRequestsTest {
         rpc.acquire(acquired(List.of(new Range(0, 1, 1)), batch(0, 2, Codec.NONE)));
         rpc.disconnect();
 
-        assertThat(rpc.acknowledged).containsExactly(of(0, 1, RELEASE));
+        assertThat(rpc.acknowledged).containsExactly(Acknowledgement.of(0, 1, RELEASE));
     }
 
     @Test
     void anAcknowledgementIsConfirmedOnlyWhenItIsDurable() throws IOException {
         rpc.durable = new CompletableFuture<>();
         accept(7, topicId);
-        assertThat(rpc.acknowledged).containsExactly(of(7, 7, ACCEPT));
+        assertThat(rpc.acknowledged).containsExactly(Acknowledgement.of(7, 7, ACCEPT));
         assertThat(rpc.responses).isEmpty();
 
         rpc.durable.complete(null);
