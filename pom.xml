@@ -29,9 +29,9 @@
     <module>server/services</module>
     <module>server/partitions</module>
     <module>server/groups</module>
-    <module>server/shares</module>
     <module>api/protocol</module>
     <module>server/kafka</module>
+    <module>server/shares</module>
     <module>server/inspection</module>
     <module>server/formats</module>
     <module>server/schemas</module>

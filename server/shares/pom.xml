@@ -32,6 +32,14 @@
       <artifactId>mlog-groups</artifactId>
     </dependency>
     <dependency>
+      <groupId>io.mlog</groupId>
+      <artifactId>mlog-kafka</artifactId>
+    </dependency>
+    <dependency>
+      <groupId>io.mlog</groupId>
+      <artifactId>mlog-metrics</artifactId>
+    </dependency>
+    <dependency>
       <groupId>org.apache.kafka</groupId>
       <artifactId>kafka-share-coordinator</artifactId>
       <version>${kafka.version}</version>
@@ -79,7 +87,7 @@
                   <groupId>org.apache.kafka</groupId>
                   <artifactId>kafka_2.13</artifactId>
                   <version>${kafka.version}</version>
-                  <includes>kafka/server/share/SharePartition.class,kafka/server/share/SharePartition$*.class,kafka/server/share/SharePartitionManager$SharePartitionListener.class,kafka/server/share/ShareFetchUtils.class</includes>
+                  <includes>kafka/server/share/SharePartition.class,kafka/server/share/SharePartition$*.class,kafka/server/share/SharePartitionManager.class,kafka/server/share/SharePartitionManager$SharePartitionListener.class,kafka/server/share/ShareFetchUtils.class</includes>
                   <outputDirectory>${project.build.outputDirectory}</outputDirectory>
                 </artifactItem>
               </artifactItems>

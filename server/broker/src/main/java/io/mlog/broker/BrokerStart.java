@@ -34,6 +34,7 @@ import io.mlog.broker.replica.Replication;
 import io.mlog.broker.schemas.LazyRegistry;
 import io.mlog.broker.security.Security;
 import io.mlog.broker.security.StoredAccess;
+import io.mlog.broker.shares.ShareGroups;
 import io.mlog.broker.threads.BrokerThreads;
 import io.mlog.broker.threads.ScheduledTimer;
 import io.mlog.broker.topics.ClientTopics;
@@ -152,6 +153,7 @@ final class BrokerStart {
     /** The features whose services the partitions and the request handlers use. */
     private record Providers(
             Replication replication,
+            ShareGroups shares,
             ConsumerGroups groups,
             BrokerTransactions transactions,
             ProducerIds producerIds,
@@ -210,7 +212,8 @@ final class BrokerStart {
         limitPartitions(broker);
         Reconciler reconciler = recover(broker, member, features, providers, recovery);
         SelfCheck selfCheck = afterRecovery(features, broker, member, providers);
-        // The group coordinator writes to partitions, so it must stop before they do.
+        // The coordinators write to partitions, so they must stop before the partitions do.
+        closing.onEnd(providers.shares());
         closing.onEnd(providers.groups());
         return serve(broker, member, providers, reconciler, selfCheck, scans);
     }
@@ -223,11 +226,12 @@ final class BrokerStart {
         features.add(member.participation());
         features.add(new ListenerRegistration(broker, given.ports().namedAddresses()));
         features.add(new MetadataMetrics(broker.quorum()::quorumLeadership));
-        ConsumerGroups groups = features.add(new ConsumerGroups(broker));
+        ShareGroups shares = features.add(new ShareGroups(broker));
+        ConsumerGroups groups = features.add(new ConsumerGroups(broker, shares::storage));
         BrokerTransactions transactions =
                 features.add(new BrokerTransactions(broker, groups, producerIds));
         Balancing balancing = features.add(new Balancing(broker));
-        return new Providers(replication, groups, transactions, producerIds, balancing);
+        return new Providers(replication, shares, groups, transactions, producerIds, balancing);
     }
 
     /** The features that use open partitions. They are closed before the partitions stop. */
@@ -453,6 +457,7 @@ final class BrokerStart {
         new InitialTopics(clientTopics, broker.timer())
                 .create(config.settings().find(Settings.CREATE_TOPICS).orElse(List.of()))
                 .join();
+        providers.shares().serve(topics);
         GroupService groupService =
                 groups.service(self, topics, clientTopics, log::barrier, broker.timer());
         metrics.add(new GroupLagMetrics(groups::coordinates, groupService, hosted, scans, clock));
@@ -493,9 +498,7 @@ final class BrokerStart {
                                 groups::configTable),
                         access,
                         registry,
-                        () -> {
-                            throw new UnsupportedOperationException();
-                        });
+                        providers.shares()::service);
         return new RunningBroker(
                 closing, config.network(), services, scans, given.memory(), registration.founded());
     }

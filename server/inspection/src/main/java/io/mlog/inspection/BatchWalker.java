@@ -5,6 +5,7 @@ import io.mlog.model.MlogException;
 import io.mlog.model.TopicPartition;
 import io.mlog.records.AbortedBatches;
 import io.mlog.records.BatchHeader;
+import io.mlog.records.BatchIterator;
 import io.mlog.records.LogRecord;
 import io.mlog.records.RecordReader;
 import io.mlog.services.ErrorMessage;

@@ -3,6 +3,7 @@ package io.mlog.inspection;
 import io.mlog.protocol.Bytes;
 import io.mlog.protocol.FetchedRecord;
 import io.mlog.protocol.RecordHeader;
+import io.mlog.records.BatchIterator;
 import io.mlog.records.LogRecord;
 import java.nio.ByteBuffer;
 import java.util.List;

@@ -40,15 +40,16 @@ final class ApiVersionsHandler implements ApiHandler<ApiVersionsRequestData> {
 
     private record Feature(String name, short version) {}
 
-    /** KIP-848, KIP-1071 and KIP-890. */
+    /** KIP-848, KIP-932 with KIP-1191, KIP-1071 and KIP-890. */
     private static final List<Feature> FEATURES =
             List.of(
                     new Feature("group.version", (short) 1),
+                    new Feature("share.version", (short) 2),
                     new Feature("streams.version", (short) 1),
                     new Feature("transaction.version", (short) 2));
 
     /** It rises with each build that has other features: clients believe the highest. */
-    private static final long FEATURES_EPOCH = 1;
+    private static final long FEATURES_EPOCH = 2;
 
     private final BrokerService broker;
     private final List<ApiVersionRange> ranges;

@@ -23,7 +23,10 @@ final class GroupRequestHandler implements ApiHandler<byte[]> {
     /** Most protocols of a JoinGroup: the coordinator reads no more. */
     private static final int MAX_PROTOCOLS = 100;
 
-    /** Most topics of an OffsetDelete: if all hashes collide, they take some ten milliseconds. */
+    /**
+     * Most topics of an OffsetDelete or an AlterShareGroupOffsets: if all hashes collide, they take
+     * some ten milliseconds.
+     */
     private static final int MAX_HASHED = 256;
 
     private final ApiVersionRange versions;
@@ -45,7 +48,7 @@ final class GroupRequestHandler implements ApiHandler<byte[]> {
     public int maxOfFirstArray() {
         return switch (api) {
             case JOIN_GROUP -> MAX_PROTOCOLS;
-            case OFFSET_DELETE -> MAX_HASHED;
+            case OFFSET_DELETE, ALTER_SHARE_GROUP_OFFSETS -> MAX_HASHED;
             default -> Integer.MAX_VALUE;
         };
     }

@@ -113,7 +113,10 @@ public final class KafkaApi {
         List<ApiHandler<?>> others =
                 handlers(records, topics, services.placement(), broker, services.configs(), limits);
         others.add(fetches);
-        others.add(new FindCoordinatorHandler(groups, transactions, topics, addresses));
+        others.add(
+                new FindCoordinatorHandler(
+                        groups, transactions, services.shares(), topics, addresses));
+        others.addAll(new LazyShareHandlers(services, limits, memory).all());
         others.addAll(transactionHandlers(transactions, topics, broker));
         others.addAll(securityHandlers(services.security()));
         for (GroupApi api : GroupApi.values()) {

@@ -6,13 +6,16 @@ import io.mlog.model.HostPort;
 import io.mlog.services.AdvertisedAddresses;
 import io.mlog.services.Login;
 import io.mlog.services.Throttle;
+import java.util.HashMap;
+import java.util.Map;
 
 /** A connection that remembers what the client called itself, and whether it is to end. */
 final class FakeConnection implements KafkaConnection {
     private final FakeSecurity security = new FakeSecurity();
     private String software = "unknown";
     boolean ending;
-    Runnable whenClosed = () -> {};
+    private final Map<Object, Runnable> closeActions = new HashMap<>();
+    final Runnable whenClosed = () -> closeActions.values().forEach(Runnable::run);
 
     @Override
     public HostPort localAddress() {
@@ -40,8 +43,8 @@ final class FakeConnection implements KafkaConnection {
     }
 
     @Override
-    public void whenClosed(Runnable action) {
-        whenClosed = action;
+    public void whenClosed(Object owner, Runnable action) {
+        closeActions.put(owner, action);
     }
 
     @Override

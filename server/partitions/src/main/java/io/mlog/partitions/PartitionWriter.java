@@ -92,7 +92,7 @@ public final class PartitionWriter implements CoordinatorLog {
      *
      * @throws MlogException when nothing was deleted
      */
-    CompletableFuture<Long> deleteBefore(long offset, long timeoutMs) {
+    public CompletableFuture<Long> deleteBefore(long offset, long timeoutMs) {
         CompletableFuture<Void> durable = new CompletableFuture<>();
         long start;
         replica.lock();

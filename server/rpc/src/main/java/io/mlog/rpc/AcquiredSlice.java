@@ -1,10 +1,10 @@
 package io.mlog.rpc;
 
-import io.mlog.inspection.BatchIterator;
 import io.mlog.inspection.FetchedRecords;
 import io.mlog.protocol.FetchedRecord;
 import io.mlog.protocol.ShareFetch;
 import io.mlog.records.BatchHeader;
+import io.mlog.records.BatchIterator;
 import io.mlog.records.LogRecord;
 import io.mlog.records.RecordReader;
 import io.mlog.records.RecordsCheck;

@@ -1,13 +1,13 @@
 package io.mlog.rpc;
 
 import io.mlog.core.metadata.image.TopicImage;
-import io.mlog.inspection.BatchIterator;
 import io.mlog.model.ErrorCode;
 import io.mlog.model.MlogException;
 import io.mlog.model.TopicPartition;
 import io.mlog.protocol.Fetch;
 import io.mlog.protocol.FetchBatch;
 import io.mlog.protocol.RpcResponse;
+import io.mlog.records.BatchIterator;
 import io.mlog.services.ErrorMessage;
 import io.mlog.services.FetchCommand;
 import io.mlog.services.Isolation;

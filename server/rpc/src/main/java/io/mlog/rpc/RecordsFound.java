@@ -1,6 +1,5 @@
 package io.mlog.rpc;
 
-import io.mlog.inspection.BatchIterator;
 import io.mlog.inspection.FetchedRecords;
 import io.mlog.model.MlogException;
 import io.mlog.protocol.FetchedRecord;
@@ -8,6 +7,7 @@ import io.mlog.records.AbortedBatches;
 import io.mlog.records.AbortedTransaction;
 import io.mlog.records.BatchCheck;
 import io.mlog.records.BatchHeader;
+import io.mlog.records.BatchIterator;
 import io.mlog.records.BatchState;
 import io.mlog.records.LogRecord;
 import io.mlog.records.RecordReader;

@@ -1,7 +1,6 @@
 package io.mlog.rpc;
 
 import io.mlog.core.metadata.image.TopicImage;
-import io.mlog.inspection.BatchIterator;
 import io.mlog.model.ErrorCode;
 import io.mlog.model.MlogException;
 import io.mlog.model.TopicId;
@@ -9,6 +8,7 @@ import io.mlog.model.TopicPartition;
 import io.mlog.protocol.FetchBatch;
 import io.mlog.protocol.Refusal;
 import io.mlog.protocol.ShareFetch;
+import io.mlog.records.BatchIterator;
 import io.mlog.services.Acknowledgement;
 import io.mlog.services.AcquiredRecords;
 import io.mlog.services.ErrorMessage;

@@ -24,7 +24,9 @@ public final class ChangeableSettings {
                     BalanceSettings.OFFLINE_MS,
                     BalanceSettings.SETTLE_MS,
                     BalanceSettings.DISK_PERCENT,
-                    SchemaSettings.SCHEMA_REGISTRY);
+                    SchemaSettings.SCHEMA_REGISTRY,
+                    ShareSettings.DEAD_LETTER_TOPIC_PREFIX,
+                    ShareSettings.DEAD_LETTER_AUTO_CREATE);
 
     private ChangeableSettings() {}
 

@@ -24,6 +24,14 @@ final class KafkaBrokerConfigs {
                             Settings.AUTO_CREATE_TOPICS,
                             ConfigEntry.Type.BOOLEAN),
                     same("broker.rack", Settings.RACK, ConfigEntry.Type.STRING),
+                    same(
+                            "errors.deadletterqueue.auto.create.topics.enable",
+                            ShareSettings.DEAD_LETTER_AUTO_CREATE,
+                            ConfigEntry.Type.BOOLEAN),
+                    same(
+                            "errors.deadletterqueue.topic.name.prefix",
+                            ShareSettings.DEAD_LETTER_TOPIC_PREFIX,
+                            ConfigEntry.Type.STRING),
                     new Known(
                             "follower.replication.throttled.rate",
                             Settings.REASSIGNMENT_BYTES_PER_SECOND,

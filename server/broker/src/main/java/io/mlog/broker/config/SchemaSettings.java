@@ -27,7 +27,7 @@ public final class SchemaSettings {
                     "schemas-topic",
                     new ValueKind.Name(
                             Pattern.compile(
-                                    "(?!\\.\\.?$|__consumer_offsets$|__transaction_state$)[\\w.-]{1,249}"),
+                                    "(?!\\.\\.?$|__consumer_offsets$|__transaction_state$|__share_group_state$)[\\w.-]{1,249}"),
                             "a topic name",
                             "TOPIC"),
                     Optional.of("_schemas"),

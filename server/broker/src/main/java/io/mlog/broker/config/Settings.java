@@ -460,7 +460,7 @@ public final class Settings {
                     1,
                     100,
                     "",
-                    "Replication factor of __consumer_offsets and __transaction_state. Fewer replicas are used while the cluster has fewer brokers.");
+                    "Replication factor of __consumer_offsets, __transaction_state and __share_group_state. Fewer replicas are used while the cluster has fewer brokers.");
     public static final Setting<Long> OFFSETS_RETENTION_MINUTES =
             number(
                     "offsets-retention-minutes",
@@ -554,7 +554,12 @@ public final class Settings {
                     LOG_FORMAT);
 
     private static final List<Setting<?>> ALL =
-            Stream.of(GENERAL, BalanceSettings.ALL, SchemaSettings.ALL, SecuritySettings.ALL)
+            Stream.of(
+                            GENERAL,
+                            BalanceSettings.ALL,
+                            SchemaSettings.ALL,
+                            ShareSettings.ALL,
+                            SecuritySettings.ALL)
                     .flatMap(List::stream)
                     .toList();
 

@@ -10,6 +10,7 @@ import io.mlog.groups.OffsetsTopic;
 import io.mlog.groups.api.NoGroups;
 import io.mlog.groups.coordinator.KafkaGroups;
 import io.mlog.groups.embed.GroupConfigTable;
+import io.mlog.groups.embed.ShareStorage;
 import io.mlog.metrics.Samples;
 import io.mlog.services.Feature;
 import io.mlog.services.GroupCaller;
@@ -44,8 +45,8 @@ public final class ConsumerGroups implements Feature {
     /** Completes before the first client is served. */
     private final CompletableFuture<TopicService> clientTopics = new CompletableFuture<>();
 
-    /** Starts nothing yet. */
-    public ConsumerGroups(FeatureContext broker) {
+    /** Starts nothing yet; {@code shares} is called when the coordinator starts. */
+    public ConsumerGroups(FeatureContext broker, Supplier<ShareStorage> shares) {
         config = groupsConfig(broker.config().groups());
         offsetsReplicas = broker.config().groups().offsetsReplicas();
         coordinator =
@@ -53,7 +54,7 @@ public final class ConsumerGroups implements Feature {
                         new HostedLogs(broker.hosted()),
                         logs ->
                                 KafkaGroups.start(
-                                        config, logs, this::create, null, broker.memory()),
+                                        config, logs, this::create, shares.get(), broker.memory()),
                         turns(),
                         broker.fatal());
     }

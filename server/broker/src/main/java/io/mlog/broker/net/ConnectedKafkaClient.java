@@ -5,6 +5,8 @@ import io.mlog.model.HostPort;
 import io.mlog.services.Login;
 import io.mlog.services.Throttle;
 import io.netty.channel.Channel;
+import java.util.HashMap;
+import java.util.Map;
 
 /**
  * The addresses of a Kafka connection, its client's name, and whether it is to end. Owner: its
@@ -15,7 +17,7 @@ final class ConnectedKafkaClient implements KafkaConnection {
     private final HostPort localAddress;
     private final HostPort remoteAddress;
     private String software = "unknown";
-    private Runnable whenClosed = () -> {};
+    private final Map<Object, Runnable> whenClosed = HashMap.newHashMap(1);
     private volatile boolean ending;
     private boolean bareTokens;
 
@@ -72,13 +74,13 @@ final class ConnectedKafkaClient implements KafkaConnection {
     }
 
     @Override
-    public void whenClosed(Runnable action) {
-        whenClosed = action;
+    public void whenClosed(Object owner, Runnable action) {
+        whenClosed.put(owner, action);
     }
 
     /** The connection has closed. */
     void closed() {
-        whenClosed.run();
+        whenClosed.values().forEach(Runnable::run);
     }
 
     @Override

@@ -4,7 +4,6 @@ import static io.mlog.fixtures.Await.eventually;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.mlog.fixtures.FakeGroups;
-import io.mlog.inspection.BatchIterator;
 import io.mlog.model.Acks;
 import io.mlog.model.ErrorCode;
 import io.mlog.model.HostPort;
@@ -20,6 +19,7 @@ import io.mlog.protocol.NewRecord;
 import io.mlog.protocol.ProduceBatch;
 import io.mlog.protocol.ResponseCodec;
 import io.mlog.records.BatchHeader;
+import io.mlog.records.BatchIterator;
 import io.mlog.records.MarkerBatch;
 import io.mlog.services.FetchCommand;
 import java.nio.ByteBuffer;

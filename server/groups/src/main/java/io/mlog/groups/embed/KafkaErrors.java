@@ -6,7 +6,7 @@ import org.apache.kafka.common.errors.ApiException;
 import org.apache.kafka.common.protocol.Errors;
 
 /** Converts our refusals to Kafka's exceptions, which decide the error that a client gets. */
-final class KafkaErrors {
+public final class KafkaErrors {
     private KafkaErrors() {}
 
     /**
@@ -14,7 +14,7 @@ final class KafkaErrors {
      * replicas are in sync it makes them wait and retry. A full disk and a broker that stops are
      * treated like the second case.
      */
-    static ApiException of(MlogException refusal) {
+    public static ApiException of(MlogException refusal) {
         Errors error =
                 refusal.code() == ErrorCode.DISK_FULL || refusal.code() == ErrorCode.NOT_READY
                         ? Errors.NOT_ENOUGH_REPLICAS
@@ -22,7 +22,7 @@ final class KafkaErrors {
         return error.exception(refusal.reason());
     }
 
-    static ApiException notLeader(String message) {
+    public static ApiException notLeader(String message) {
         return Errors.NOT_LEADER_OR_FOLLOWER.exception(message);
     }
 }

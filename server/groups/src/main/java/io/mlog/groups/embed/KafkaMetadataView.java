@@ -7,6 +7,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import org.apache.kafka.common.Uuid;
+import org.apache.kafka.common.metadata.FeatureLevelRecord;
 import org.apache.kafka.common.metadata.PartitionRecord;
 import org.apache.kafka.common.metadata.RegisterBrokerRecord;
 import org.apache.kafka.common.metadata.RemoveTopicRecord;
@@ -21,7 +22,7 @@ import org.jspecify.annotations.Nullable;
  * Coordinators read only names, ids, numbers of partitions and racks from such an image, so a
  * partition's replicas are invented brokers, one for each rack. One thread.
  */
-final class KafkaMetadataView {
+public final class KafkaMetadataView {
     private static final int RACKLESS_BROKER = 0;
 
     private final Map<String, Integer> brokerOfRack = new HashMap<>();
@@ -29,10 +30,19 @@ final class KafkaMetadataView {
     private MetadataImage image = MetadataImage.EMPTY;
 
     /** A step from one image to the next. */
-    record Step(MetadataDelta delta, MetadataImage image) {}
+    public record Step(MetadataDelta delta, MetadataImage image) {}
+
+    /** A view in which share groups are enabled; only then does their coordinator prune its log. */
+    public static KafkaMetadataView withShareGroups() {
+        KafkaMetadataView view = new KafkaMetadataView();
+        MetadataDelta delta = new MetadataDelta.Builder().setImage(view.image).build();
+        delta.replay(new FeatureLevelRecord().setName("share.version").setFeatureLevel((short) 1));
+        view.image = delta.apply(MetadataProvenance.EMPTY);
+        return view;
+    }
 
     /** The step from the last view to this one. */
-    Step next(GroupTopics view) {
+    public Step next(GroupTopics view) {
         MetadataDelta delta = new MetadataDelta.Builder().setImage(image).build();
         known.forEach((name, topic) -> {
             if (!sameTopic(topic, view.topics().get(name))) {

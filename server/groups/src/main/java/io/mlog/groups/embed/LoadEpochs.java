@@ -12,11 +12,11 @@ import org.jspecify.annotations.Nullable;
  * <p>A superseded load never completes. The runtime finds the state of a load by partition alone,
  * so the end of an old load would activate a new state that is still empty. Any thread.
  */
-final class LoadEpochs {
+public final class LoadEpochs {
     private final Map<Integer, Tenure> tenures = new ConcurrentHashMap<>();
 
     /** One load, and the leader epoch in which it began. */
-    static final class Tenure {
+    public static final class Tenure {
         private final int epoch;
         private final ShiftedLog log = new ShiftedLog();
         private boolean superseded;
@@ -25,7 +25,7 @@ final class LoadEpochs {
             this.epoch = epoch;
         }
 
-        int epoch() {
+        public int epoch() {
             return epoch;
         }
 
@@ -33,7 +33,7 @@ final class LoadEpochs {
             return log;
         }
 
-        synchronized boolean superseded() {
+        public synchronized boolean superseded() {
             return superseded;
         }
 
@@ -41,7 +41,7 @@ final class LoadEpochs {
          * Runs {@code completion}, unless this load was superseded; a later one waits until it has
          * run.
          */
-        synchronized void unlessSuperseded(Runnable completion) {
+        public synchronized void unlessSuperseded(Runnable completion) {
             if (!superseded) {
                 completion.run();
             }
@@ -53,7 +53,7 @@ final class LoadEpochs {
     }
 
     /** A load of the partition begins under {@code epoch}; a running one is superseded. */
-    Tenure begin(int partition, int epoch) {
+    public Tenure begin(int partition, int epoch) {
         Tenure tenure = new Tenure(epoch);
         Tenure before = tenures.put(partition, tenure);
         if (before != null) {
@@ -63,7 +63,7 @@ final class LoadEpochs {
     }
 
     /** The leadership has ended: a running load is superseded. */
-    void end(int partition) {
+    public void end(int partition) {
         Tenure before = tenures.remove(partition);
         if (before != null) {
             before.supersede();
@@ -71,12 +71,12 @@ final class LoadEpochs {
     }
 
     /** The coordinator has ended. */
-    void endAll() {
+    public void endAll() {
         tenures.keySet().forEach(this::end);
     }
 
     /** The present load; null when the partition is neither loaded nor being loaded. */
-    @Nullable Tenure present(int partition) {
+    public @Nullable Tenure present(int partition) {
         return tenures.get(partition);
     }
 }

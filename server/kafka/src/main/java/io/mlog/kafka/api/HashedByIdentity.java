@@ -11,6 +11,8 @@ import org.apache.kafka.common.message.DescribeTopicPartitionsResponseData.Descr
 import org.apache.kafka.common.message.MetadataResponseData.MetadataResponseTopic;
 import org.apache.kafka.common.message.OffsetForLeaderEpochResponseData.OffsetForLeaderTopicResult;
 import org.apache.kafka.common.message.ProduceResponseData.TopicProduceResponse;
+import org.apache.kafka.common.message.ShareAcknowledgeResponseData.ShareAcknowledgeTopicResponse;
+import org.apache.kafka.common.message.ShareFetchResponseData.ShareFetchableTopicResponse;
 
 /**
  * Entries of responses whose names the client has chosen. Kafka's classes keep them in hash tables
@@ -103,6 +105,22 @@ public final class HashedByIdentity {
 
     /** For topics in AddPartitionsToTxn responses. */
     public static final class JoinedPartition extends AddPartitionsToTxnPartitionResult {
+        @Override
+        public int hashCode() {
+            return System.identityHashCode(this);
+        }
+    }
+
+    /** For ShareFetch responses. */
+    public static final class ShareFetchedTopic extends ShareFetchableTopicResponse {
+        @Override
+        public int hashCode() {
+            return System.identityHashCode(this);
+        }
+    }
+
+    /** For ShareAcknowledge responses. */
+    public static final class AcknowledgedTopic extends ShareAcknowledgeTopicResponse {
         @Override
         public int hashCode() {
             return System.identityHashCode(this);

@@ -26,10 +26,10 @@ public interface KafkaConnection {
     String clientSoftware();
 
     /**
-     * Sets the action to run when the connection has closed; replaces an earlier one. Called on the
-     * connection's event loop, while a request is handled.
+     * Sets the action to run when the connection has closed; replaces an earlier one of the same
+     * owner. Called on the connection's event loop, while a request is handled.
      */
-    void whenClosed(Runnable action);
+    void whenClosed(Object owner, Runnable action);
 
     /** Closes the connection after the next answer has been sent. Any thread. */
     void endAfterReply();

@@ -11,10 +11,12 @@ import io.mlog.model.MlogException;
 import io.mlog.model.Operation;
 import io.mlog.model.ResourceType;
 import io.mlog.services.GroupService;
+import io.mlog.services.ShareService;
 import io.mlog.services.TopicService;
 import io.mlog.services.TransactionService;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
+import java.util.function.Supplier;
 import org.apache.kafka.common.message.FindCoordinatorRequestData;
 import org.apache.kafka.common.message.FindCoordinatorResponseData;
 import org.apache.kafka.common.message.FindCoordinatorResponseData.Coordinator;
@@ -22,9 +24,8 @@ import org.apache.kafka.common.protocol.ApiKeys;
 import org.apache.kafka.common.protocol.Readable;
 
 /**
- * FindCoordinator: the broker that coordinates a group or a transactional id, for one at a time or,
- * from version 4 on, for several. There are no coordinators of share groups; a request for one is
- * refused with an error that clients treat as final.
+ * FindCoordinator: the broker that coordinates a group, a transactional id or the stored state of a
+ * share group, for one at a time or, from version 4 on, for several.
  */
 public final class FindCoordinatorHandler implements ApiHandler<FindCoordinatorRequestData> {
     private static final ApiVersionRange VERSIONS =
@@ -37,16 +38,19 @@ public final class FindCoordinatorHandler implements ApiHandler<FindCoordinatorR
 
     private final GroupService groups;
     private final TransactionService transactions;
+    private final Supplier<ShareService> shares;
     private final TopicService topics;
     private final BrokerAddresses addresses;
 
     public FindCoordinatorHandler(
             GroupService groups,
             TransactionService transactions,
+            Supplier<ShareService> shares,
             TopicService topics,
             BrokerAddresses addresses) {
         this.groups = groups;
         this.transactions = transactions;
+        this.shares = shares;
         this.topics = topics;
         this.addresses = addresses;
     }
@@ -92,7 +96,11 @@ public final class FindCoordinatorHandler implements ApiHandler<FindCoordinatorR
                                                 key);
                                 yield transactions.coordinatorOf(key);
                             }
-                            default -> throw noCoordinators(type, key);
+                            case SHARE -> {
+                                call.caller().requireCluster(Operation.CLUSTER_ACTION);
+                                yield shares.get().stateCoordinatorOf(key);
+                            }
+                            default -> throw unknownType(type, key);
                         },
                 brokerId -> coordinator(type, key, brokerId, call),
                 refusal -> refused(key, refusal));
@@ -132,27 +140,19 @@ public final class FindCoordinatorHandler implements ApiHandler<FindCoordinatorR
     private static MlogException away(byte type, String key, int brokerId) {
         return new MlogException(
                 ErrorCode.COORDINATOR_NOT_AVAILABLE,
-                (type == GROUP ? "group '" : "transactional id '")
+                (type == GROUP
+                                ? "group '"
+                                : type == SHARE ? "share group state '" : "transactional id '")
                         + key
                         + "' is coordinated by broker "
                         + brokerId
                         + ", which is offline; retry after another broker takes over");
     }
 
-    private static MlogException noCoordinators(byte type, String key) {
-        String message =
-                switch (type) {
-                    case SHARE ->
-                            "share groups are not supported ('"
-                                    + key
-                                    + "'): use a consumer group, with a KafkaConsumer";
-                    default ->
-                            "coordinator type "
-                                    + type
-                                    + " of '"
-                                    + key
-                                    + "' is not known; 0 is for groups, 1 for transactions";
-                };
-        return new MlogException(ErrorCode.INVALID_REQUEST, message);
+    private static MlogException unknownType(byte type, String key) {
+        return new MlogException(
+                ErrorCode.INVALID_REQUEST,
+                "coordinator type %d of '%s' is not known; 0 is for groups, 1 for transactions, 2 for the state of share groups"
+                        .formatted(type, key));
     }
 }

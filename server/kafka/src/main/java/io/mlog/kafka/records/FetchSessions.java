@@ -105,7 +105,7 @@ public final class FetchSessions {
         if (session.size() == 0 || !admit(session, session.size(), connection)) {
             return new FetchPlan.Whole(requests);
         }
-        connection.whenClosed(() -> closed(connection));
+        connection.whenClosed(this, () -> closed(connection));
         return session.first();
     }
 

@@ -68,7 +68,7 @@ final class TopicConfigTable {
                             new Values.Flag(),
                             "false",
                             "true or false",
-                            "Has no effect: mlog has no share groups."),
+                            "Whether share groups may use this topic as their dead-letter topic."),
                     since5(
                             "file.delete.delay.ms",
                             new Values.Int64(0, MOST),

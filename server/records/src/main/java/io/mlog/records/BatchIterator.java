@@ -1,9 +1,7 @@
-package io.mlog.inspection;
+package io.mlog.records;
 
 import io.mlog.model.ErrorCode;
 import io.mlog.model.MlogException;
-import io.mlog.records.BatchHeader;
-import io.mlog.records.RecordsSlice;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.util.function.IntFunction;

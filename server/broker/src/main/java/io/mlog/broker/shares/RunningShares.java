@@ -1,0 +1,77 @@
+package io.mlog.broker.shares;
+
+import io.mlog.broker.config.BrokerConfig;
+import io.mlog.broker.config.ShareSettings;
+import io.mlog.broker.feature.FeatureContext;
+import io.mlog.broker.topics.InternalTopicCreation;
+import io.mlog.model.InternalTopics;
+import io.mlog.model.TopicPartition;
+import io.mlog.partitions.HostedPartitions;
+import io.mlog.partitions.Partition;
+import io.mlog.services.CoordinatorLog;
+import io.mlog.services.RecordService;
+import io.mlog.services.TopicService;
+import io.mlog.shares.Shares;
+import io.mlog.shares.cluster.DeadLetterRules;
+import io.mlog.shares.cluster.ShareContext;
+import io.mlog.shares.cluster.StateLogs;
+import io.mlog.shares.state.StateTopic;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+
+/** Share groups after their start, with their connections to other brokers. */
+record RunningShares(Shares shares, PeerExchanges peers) {
+
+    static RunningShares start(FeatureContext broker, TopicService topics) {
+        PeerExchanges peers = new PeerExchanges(broker.sockets(), broker.peers());
+        InternalTopicCreation stateTopic =
+                new InternalTopicCreation(
+                        topics, StateTopic.with(broker.config().groups().offsetsReplicas()));
+        ShareContext context =
+                new ShareContext(
+                        broker.self().brokerId(),
+                        topics,
+                        () -> broker.log().barrier().thenApply(_ -> broker.log().image()),
+                        broker.records(),
+                        new HostedStateLogs(broker.hosted()),
+                        stateTopic::topic,
+                        peers,
+                        () -> deadLetterRules(broker.config()),
+                        broker.timer(),
+                        broker.memory());
+        return new RunningShares(new Shares(context, broker.fatal()), peers);
+    }
+
+    private static DeadLetterRules deadLetterRules(BrokerConfig config) {
+        return new DeadLetterRules(
+                config.settings().of(ShareSettings.DEAD_LETTER_TOPIC_PREFIX),
+                config.settings().of(ShareSettings.DEAD_LETTER_AUTO_CREATE),
+                config.topics().maxMessageBytes());
+    }
+
+    void close() {
+        shares.close();
+        peers.close();
+    }
+
+    private record HostedStateLogs(HostedPartitions hosted) implements StateLogs {
+        @Override
+        public Optional<CoordinatorLog> log(int partition) {
+            return Optional.ofNullable(hosted.find(name(partition))).map(Partition::writer);
+        }
+
+        @Override
+        public CompletableFuture<?> deleteBefore(int partition, long offset) {
+            Partition found = hosted.find(name(partition));
+            return found == null
+                    ? CompletableFuture.failedFuture(hosted.refusal(name(partition)))
+                    : CompletableFuture.completedFuture(found.writer())
+                            .thenCompose(writer ->
+                                    writer.deleteBefore(offset, RecordService.DELETE_TIMEOUT_MS));
+        }
+
+        private static TopicPartition name(int partition) {
+            return new TopicPartition(InternalTopics.SHARE_GROUP_STATE, partition);
+        }
+    }
+}

@@ -1,0 +1,127 @@
+package io.mlog.kafka.shares;
+
+import io.mlog.core.metadata.image.MetadataImage;
+import io.mlog.core.metadata.image.TopicImage;
+import io.mlog.kafka.api.Call;
+import io.mlog.kafka.api.Refusal;
+import io.mlog.kafka.api.ServiceFutures;
+import io.mlog.kafka.api.TopicIds;
+import io.mlog.kafka.shares.ShareRequest.Key;
+import io.mlog.kafka.shares.ShareSessions.Member;
+import io.mlog.model.ErrorCode;
+import io.mlog.model.MlogException;
+import io.mlog.model.Operation;
+import io.mlog.model.ResourceType;
+import io.mlog.model.TopicPartition;
+import io.mlog.services.Acknowledgement;
+import io.mlog.services.Services;
+import io.mlog.services.ShareService;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import org.apache.kafka.common.protocol.Errors;
+
+/** What ShareFetch and ShareAcknowledge have in common: permissions, names and acknowledgements. */
+final class ShareCall {
+    private final ShareRequest request;
+    private final Call call;
+    private final Member member;
+    private final ShareService shares;
+    private final MetadataImage image;
+    private final Map<String, Boolean> readable = new HashMap<>();
+
+    /** The result of a partition's acknowledgements; empty if they are stored. */
+    record Outcome(Key key, Optional<Refusal> refusal) {}
+
+    /** Checks the request as a whole; throws Kafka's {@code ApiException} if it is rejected. */
+    ShareCall(ShareRequest request, Call call, Services services) {
+        String group = request.group();
+        String memberId = request.memberId();
+        if (group == null) {
+            throw Errors.INVALID_REQUEST.exception("the group ID is null");
+        }
+        if (!call.caller().check(Operation.READ, ResourceType.GROUP, group)) {
+            throw Errors.GROUP_AUTHORIZATION_FAILED.exception();
+        }
+        if (group.isEmpty()
+                || memberId == null
+                || memberId.isEmpty()
+                || memberId.length() > ShareService.MAX_MEMBER_ID_LENGTH) {
+            throw Errors.INVALID_REQUEST.exception(
+                    "the group ID must not be empty, and the member ID must have 1 to %d characters"
+                            .formatted(ShareService.MAX_MEMBER_ID_LENGTH));
+        }
+        this.request = request;
+        this.call = call;
+        this.member = new Member(group, memberId);
+        this.image = services.topics().metadata();
+        try {
+            this.shares = services.shares().get();
+        } catch (MlogException e) {
+            throw (e.code().retriable()
+                            ? Errors.SHARE_SESSION_NOT_FOUND
+                            : Errors.forCode(e.code().kafkaCode()))
+                    .exception(e.reason());
+        }
+    }
+
+    Member member() {
+        return member;
+    }
+
+    ShareService shares() {
+        return shares;
+    }
+
+    /** The name of a partition that the client may read; otherwise throws {@link MlogException}. */
+    TopicPartition resolve(Key key) {
+        TopicImage topic =
+                image.topic(TopicIds.of(key.topicId()))
+                        .orElseThrow(() ->
+                                new MlogException(
+                                        ErrorCode.UNKNOWN_TOPIC_ID,
+                                        "there is no topic with the ID " + key.topicId()));
+        if (!readable.computeIfAbsent(
+                topic.name(), name -> call.allowsOnTopic(Operation.READ, name))) {
+            throw new MlogException(
+                    ErrorCode.TOPIC_AUTHORIZATION_FAILED,
+                    Errors.TOPIC_AUTHORIZATION_FAILED.message());
+        }
+        if (key.partition() < 0 || key.partition() >= topic.partitions().size()) {
+            throw new MlogException(
+                    ErrorCode.UNKNOWN_TOPIC_OR_PARTITION,
+                    "topic %s has no partition %d".formatted(topic.name(), key.partition()));
+        }
+        return new TopicPartition(topic.name(), key.partition());
+    }
+
+    /** Starts all acknowledgements of the request; the future never fails. */
+    CompletableFuture<List<Outcome>> acknowledge() {
+        List<CompletableFuture<Outcome>> outcomes = new ArrayList<>();
+        request.partitions()
+                .forEach((key, all) -> {
+                    if (!all.isEmpty()) {
+                        outcomes.add(
+                                ServiceFutures.settle(
+                                        () -> acknowledge(resolve(key), all),
+                                        _ -> new Outcome(key, Optional.empty()),
+                                        refusal -> new Outcome(key, Optional.of(refusal))));
+                    }
+                });
+        return ServiceFutures.all(outcomes);
+    }
+
+    private CompletableFuture<Void> acknowledge(
+            TopicPartition partition, List<Acknowledgement> all) {
+        if (!request.renews()
+                && all.stream().anyMatch(each -> each.types().contains(Acknowledgement.RENEW))) {
+            throw new MlogException(
+                    ErrorCode.INVALID_REQUEST,
+                    "the request renews a lock, but does not set IsRenewAck");
+        }
+        return shares.acknowledge(member.group(), member.id(), partition, all);
+    }
+}

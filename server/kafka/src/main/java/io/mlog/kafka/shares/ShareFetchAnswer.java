@@ -1,0 +1,138 @@
+package io.mlog.kafka.shares;
+
+import io.mlog.kafka.api.Call;
+import io.mlog.kafka.api.HashedByIdentity;
+import io.mlog.kafka.api.KafkaErrors;
+import io.mlog.kafka.api.KafkaReply;
+import io.mlog.kafka.api.Refusal;
+import io.mlog.kafka.api.SliceRecords;
+import io.mlog.kafka.shares.ShareRequest.Key;
+import io.mlog.model.MlogException;
+import io.mlog.model.QuotaKey;
+import io.mlog.model.TopicPartition;
+import io.mlog.services.AcquiredRecords;
+import io.mlog.services.Services;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import org.apache.kafka.common.Uuid;
+import org.apache.kafka.common.message.ShareFetchResponseData;
+import org.apache.kafka.common.message.ShareFetchResponseData.NodeEndpoint;
+import org.apache.kafka.common.message.ShareFetchResponseData.PartitionData;
+import org.apache.kafka.common.message.ShareFetchResponseData.ShareFetchableTopicResponse;
+import org.apache.kafka.common.record.internal.MemoryRecords;
+
+/**
+ * The response to one ShareFetch. It names the partitions that have records, an error or
+ * acknowledgements. Used by one thread after the other.
+ */
+final class ShareFetchAnswer {
+    private final ShareCall share;
+    private final Call call;
+    private final Services services;
+    private final Map<Key, PartitionData> entries = new LinkedHashMap<>();
+    private final Map<TopicPartition, Key> keys = new LinkedHashMap<>();
+
+    ShareFetchAnswer(ShareCall share, Call call, Services services) {
+        this.share = share;
+        this.call = call;
+        this.services = services;
+    }
+
+    /** Returns the partitions that can be read; the response reports the others. */
+    List<TopicPartition> resolve(List<Key> wanted) {
+        for (Key key : wanted) {
+            try {
+                keys.put(share.resolve(key), key);
+            } catch (MlogException e) {
+                entry(key)
+                        .setErrorCode(KafkaErrors.toClients(e.code()))
+                        .setErrorMessage(e.reason());
+            }
+        }
+        return List.copyOf(keys.keySet());
+    }
+
+    /** Responds, and passes on or releases the slices. */
+    void send(List<ShareCall.Outcome> acknowledged, List<AcquiredRecords> fetched) {
+        KafkaReply reply;
+        try {
+            acknowledged.forEach(this::add);
+            fetched.forEach(this::add);
+            long bytes = fetched.stream().mapToLong(each -> each.records().sizeBytes()).sum();
+            reply =
+                    call.encode(
+                            response()
+                                    .setThrottleTimeMs(
+                                            call.charge(QuotaKey.CONSUMER_BYTE_RATE, bytes)));
+        } catch (RuntimeException e) {
+            fetched.forEach(each -> each.records().release());
+            throw e;
+        }
+        call.deliver(reply);
+    }
+
+    private PartitionData entry(Key key) {
+        return entries.computeIfAbsent(
+                key,
+                _ ->
+                        new PartitionData()
+                                .setPartitionIndex(key.partition())
+                                .setRecords(MemoryRecords.EMPTY));
+    }
+
+    private void add(ShareCall.Outcome outcome) {
+        PartitionData entry = entry(outcome.key());
+        if (outcome.refusal().isPresent()) {
+            Refusal refusal = outcome.refusal().get();
+            entry.setAcknowledgeErrorCode(refusal.code())
+                    .setAcknowledgeErrorMessage(refusal.message());
+        }
+    }
+
+    private void add(AcquiredRecords result) {
+        PartitionData entry = entry(Objects.requireNonNull(keys.get(result.partition())));
+        entry.setErrorCode(KafkaErrors.toClients(result.error())).setErrorMessage(result.message());
+        if (result.records().sizeBytes() > 0) {
+            entry.setRecords(new SliceRecords(result.records()));
+        }
+        for (AcquiredRecords.Range range : result.ranges()) {
+            entry.acquiredRecords()
+                    .add(
+                            new ShareFetchResponseData.AcquiredRecords()
+                                    .setFirstOffset(range.firstOffset())
+                                    .setLastOffset(range.lastOffset())
+                                    .setDeliveryCount((short) range.deliveryCount()));
+        }
+    }
+
+    private ShareFetchResponseData response() {
+        ShareFetchResponseData response =
+                new ShareFetchResponseData()
+                        .setAcquisitionLockTimeoutMs(
+                                share.shares().lockDurationMs(share.member().group()));
+        CurrentLeaders leaders = new CurrentLeaders(services, call.connection());
+        Map<Uuid, ShareFetchableTopicResponse> topics = new LinkedHashMap<>();
+        entries.forEach((key, entry) -> {
+            CurrentLeaders.Leader leader = leaders.after(entry.errorCode(), key);
+            entry.currentLeader().setLeaderId(leader.id()).setLeaderEpoch(leader.epoch());
+            topics.computeIfAbsent(
+                            key.topicId(),
+                            id -> new HashedByIdentity.ShareFetchedTopic().setTopicId(id))
+                    .partitions()
+                    .add(entry);
+        });
+        response.responses().addAll(topics.values());
+        for (var node : leaders.nodes()) {
+            response.nodeEndpoints()
+                    .add(
+                            new NodeEndpoint()
+                                    .setNodeId(node.id())
+                                    .setHost(node.address().host())
+                                    .setPort(node.address().port())
+                                    .setRack(node.rack()));
+        }
+        return response;
+    }
+}

@@ -1,0 +1,188 @@
+package io.mlog.kafka.shares;
+
+import io.mlog.kafka.api.ApiHandler;
+import io.mlog.kafka.api.ApiVersionRange;
+import io.mlog.kafka.api.Call;
+import io.mlog.kafka.api.KafkaLimits;
+import io.mlog.kafka.shares.ShareRequest.Key;
+import io.mlog.kafka.shares.ShareRequest.Limits;
+import io.mlog.model.TopicPartition;
+import io.mlog.services.AcquiredRecords;
+import io.mlog.services.Services;
+import io.mlog.services.ShareFetchCommand;
+import io.mlog.services.WaitingFetch;
+import java.util.List;
+import java.util.concurrent.CompletableFuture;
+import java.util.function.Function;
+import org.apache.kafka.common.errors.ApiException;
+import org.apache.kafka.common.errors.ShareSessionLimitReachedException;
+import org.apache.kafka.common.message.ShareFetchResponseData;
+import org.apache.kafka.common.protocol.ApiKeys;
+import org.apache.kafka.common.protocol.Errors;
+import org.apache.kafka.common.protocol.Readable;
+
+/**
+ * ShareFetch: applies the request's acknowledgements and acquires records from the partitions of
+ * the session. It responds when the acknowledgements are stored and the fetch has ended.
+ */
+final class ShareFetchHandler implements ApiHandler<ShareRequest> {
+    private final ApiVersionRange versions;
+    private final Services services;
+    private final KafkaLimits limits;
+    private final ShareSessions sessions;
+    private final Function<ShareSessions.Ended, CompletableFuture<?>> release;
+
+    ShareFetchHandler(
+            ApiVersionRange versions,
+            Services services,
+            KafkaLimits limits,
+            ShareSessions sessions,
+            Function<ShareSessions.Ended, CompletableFuture<?>> release) {
+        this.versions = versions;
+        this.services = services;
+        this.limits = limits;
+        this.sessions = sessions;
+        this.release = release;
+    }
+
+    @Override
+    public ApiVersionRange versions() {
+        return versions;
+    }
+
+    @Override
+    public ShareRequest parse(Readable request, short version) {
+        return ShareRequest.read(request, ApiKeys.SHARE_FETCH, version);
+    }
+
+    @Override
+    public void answer(ShareRequest request, Call call) {
+        try {
+            ShareCall share = new ShareCall(request, call, services);
+            check(request);
+            if (request.epoch() == ShareRequest.CLOSE) {
+                close(share, call);
+            } else {
+                fetch(request, share, call);
+            }
+        } catch (ApiException e) {
+            call.reply(rejection(e));
+        }
+    }
+
+    private static void check(ShareRequest request) {
+        Limits asked = request.limits();
+        if (request.renews() && !asked.areZero()) {
+            throw Errors.INVALID_REQUEST.exception(
+                    "a request that renews locks must have 0 for its wait time and its limits");
+        }
+        if (asked.acquireMode() < 0 || asked.acquireMode() > Limits.RECORD_LIMIT) {
+            throw Errors.INVALID_REQUEST.exception(
+                    "the acquire mode " + asked.acquireMode() + " is unknown");
+        }
+    }
+
+    private void close(ShareCall share, Call call) {
+        ShareSessions.Ended session = sessions.close(share.member());
+        ShareFetchAnswer answer = new ShareFetchAnswer(share, call, services);
+        var acknowledged =
+                share.acknowledge().thenCombine(release.apply(session), (outcomes, _) -> outcomes);
+        var _ =
+                acknowledged.thenAccept(
+                        outcomes -> call.guard(() -> answer.send(outcomes, List.of())));
+    }
+
+    private void fetch(ShareRequest request, ShareCall share, Call call) {
+        Interruption interruption = new Interruption();
+        List<Key> keys;
+        try {
+            keys = sessions.fetch(share.member(), request, call.connection(), interruption);
+        } catch (ShareSessionLimitReachedException full) {
+            // A client repeats the request at once, so the error waits like an empty fetch.
+            ShareFetchCommand wait =
+                    command(request, share, call, List.of(), request.limits().maxWaitMs());
+            call.waitsFor(
+                    share.shares().fetch(wait, _ -> call.guard(() -> call.reply(rejection(full)))));
+            return;
+        }
+        ShareFetchAnswer answer = new ShareFetchAnswer(share, call, services);
+        List<TopicPartition> partitions = request.renews() ? List.of() : answer.resolve(keys);
+        var acknowledged = share.acknowledge();
+        ShareFetchCommand command =
+                command(
+                        request,
+                        share,
+                        call,
+                        partitions,
+                        partitions.isEmpty() ? 0 : request.limits().maxWaitMs());
+        CompletableFuture<List<AcquiredRecords>> fetched = new CompletableFuture<>();
+        WaitingFetch waiting =
+                share.shares().fetch(command, results -> completeOrRelease(fetched, results));
+        interruption.until(
+                fetched,
+                () -> {
+                    waiting.cancel();
+                    fetched.complete(List.of());
+                });
+        call.waitsFor(interruption::run);
+        var _ =
+                acknowledged.thenAcceptBoth(
+                        fetched,
+                        (outcomes, results) -> call.guard(() -> answer.send(outcomes, results)));
+    }
+
+    private static void completeOrRelease(
+            CompletableFuture<List<AcquiredRecords>> fetched, List<AcquiredRecords> results) {
+        if (!fetched.complete(results)) {
+            results.forEach(each -> each.records().release());
+        }
+    }
+
+    private ShareFetchCommand command(
+            ShareRequest request,
+            ShareCall share,
+            Call call,
+            List<TopicPartition> partitions,
+            int maxWaitMs) {
+        Limits asked = request.limits();
+        int mostBytes =
+                call.connection().throttle().fetchBytes(call.clientId(), limits.maxFetchBytes());
+        return new ShareFetchCommand(
+                share.member().group(),
+                share.member().id(),
+                partitions,
+                Math.clamp(maxWaitMs, 0, limits.maxFetchWaitMs()),
+                Math.clamp(asked.minBytes(), 0, mostBytes),
+                Math.clamp(asked.maxBytes(), 0, mostBytes),
+                asked.maxRecords(),
+                asked.batchSize(),
+                asked.acquireMode() == Limits.RECORD_LIMIT,
+                request.epoch() == ShareRequest.OPEN);
+    }
+
+    private static ShareFetchResponseData rejection(ApiException error) {
+        return new ShareFetchResponseData()
+                .setErrorCode(Errors.forException(error).code())
+                .setErrorMessage(error.getMessage());
+    }
+
+    /** Ends a waiting fetch early. The session keeps it, so it forgets a fetch that has ended. */
+    private static final class Interruption implements Runnable {
+        private volatile Runnable action = () -> {};
+        private volatile boolean wanted;
+
+        void until(CompletableFuture<?> ended, Runnable interrupt) {
+            action = interrupt;
+            var _ = ended.thenRun(() -> action = () -> {});
+            if (wanted) {
+                run();
+            }
+        }
+
+        @Override
+        public void run() {
+            wanted = true;
+            action.run();
+        }
+    }
+}

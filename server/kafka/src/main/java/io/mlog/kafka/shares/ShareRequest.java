@@ -1,0 +1,134 @@
+package io.mlog.kafka.shares;
+
+import io.mlog.kafka.api.FieldReader;
+import io.mlog.services.Acknowledgement;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import org.apache.kafka.common.Uuid;
+import org.apache.kafka.common.protocol.ApiKeys;
+import org.apache.kafka.common.protocol.Readable;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * A ShareFetch or ShareAcknowledge request. Kafka's classes would read the topics into hash tables
+ * that a client can make slow.
+ *
+ * <pre>
+ * request:   group string, member string, session epoch int32, limits (fetch), renews bool (2+),
+ *            [topic id, [partition]], [topic id, [forgotten partition int32]] (fetch)
+ * limits:    wait, min bytes, max bytes, max records, batch size int32, acquire mode int8 (2+)
+ * partition: index int32, [first offset int64, last offset int64, [type int8]]
+ * </pre>
+ *
+ * @param limits {@link Limits#NONE} in a ShareAcknowledge request
+ * @param partitions with their acknowledgements, which may be none
+ */
+record ShareRequest(
+        @Nullable String group,
+        @Nullable String memberId,
+        int epoch,
+        Limits limits,
+        boolean renews,
+        Map<Key, List<Acknowledgement>> partitions,
+        List<Key> forgotten) {
+
+    /** The session epoch that opens a session. */
+    static final int OPEN = 0;
+
+    /** The session epoch that closes a session. */
+    static final int CLOSE = -1;
+
+    static final int FIRST_WITH_RENEWALS = 2;
+
+    /** What a fetch may return, and how long it waits. */
+    record Limits(
+            int maxWaitMs,
+            int minBytes,
+            int maxBytes,
+            int maxRecords,
+            int batchSize,
+            byte acquireMode) {
+        static final Limits NONE = new Limits(0, 0, 0, 0, 0, (byte) 0);
+        static final byte RECORD_LIMIT = 1;
+
+        boolean areZero() {
+            return maxWaitMs == 0 && minBytes == 0 && maxBytes == 0 && maxRecords == 0;
+        }
+    }
+
+    /** A partition as the client names it. Being comparable keeps hash tables fast. */
+    record Key(Uuid topicId, int partition) implements Comparable<Key> {
+        private static final Comparator<Key> ORDER =
+                Comparator.comparing(Key::topicId).thenComparingInt(Key::partition);
+
+        @Override
+        public int compareTo(Key other) {
+            return ORDER.compare(this, other);
+        }
+    }
+
+    static ShareRequest read(Readable in, ApiKeys api, short version) {
+        FieldReader fields = new FieldReader(in, api, version);
+        boolean fetch = api == ApiKeys.SHARE_FETCH;
+        String group = fields.nullableString();
+        String memberId = fields.nullableString();
+        int epoch = fields.int32();
+        Limits limits = fetch ? limits(fields, version) : Limits.NONE;
+        boolean renews = version >= FIRST_WITH_RENEWALS && fields.bool();
+        Map<Key, List<Acknowledgement>> partitions = new LinkedHashMap<>();
+        fields.list(() -> topic(fields, partitions));
+        List<Key> forgotten =
+                fetch
+                        ? fields.list(() -> forgotten(fields)).stream()
+                                .flatMap(List::stream)
+                                .toList()
+                        : List.of();
+        fields.end();
+        return new ShareRequest(group, memberId, epoch, limits, renews, partitions, forgotten);
+    }
+
+    private static Limits limits(FieldReader fields, short version) {
+        return new Limits(
+                fields.int32(),
+                fields.int32(),
+                fields.int32(),
+                fields.int32(),
+                fields.int32(),
+                version >= FIRST_WITH_RENEWALS ? fields.int8() : 0);
+    }
+
+    private static Uuid topic(FieldReader fields, Map<Key, List<Acknowledgement>> partitions) {
+        Uuid topicId = new Uuid(fields.int64(), fields.int64());
+        fields.list(() -> {
+            Key key = new Key(topicId, fields.int32());
+            partitions
+                    .computeIfAbsent(key, _ -> new ArrayList<>())
+                    .addAll(fields.list(() -> acknowledgement(fields)));
+            fields.end();
+            return key;
+        });
+        fields.end();
+        return topicId;
+    }
+
+    private static Acknowledgement acknowledgement(FieldReader fields) {
+        Acknowledgement read =
+                new Acknowledgement(fields.int64(), fields.int64(), fields.list(fields::int8));
+        fields.end();
+        return read;
+    }
+
+    private static List<Key> forgotten(FieldReader fields) {
+        Uuid topicId = new Uuid(fields.int64(), fields.int64());
+        List<Key> keys = fields.list(() -> new Key(topicId, fields.int32()));
+        fields.end();
+        return keys;
+    }
+
+    boolean acknowledges() {
+        return partitions.values().stream().anyMatch(each -> !each.isEmpty());
+    }
+}

@@ -1,0 +1,185 @@
+package io.mlog.kafka.shares;
+
+import io.mlog.kafka.api.KafkaConnection;
+import io.mlog.kafka.shares.ShareRequest.Key;
+import io.mlog.services.MemoryBudget;
+import io.mlog.services.MemoryKind;
+import java.util.ArrayList;
+import java.util.Collections;
+import java.util.Comparator;
+import java.util.HashSet;
+import java.util.IdentityHashMap;
+import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.TreeMap;
+import java.util.function.Consumer;
+import org.apache.kafka.common.errors.ApiException;
+import org.apache.kafka.common.protocol.Errors;
+
+/**
+ * The share sessions of a broker: for each member, the partitions that it fetches and the epoch of
+ * its next request. A session ends with the connection that opened it. Any thread; guarded by its
+ * monitor. Methods throw Kafka's {@link ApiException} for an error of the whole request.
+ */
+final class ShareSessions {
+    private static final int SESSION_BYTES = 500;
+    private static final int PARTITION_BYTES = 110;
+
+    /** The rest of the share is for the records in flight and the stored state. */
+    private static final int PARTS_OF_SHARE = 4;
+
+    private final MemoryBudget memory;
+    private final Consumer<Ended> ended;
+    private final Map<Member, Session> byMember =
+            new TreeMap<>(Comparator.comparing(Member::id).thenComparing(Member::group));
+    private final IdentityHashMap<KafkaConnection, Set<Session>> byConnection =
+            new IdentityHashMap<>();
+    private long bytes;
+
+    /** A member of a share group. */
+    record Member(String group, String id) {}
+
+    /** A session that has ended, and whose records are to be released. */
+    record Ended(Member member, List<Key> partitions) {}
+
+    private static final class Session {
+        final Member member;
+        final KafkaConnection connection;
+        final Set<Key> partitions = new LinkedHashSet<>();
+        int nextEpoch = 1;
+        long bytes;
+        Runnable endFetch = () -> {};
+
+        Session(Member member, KafkaConnection connection) {
+            this.member = member;
+            this.connection = connection;
+        }
+    }
+
+    /**
+     * Has no sessions yet.
+     *
+     * @param ended is given the sessions of a closed connection; must not block
+     */
+    ShareSessions(MemoryBudget memory, Consumer<Ended> ended) {
+        this.memory = memory;
+        this.ended = ended;
+    }
+
+    /**
+     * Opens or continues the session of a fetch. Called on the connection's event loop.
+     *
+     * @param endFetch makes this fetch respond at once; it is run when the session ends, or when
+     *     the member's next fetch arrives
+     * @return the partitions to read, beginning with another one in each request
+     */
+    synchronized List<Key> fetch(
+            Member member, ShareRequest request, KafkaConnection connection, Runnable endFetch) {
+        Session session =
+                request.epoch() == ShareRequest.OPEN
+                        ? open(member, request, connection)
+                        : next(member, request.epoch());
+        session.partitions.addAll(request.partitions().keySet());
+        request.forgotten().forEach(session.partitions::remove);
+        if (!resize(session)) {
+            ended.accept(remove(session));
+            throw Errors.SHARE_SESSION_LIMIT_REACHED.exception(
+                    MemoryBudget.rejection(
+                            MemoryKind.SHARE_GROUPS, "the share session", limitBytes()));
+        }
+        session.endFetch.run();
+        session.endFetch = endFetch;
+        List<Key> partitions = new ArrayList<>(session.partitions);
+        Collections.rotate(partitions, -request.epoch());
+        return partitions;
+    }
+
+    /** As in Kafka, a member that opens its session again keeps its locks. */
+    private Session open(Member member, ShareRequest request, KafkaConnection connection) {
+        if (request.acknowledges()) {
+            throw Errors.INVALID_REQUEST.exception(
+                    "the request that opens a share session cannot acknowledge records");
+        }
+        Session before = byMember.get(member);
+        if (before != null) {
+            remove(before);
+        }
+        Session session = new Session(member, connection);
+        byMember.put(member, session);
+        byConnection.computeIfAbsent(connection, _ -> new HashSet<>()).add(session);
+        connection.whenClosed(this, () -> closed(connection));
+        return session;
+    }
+
+    /** Continues the session of a request that only acknowledges. */
+    synchronized void acknowledge(Member member, int epoch) {
+        if (epoch == ShareRequest.OPEN) {
+            throw Errors.INVALID_SHARE_SESSION_EPOCH.exception(
+                    "only a ShareFetch request can open a share session");
+        }
+        next(member, epoch);
+    }
+
+    private Session next(Member member, int epoch) {
+        Session session = find(member);
+        if (session.nextEpoch != epoch) {
+            throw Errors.INVALID_SHARE_SESSION_EPOCH.exception(
+                    "the share session epoch is %d, but %d was expected"
+                            .formatted(epoch, session.nextEpoch));
+        }
+        session.nextEpoch = epoch == Integer.MAX_VALUE ? 1 : epoch + 1;
+        return session;
+    }
+
+    /** Ends the session at the member's request. */
+    synchronized Ended close(Member member) {
+        return remove(find(member));
+    }
+
+    private Session find(Member member) {
+        Session session = byMember.get(member);
+        if (session == null) {
+            throw Errors.SHARE_SESSION_NOT_FOUND.exception();
+        }
+        return session;
+    }
+
+    private synchronized void closed(KafkaConnection connection) {
+        for (Session session : List.copyOf(byConnection.getOrDefault(connection, Set.of()))) {
+            ended.accept(remove(session));
+        }
+    }
+
+    private Ended remove(Session session) {
+        byMember.remove(session.member);
+        byConnection.computeIfPresent(
+                session.connection, (_, all) -> all.remove(session) && all.isEmpty() ? null : all);
+        count(session, 0);
+        session.endFetch.run();
+        return new Ended(session.member, List.copyOf(session.partitions));
+    }
+
+    private boolean resize(Session session) {
+        long needed =
+                SESSION_BYTES
+                        + 2L * (session.member.group.length() + session.member.id.length())
+                        + (long) PARTITION_BYTES * session.partitions.size();
+        if (needed > session.bytes && bytes - session.bytes + needed > limitBytes()) {
+            return false;
+        }
+        count(session, needed);
+        return true;
+    }
+
+    private void count(Session session, long newBytes) {
+        bytes += newBytes - session.bytes;
+        memory.add(MemoryKind.SHARE_GROUPS, newBytes - session.bytes);
+        session.bytes = newBytes;
+    }
+
+    private long limitBytes() {
+        return memory.shareBytes(MemoryKind.SHARE_GROUPS) / PARTS_OF_SHARE;
+    }
+}

@@ -1,0 +1,202 @@
+package io.mlog.shares.deadletter;
+
+import io.mlog.core.metadata.image.TopicConfigs;
+import io.mlog.core.metadata.image.TopicImage;
+import io.mlog.kafka.api.KafkaErrors;
+import io.mlog.model.Acks;
+import io.mlog.model.ErrorCode;
+import io.mlog.model.MlogException;
+import io.mlog.model.TopicPartition;
+import io.mlog.services.NewTopic;
+import io.mlog.services.PartitionProduced;
+import io.mlog.services.ProduceCommand;
+import io.mlog.shares.cluster.DeadLetterRules;
+import io.mlog.shares.cluster.Leaders;
+import io.mlog.shares.cluster.ShareContext;
+import java.nio.ByteBuffer;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ExecutionException;
+import java.util.concurrent.Executor;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.TimeoutException;
+import org.apache.kafka.common.message.ProduceRequestData;
+import org.apache.kafka.common.message.ProduceResponseData;
+import org.apache.kafka.common.record.internal.MemoryRecords;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Checks or creates a dead-letter topic, and produces to it. Each write blocks one worker, so the
+ * number of workers bounds the memory.
+ *
+ * <p>The broker writes with its own permissions. As in Kafka, two rules keep a group's owner from
+ * writing to other topics that way: the prefix of the name, and a config of the topic.
+ */
+public final class DeadLetterTopics implements DeadLetterWriter {
+    private static final String ENABLE = "errors.deadletterqueue.group.enable";
+    private static final int PRODUCE_TIMEOUT_MS = 5_000;
+    private static final long WAIT_MS = 10_000;
+
+    /** The last version that names topics. */
+    private static final short PRODUCE_VERSION = 12;
+
+    /** The topic will never accept these records, or can never be created. */
+    private static final Set<ErrorCode> PERMANENT =
+            Set.of(
+                    ErrorCode.INVALID_RECORD,
+                    ErrorCode.INVALID_TOPIC,
+                    ErrorCode.INVALID_REPLICATION_FACTOR,
+                    ErrorCode.POLICY_VIOLATION);
+
+    private final ShareContext broker;
+    private final Leaders leaders;
+    private final Executor workers;
+
+    public DeadLetterTopics(ShareContext broker, Leaders leaders, Executor workers) {
+        this.broker = broker;
+        this.leaders = leaders;
+        this.workers = workers;
+    }
+
+    @Override
+    public CompletableFuture<Long> write(DeadLetters letters) {
+        return CompletableFuture.supplyAsync(
+                () -> {
+                    try {
+                        return writeNow(letters);
+                    } catch (MlogException e) {
+                        throw PERMANENT.contains(e.code())
+                                ? misconfigured(letters, "does not accept them: " + e.reason())
+                                : e;
+                    }
+                },
+                workers);
+    }
+
+    private long writeNow(DeadLetters letters) {
+        DeadLetterRules rules = broker.deadLetterRules().get();
+        TopicImage topic = usableTopic(letters, rules);
+        int maxBatchBytes =
+                Optional.ofNullable(topic.configs().get(TopicConfigs.MAX_MESSAGE_BYTES))
+                        .map(text -> Integer.parseInt(text.strip()))
+                        .orElse(rules.defaultMaxBatchBytes());
+        DeadLetterBatch batch =
+                new DeadLetterBatch(letters, maxBatchBytes, System.currentTimeMillis());
+        if (letters.copy()) {
+            new SourceRecords(broker, letters, batch).copy();
+        } else {
+            batch.addMissingBefore(Long.MAX_VALUE);
+        }
+        if (batch.lastOffset() < 0) {
+            throw misconfigured(
+                    letters, "has a max.message.bytes that is too small even for the headers");
+        }
+        int partition = letters.source().partition() % topic.partitions().size();
+        produce(new TopicPartition(topic.name(), partition), batch.build());
+        return batch.lastOffset();
+    }
+
+    private TopicImage usableTopic(DeadLetters letters, DeadLetterRules rules) {
+        String name = letters.topic();
+        if (!name.startsWith(rules.prefix())) {
+            throw misconfigured(
+                    letters,
+                    "does not begin with '"
+                            + rules.prefix()
+                            + "', the broker's dead-letter-topic-prefix");
+        }
+        Optional<TopicImage> known = broker.image().topic(name).filter(DeadLetterTopics::isEnabled);
+        if (known.isPresent()) {
+            return known.get();
+        }
+        TopicImage topic =
+                await(broker.currentImage().get())
+                        .topic(name)
+                        .orElseGet(() -> create(letters, rules));
+        if (!isEnabled(topic)) {
+            throw misconfigured(letters, "does not have the topic config " + ENABLE + "=true");
+        }
+        return topic;
+    }
+
+    private static boolean isEnabled(TopicImage topic) {
+        return topic.configs().getOrDefault(ENABLE, "").strip().equalsIgnoreCase("true");
+    }
+
+    private TopicImage create(DeadLetters letters, DeadLetterRules rules) {
+        if (!rules.autoCreate()) {
+            throw misconfigured(letters, "does not exist, and dead-letter-auto-create is off");
+        }
+        NewTopic topic = new NewTopic(letters.topic(), -1, -1, List.of(), Map.of(ENABLE, "true"));
+        return await(broker.topics().create(topic, false));
+    }
+
+    private void produce(TopicPartition partition, ByteBuffer batch) {
+        if (leaders.isHere(partition)) {
+            CompletableFuture<List<PartitionProduced>> produced = new CompletableFuture<>();
+            var batches = new ProduceCommand.PartitionBatches(partition, batch, 1);
+            broker.records()
+                    .produce(
+                            new ProduceCommand(Acks.ALL, PRODUCE_TIMEOUT_MS, List.of(batches)),
+                            produced::complete);
+            PartitionProduced result = await(produced).getFirst();
+            check(partition, result.error(), result.message());
+            return;
+        }
+        ProduceResponseData response =
+                await(
+                        leaders.send(
+                                partition,
+                                Leaders.DEAD_LETTER_LANE,
+                                request(partition, batch),
+                                PRODUCE_VERSION,
+                                ProduceResponseData::new));
+        var result = response.responses().iterator().next().partitionResponses().getFirst();
+        check(partition, KafkaErrors.code(result.errorCode()), result.errorMessage());
+    }
+
+    private static ProduceRequestData request(TopicPartition partition, ByteBuffer batch) {
+        var records =
+                new ProduceRequestData.PartitionProduceData()
+                        .setIndex(partition.partition())
+                        .setRecords(MemoryRecords.readableRecords(batch));
+        ProduceRequestData request =
+                new ProduceRequestData().setAcks((short) -1).setTimeoutMs(PRODUCE_TIMEOUT_MS);
+        request.topicData()
+                .add(
+                        new ProduceRequestData.TopicProduceData()
+                                .setName(partition.topic())
+                                .setPartitionData(List.of(records)));
+        return request;
+    }
+
+    private static void check(TopicPartition partition, ErrorCode error, @Nullable String message) {
+        if (error != ErrorCode.NONE) {
+            throw new MlogException(
+                    error, message == null ? partition + " returned " + error : message);
+        }
+    }
+
+    private static MlogException misconfigured(DeadLetters letters, String what) {
+        return new MlogException(
+                ErrorCode.INVALID_CONFIG,
+                "the dead-letter topic '" + letters.topic() + "' " + what);
+    }
+
+    /** Blocks for a bounded time; throws {@link MlogException}. */
+    static <T> T await(CompletableFuture<T> future) {
+        try {
+            return future.get(WAIT_MS, TimeUnit.MILLISECONDS);
+        } catch (ExecutionException e) {
+            throw MlogException.causeOf(e.getCause()) instanceof MlogException known
+                    ? known
+                    : new MlogException(
+                            ErrorCode.UNKNOWN_SERVER_ERROR, String.valueOf(e.getCause()));
+        } catch (InterruptedException | TimeoutException e) {
+            throw new MlogException(ErrorCode.REQUEST_TIMED_OUT, "there was no response in time");
+        }
+    }
+}

@@ -1,0 +1,76 @@
+package io.mlog.shares.delivery;
+
+import io.mlog.model.ErrorCode;
+import io.mlog.model.MlogException;
+import io.mlog.services.Acknowledgement;
+import java.util.ArrayList;
+import java.util.Collections;
+import java.util.List;
+import org.apache.kafka.server.share.acknowledge.ShareAcknowledgementBatch;
+
+/** Validates acknowledgements, which Kafka's {@code SharePartition} leaves to its caller. */
+final class Acknowledgements {
+    private Acknowledgements() {}
+
+    /**
+     * Converts the acknowledgements, without the offsets below the start offset. Kafka ignores
+     * those too, but fails for some ranges that begin there.
+     */
+    static List<ShareAcknowledgementBatch> from(long startOffset, List<Acknowledgement> all) {
+        List<ShareAcknowledgementBatch> batches = new ArrayList<>(all.size());
+        for (Acknowledgement each : all) {
+            if (each.lastOffset() < startOffset) {
+                continue;
+            }
+            long first = Math.max(each.firstOffset(), startOffset);
+            List<Byte> types = each.types();
+            batches.add(
+                    new ShareAcknowledgementBatch(
+                            first,
+                            each.lastOffset(),
+                            types.size() == 1
+                                    ? types
+                                    : types.subList(
+                                            (int) (first - each.firstOffset()), types.size())));
+        }
+        return batches;
+    }
+
+    /** How many offsets are acknowledged as having no record. */
+    static long gaps(List<ShareAcknowledgementBatch> batches) {
+        long gaps = 0;
+        for (ShareAcknowledgementBatch batch : batches) {
+            List<Byte> types = batch.acknowledgeTypes();
+            long offsetsPerType =
+                    types.size() == 1 ? batch.lastOffset() - batch.firstOffset() + 1 : 1;
+            gaps += offsetsPerType * Collections.frequency(types, Acknowledgement.GAP);
+        }
+        return gaps;
+    }
+
+    /** Throws INVALID_REQUEST unless the ranges ascend and have valid types. */
+    static void check(List<Acknowledgement> all) {
+        long previous = -1;
+        for (Acknowledgement each : all) {
+            int types = each.types().size();
+            if (each.firstOffset() > each.lastOffset() || each.firstOffset() <= previous) {
+                throw invalid(each, "the ranges must ascend and must not overlap");
+            }
+            if (types != 1 && types - 1L != each.lastOffset() - each.firstOffset()) {
+                throw invalid(each, "there must be one type, or one for each offset");
+            }
+            if (each.types().stream()
+                    .anyMatch(type -> type < Acknowledgement.GAP || type > Acknowledgement.RENEW)) {
+                throw invalid(each, "the types are 0 to 4");
+            }
+            previous = each.lastOffset();
+        }
+    }
+
+    private static MlogException invalid(Acknowledgement range, String rule) {
+        return new MlogException(
+                ErrorCode.INVALID_REQUEST,
+                "the acknowledgement of offsets %d to %d is invalid: %s"
+                        .formatted(range.firstOffset(), range.lastOffset(), rule));
+    }
+}

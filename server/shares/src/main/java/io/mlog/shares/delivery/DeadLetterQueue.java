@@ -1,0 +1,189 @@
+package io.mlog.shares.delivery;
+
+import io.mlog.model.MlogException;
+import io.mlog.shares.deadletter.DeadLetterWriter;
+import io.mlog.shares.deadletter.DeadLetters;
+import java.util.ArrayDeque;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import org.apache.kafka.server.share.dlq.ShareGroupDLQManager;
+import org.apache.kafka.server.share.dlq.ShareGroupDLQRecordParameter;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * The records of one group in one partition that wait to be written to the dead-letter topic. The
+ * stored state already marks them, so the next leader continues if this one fails.
+ *
+ * <p>Kafka gives up after five attempts. Here only a permanent error, such as a missing topic,
+ * discards records.
+ */
+final class DeadLetterQueue implements ShareGroupDLQManager {
+    private static final Logger LOG = LoggerFactory.getLogger(DeadLetterQueue.class);
+    private static final long RETRY_MS = 250;
+
+    private final DeliveryContext context;
+    private final Lead lead;
+    private final GroupSettings settings;
+    private final ArrayDeque<Waiting> waiting = new ArrayDeque<>(1);
+    private boolean busy;
+    private boolean closed;
+    private long written;
+    private long discarded;
+    private String problem = "";
+
+    /** Offsets of which the first ones may have been written already. */
+    private static final class Waiting {
+        DeadLetters.Range rest;
+        final CompletableFuture<Void> done = new CompletableFuture<>();
+
+        Waiting(DeadLetters.Range range) {
+            rest = range;
+        }
+    }
+
+    DeadLetterQueue(DeliveryContext context, Lead lead, GroupSettings settings) {
+        this.context = context;
+        this.lead = lead;
+        this.settings = settings;
+    }
+
+    @Override
+    public CompletableFuture<Void> enqueue(ShareGroupDLQRecordParameter records) {
+        Waiting added =
+                new Waiting(
+                        new DeadLetters.Range(
+                                records.firstOffset(),
+                                records.lastOffset(),
+                                records.deliveryCount().orElse((short) 0),
+                                records.cause().map(Throwable::getMessage).orElse("")));
+        waiting.addLast(added);
+        if (!busy) {
+            busy = true;
+            context.owner().execute(this::writeNext);
+        }
+        return added.done;
+    }
+
+    private void writeNext() {
+        busy = !closed && !waiting.isEmpty();
+        if (!busy) {
+            return;
+        }
+        List<DeadLetters.Range> ranges = ascending();
+        Optional<String> topic = settings.deadLetterTopic();
+        if (topic.isEmpty()) {
+            discard(ranges, "the group no longer has a dead-letter topic");
+            return;
+        }
+        DeadLetters letters =
+                new DeadLetters(
+                        lead.key().group(),
+                        lead.partition(),
+                        lead.key().topic(),
+                        topic.get(),
+                        settings.copiesRecords(),
+                        ranges);
+        context.whenDone(
+                context.deadLetters().write(letters),
+                (lastOffset, failure) -> {
+                    if (closed) {
+                        return;
+                    }
+                    if (failure == null) {
+                        wrote(ranges, lastOffset);
+                    } else {
+                        failed(ranges, MlogException.causeOf(failure));
+                    }
+                });
+    }
+
+    /** The first ranges, as far as one pass over the log can read them. */
+    private List<DeadLetters.Range> ascending() {
+        List<DeadLetters.Range> ranges = new ArrayList<>();
+        for (Waiting each : waiting) {
+            if (!ranges.isEmpty() && each.rest.firstOffset() <= ranges.getLast().lastOffset()) {
+                break;
+            }
+            ranges.add(each.rest);
+        }
+        return ranges;
+    }
+
+    private void wrote(List<DeadLetters.Range> ranges, long lastOffset) {
+        long records = finish(ranges, lastOffset);
+        written += records;
+        context.totals().deadLettered.addAndGet(records);
+        problem = "";
+        writeNext();
+    }
+
+    private void failed(List<DeadLetters.Range> ranges, Throwable failure) {
+        if (failure instanceof MlogException known && DeadLetterWriter.isPermanent(known)) {
+            discard(ranges, known.reason());
+            return;
+        }
+        problem =
+                "the dead-letter topic cannot be written yet: "
+                        + (failure instanceof MlogException known
+                                ? known.reason()
+                                : failure.toString());
+        context.after(RETRY_MS, this::writeNext);
+    }
+
+    private void discard(List<DeadLetters.Range> ranges, String reason) {
+        String message = "records are discarded instead of dead-lettered, because " + reason;
+        if (!message.equals(problem)) {
+            LOG.warn("{}, from offset {} on: {}", lead, ranges.getFirst().firstOffset(), message);
+        }
+        problem = message;
+        countDiscarded(finish(ranges, Long.MAX_VALUE));
+        context.owner().execute(this::writeNext);
+    }
+
+    /** Ends the waiting of the ranges up to an offset, and returns the number of their records. */
+    private long finish(List<DeadLetters.Range> ranges, long lastOffset) {
+        long records = 0;
+        for (DeadLetters.Range range : ranges) {
+            if (range.firstOffset() > lastOffset) {
+                break;
+            }
+            records += Math.min(lastOffset, range.lastOffset()) - range.firstOffset() + 1;
+            if (range.lastOffset() > lastOffset) {
+                waiting.getFirst().rest = range.from(lastOffset + 1);
+            } else {
+                waiting.removeFirst().done.complete(null);
+            }
+        }
+        return records;
+    }
+
+    /** Counts records that were given up without a dead letter. */
+    void countDiscarded(long records) {
+        discarded += records;
+        context.totals().discarded.addAndGet(records);
+    }
+
+    long written() {
+        return written;
+    }
+
+    long discarded() {
+        return discarded;
+    }
+
+    String problem() {
+        return problem;
+    }
+
+    boolean isIdle() {
+        return waiting.isEmpty();
+    }
+
+    @Override
+    public void stop() {
+        closed = true;
+    }
+}

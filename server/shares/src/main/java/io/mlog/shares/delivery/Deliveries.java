@@ -1,0 +1,333 @@
+package io.mlog.shares.delivery;
+
+import io.mlog.core.metadata.image.MetadataImage;
+import io.mlog.metrics.Samples;
+import io.mlog.model.ErrorCode;
+import io.mlog.model.MlogException;
+import io.mlog.model.TopicPartition;
+import io.mlog.services.Acknowledgement;
+import io.mlog.services.AcquiredRecords;
+import io.mlog.services.DeliveryStatus;
+import io.mlog.services.LogSummary;
+import io.mlog.services.ShareFetchCommand;
+import io.mlog.services.ShareService;
+import io.mlog.services.WaitingFetch;
+import io.mlog.shares.cluster.ShareContext;
+import io.mlog.shares.deadletter.DeadLetterWriter;
+import io.mlog.shares.state.StateKey;
+import io.mlog.shares.state.StateStore;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.Executor;
+import java.util.function.Consumer;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * All partitions that this broker has loaded for share groups. A partition is loaded by its first
+ * fetch, and dropped when the leadership ends or the group has not used it for a while. The public
+ * methods may be called on any thread; they run on the owner, in the order of the calls.
+ */
+public final class Deliveries {
+    /** The precision of lock timeouts. Nothing runs while no partition is loaded. */
+    static final long TICK_MS = 100;
+
+    static final long IDLE_MS = 60_000;
+
+    /** How long a member's first fetch waits for the check that the offsets were not reset. */
+    private static final long CHECK_MS = 1_000;
+
+    private final DeliveryContext context;
+    private final Map<StateKey, GroupPartition> loaded = new HashMap<>();
+    private boolean ticking;
+    private long lastEvictionMs = Long.MIN_VALUE;
+    private boolean closed;
+
+    /**
+     * Loads nothing yet.
+     *
+     * @param owner runs one task at a time, in order
+     */
+    public Deliveries(
+            ShareContext broker, StateStore store, DeadLetterWriter deadLetters, Executor owner) {
+        context =
+                new DeliveryContext(
+                        broker,
+                        store,
+                        deadLetters,
+                        owner,
+                        new DeliveryMemory(broker.memory()),
+                        new DeliveryTotals());
+    }
+
+    /** See {@link ShareService#fetch}. */
+    public WaitingFetch fetch(ShareFetchCommand command, Consumer<List<AcquiredRecords>> done) {
+        PendingFetch fetch = new PendingFetch(context, command, done);
+        context.owner()
+                .execute(() -> {
+                    if (command.opening()) {
+                        context.whenDone(dropOutdated(command), (_, _) -> start(fetch, command));
+                    } else {
+                        start(fetch, command);
+                    }
+                });
+        return fetch;
+    }
+
+    /** The group coordinator does not tell leaders when it resets or deletes a group's offsets. */
+    private CompletableFuture<?> dropOutdated(ShareFetchCommand command) {
+        List<CompletableFuture<?>> checks = new ArrayList<>();
+        for (TopicPartition name : command.partitions()) {
+            context.broker()
+                    .image()
+                    .topic(name.topic())
+                    .map(topic ->
+                            loaded.get(new StateKey(command.group(), topic.id(), name.partition())))
+                    .ifPresent(partition -> checks.add(dropIfOutdated(partition)));
+        }
+        return within(CompletableFuture.allOf(checks.toArray(CompletableFuture<?>[]::new)));
+    }
+
+    private CompletableFuture<Void> within(CompletableFuture<Void> check) {
+        if (!check.isDone()) {
+            context.after(CHECK_MS, () -> check.complete(null));
+        }
+        return check;
+    }
+
+    private CompletableFuture<Void> dropIfOutdated(GroupPartition partition) {
+        RecordStates states = partition.states();
+        if (states == null) {
+            return CompletableFuture.completedFuture(null);
+        }
+        return states.isCurrent()
+                .thenAcceptAsync(
+                        current -> {
+                            if (!current) {
+                                partition.close(
+                                        notLeader(
+                                                "the offsets of "
+                                                        + partition.lead()
+                                                        + " were reset or deleted"));
+                            }
+                        },
+                        context.owner());
+    }
+
+    private void start(PendingFetch fetch, ShareFetchCommand command) {
+        List<GroupPartition> usable = new ArrayList<>();
+        List<AcquiredRecords> errors = new ArrayList<>();
+        for (TopicPartition name : new LinkedHashSet<>(command.partitions())) {
+            try {
+                checkMemberId(command.memberId());
+                GroupPartition partition = open(lead(command.group(), name));
+                partition.add(fetch);
+                usable.add(partition);
+            } catch (MlogException e) {
+                errors.add(AcquiredRecords.failed(name, e.code(), e.reason()));
+            }
+        }
+        fetch.start(usable, errors);
+    }
+
+    /** See {@link ShareService#acknowledge}. */
+    public CompletableFuture<Void> acknowledge(
+            String group, String memberId, TopicPartition name, List<Acknowledgement> all) {
+        return onOwner(response -> {
+            checkMemberId(memberId);
+            Acknowledgements.check(all);
+            Lead lead = lead(group, name);
+            if (!change(lead, response, states -> states.acknowledge(memberId, all, response))) {
+                throw new MlogException(
+                        ErrorCode.INVALID_RECORD_STATE,
+                        "the member holds no record of "
+                                + lead
+                                + ": its locks have expired, or the leader has changed");
+            }
+        });
+    }
+
+    /** See {@link ShareService#release}. */
+    public CompletableFuture<Void> release(String group, String memberId, TopicPartition name) {
+        return onOwner(response -> {
+            checkMemberId(memberId);
+            if (!change(
+                    lead(group, name), response, states -> states.release(memberId, response))) {
+                response.complete(null);
+            }
+        });
+    }
+
+    /** Returns false if the partition is not loaded. */
+    private boolean change(
+            Lead lead, CompletableFuture<?> response, Consumer<RecordStates> change) {
+        GroupPartition partition = find(lead);
+        RecordStates states = partition == null ? null : partition.states();
+        if (partition == null || states == null) {
+            return false;
+        }
+        partition.guard(() -> change.accept(states));
+        MlogException failure = partition.closed();
+        if (failure != null) {
+            response.completeExceptionally(failure);
+        }
+        return true;
+    }
+
+    /** See {@link ShareService#status}. */
+    public CompletableFuture<DeliveryStatus> status(String group, TopicPartition name) {
+        return this.<GroupPartition>onOwner(response -> response.complete(open(lead(group, name))))
+                .thenComposeAsync(partition -> within(dropIfOutdated(partition)), context.owner())
+                .thenComposeAsync(_ -> open(lead(group, name)).loaded(), context.owner())
+                .thenApplyAsync(
+                        states ->
+                                states.status(
+                                        context.broker()
+                                                .records()
+                                                .summary(name)
+                                                .map(LogSummary::highWatermark)
+                                                .orElse(0L)),
+                        context.owner());
+    }
+
+    private <T> CompletableFuture<T> onOwner(Consumer<CompletableFuture<T>> request) {
+        CompletableFuture<T> response = new CompletableFuture<>();
+        context.owner()
+                .execute(() -> {
+                    try {
+                        request.accept(response);
+                    } catch (RuntimeException e) {
+                        response.completeExceptionally(e);
+                    }
+                });
+        return response;
+    }
+
+    /** Kafka marks a record without a holder with the empty ID. */
+    private static void checkMemberId(String memberId) {
+        if (memberId.isEmpty() || memberId.length() > ShareService.MAX_MEMBER_ID_LENGTH) {
+            throw new MlogException(
+                    ErrorCode.INVALID_REQUEST,
+                    "the member ID has %d characters; it must have 1 to %d"
+                            .formatted(memberId.length(), ShareService.MAX_MEMBER_ID_LENGTH));
+        }
+    }
+
+    private Lead lead(String group, TopicPartition name) {
+        if (closed) {
+            throw stopping();
+        }
+        return Lead.of(group, name, context.broker().image(), context.broker().brokerId());
+    }
+
+    /** Another broker may have led between two epochs, so the state is valid for one only. */
+    private @Nullable GroupPartition find(Lead lead) {
+        GroupPartition partition = loaded.get(lead.key());
+        if (partition == null || partition.lead().equals(lead)) {
+            return partition;
+        }
+        partition.close(notLeader("the leader epoch of " + lead.partition() + " has changed"));
+        return null;
+    }
+
+    private GroupPartition open(Lead lead) {
+        GroupPartition partition = find(lead);
+        if (partition == null) {
+            partition = new GroupPartition(context, lead, admit(lead), this::forget);
+            loaded.put(lead.key(), partition);
+            context.totals().partitions.set(loaded.size());
+            keepTicking();
+        }
+        return partition;
+    }
+
+    private DeliveryMemory.Account admit(Lead lead) {
+        DeliveryMemory.Account memory = context.memory().open(lead.key().group());
+        if (memory == null && context.nowMs() > lastEvictionMs + TICK_MS) {
+            lastEvictionMs = context.nowMs();
+            dropIdle(0);
+            memory = context.memory().open(lead.key().group());
+        }
+        if (memory == null) {
+            throw new MlogException(
+                    ErrorCode.POLICY_VIOLATION, context.memory().rejection(lead.toString()));
+        }
+        return memory;
+    }
+
+    private void forget(GroupPartition partition) {
+        loaded.remove(partition.lead().key(), partition);
+        context.totals().partitions.set(loaded.size());
+    }
+
+    private void keepTicking() {
+        if (!ticking && !loaded.isEmpty()) {
+            ticking = true;
+            context.after(TICK_MS, this::tick);
+        }
+    }
+
+    private void tick() {
+        ticking = false;
+        all().forEach(GroupPartition::tick);
+        dropIdle(IDLE_MS);
+        keepTicking();
+    }
+
+    private void dropIdle(long forMs) {
+        all().stream()
+                .filter(partition -> partition.isIdle(forMs))
+                .forEach(partition -> partition.close(notLeader(partition.lead() + " was idle")));
+    }
+
+    private List<GroupPartition> all() {
+        return List.copyOf(loaded.values());
+    }
+
+    /** Follows leaderships and group configs. */
+    public void metadataChanged() {
+        context.owner()
+                .execute(() -> {
+                    MetadataImage image = context.broker().image();
+                    all().forEach(partition -> follow(partition, image));
+                });
+    }
+
+    private void follow(GroupPartition partition, MetadataImage image) {
+        Lead before = partition.lead();
+        partition.guard(() -> {
+            if (!lead(before.key().group(), before.partition()).equals(before)) {
+                throw notLeader(
+                        "the leader epoch or the topic ID of "
+                                + before.partition()
+                                + " has changed");
+            }
+            partition.follow(image);
+        });
+    }
+
+    public void collect(Samples samples) {
+        context.totals().collect(samples);
+    }
+
+    /** Ends all waiting requests, and rejects later ones. Completes when they have responses. */
+    public CompletableFuture<Void> close() {
+        return onOwner(response -> {
+            closed = true;
+            all().forEach(partition -> partition.close(stopping()));
+            context.owner().execute(() -> response.complete(null));
+        });
+    }
+
+    private static MlogException stopping() {
+        return notLeader("the broker is stopping");
+    }
+
+    /** Makes a client look up the leader and fetch again. */
+    private static MlogException notLeader(String reason) {
+        return new MlogException(ErrorCode.NOT_LEADER, reason);
+    }
+}

@@ -1,0 +1,44 @@
+package io.mlog.shares.delivery;
+
+import io.mlog.services.Timer;
+import io.mlog.shares.cluster.ShareContext;
+import io.mlog.shares.deadletter.DeadLetterWriter;
+import io.mlog.shares.state.StateStore;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.Executor;
+import java.util.function.BiConsumer;
+
+/**
+ * What all deliveries of a broker share.
+ *
+ * @param owner the one thread that owns the state of this package
+ */
+record DeliveryContext(
+        ShareContext broker,
+        StateStore store,
+        DeadLetterWriter deadLetters,
+        Executor owner,
+        DeliveryMemory memory,
+        DeliveryTotals totals) {
+
+    long nowMs() {
+        return broker.timer().nowMs();
+    }
+
+    /** Runs the task on the owner after that time. */
+    Timer.Cancellable after(long delayMs, Runnable task) {
+        return broker.timer().after(delayMs, () -> owner.execute(task));
+    }
+
+    /** Runs the action on the owner when the future completes; the owner sees its exceptions. */
+    <T> void whenDone(CompletableFuture<T> future, BiConsumer<? super T, Throwable> action) {
+        var _ =
+                future.whenComplete(
+                        (result, failure) -> owner.execute(() -> action.accept(result, failure)));
+    }
+
+    /** Whether another broker could take over a partition without this one noticing. */
+    boolean hasOtherBrokers() {
+        return broker.image().brokers().size() > 1;
+    }
+}

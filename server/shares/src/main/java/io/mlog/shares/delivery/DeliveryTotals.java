@@ -1,0 +1,36 @@
+package io.mlog.shares.delivery;
+
+import io.mlog.metrics.Samples;
+import java.util.concurrent.atomic.AtomicLong;
+
+/** The metrics of all share groups on this broker. The owner counts; any thread reads. */
+final class DeliveryTotals {
+    final AtomicLong partitions = new AtomicLong();
+    final AtomicLong deliveries = new AtomicLong();
+    final AtomicLong redeliveries = new AtomicLong();
+    final AtomicLong deadLettered = new AtomicLong();
+    final AtomicLong discarded = new AtomicLong();
+
+    void collect(Samples samples) {
+        samples.gauge(
+                "mlog_share_partitions",
+                "Pairs of a share group and a partition that this broker has loaded as the leader.",
+                (double) partitions.get());
+        samples.counter(
+                "mlog_share_deliveries",
+                "Records delivered to share groups, including redeliveries.",
+                (double) deliveries.get());
+        samples.counter(
+                "mlog_share_redeliveries",
+                "Deliveries to share groups that were not a record's first.",
+                (double) redeliveries.get());
+        samples.counter(
+                "mlog_share_dead_letters",
+                "Records written to the dead-letter topics of share groups.",
+                (double) deadLettered.get());
+        samples.counter(
+                "mlog_share_discarded_records",
+                "Records that were rejected or reached the delivery limit, and were not written to a dead-letter topic.",
+                (double) discarded.get());
+    }
+}

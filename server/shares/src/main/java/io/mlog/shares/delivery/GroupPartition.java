@@ -1,0 +1,434 @@
+package io.mlog.shares.delivery;
+
+import io.mlog.core.metadata.image.MetadataImage;
+import io.mlog.model.ErrorCode;
+import io.mlog.model.MlogException;
+import io.mlog.services.AcquiredRecords;
+import io.mlog.services.FetchCommand;
+import io.mlog.services.Isolation;
+import io.mlog.services.PartitionFetched;
+import io.mlog.services.ShareFetchCommand;
+import io.mlog.services.WaitingFetch;
+import io.mlog.shares.state.StateException;
+import io.mlog.shares.state.StateRequests;
+import java.io.IOException;
+import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.Set;
+import java.util.concurrent.CompletableFuture;
+import java.util.function.Consumer;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * One share group in one partition, for one leader epoch. It reads the log for the group's fetches,
+ * one at a time, and wakes the waiting ones in their order when records may be available.
+ *
+ * <pre>
+ * loading ── state read ─► loaded      any ── new leader epoch, fenced, idle, failure ─► closed
+ * </pre>
+ */
+final class GroupPartition {
+    private static final Logger LOG = LoggerFactory.getLogger(GroupPartition.class);
+
+    /**
+     * A read of old records loads all its bytes from the disk, so it asks for little more than
+     * needed.
+     */
+    private static final int MIN_READ_BYTES = 1 << 20;
+
+    private static final int WATCH_MS = 60_000;
+
+    private final DeliveryContext context;
+    private final Lead lead;
+    private final GroupSettings settings;
+    private final DeliveryMemory.Account memory;
+    private final Consumer<GroupPartition> onClose;
+    private final CompletableFuture<StateLoad.Loaded> load;
+    private final CompletableFuture<RecordStates> loaded = new CompletableFuture<>();
+    private final Set<Waiter> waiters = new LinkedHashSet<>();
+
+    /** The waiters that came while another fetch was reading. */
+    private final Set<Waiter> turnedAway = new LinkedHashSet<>();
+
+    private @Nullable RecordStates states;
+    private @Nullable MlogException closed;
+    private @Nullable Watch watch;
+    private boolean reading;
+    private boolean awaitsLease;
+    private boolean wakePending;
+    private boolean pollOnTick;
+    private long usedMs;
+
+    /** A fetch that waits for this partition. */
+    interface Waiter {
+        /** Records may be available, or the partition is closed. */
+        void attempt();
+    }
+
+    /**
+     * Records that were read for one fetch. It must be passed to {@link #acquire} or {@link
+     * #discard}.
+     */
+    record Read(GroupPartition partition, long offset, PartitionFetched fetched) {
+        int sizeBytes() {
+            return fetched.records().sizeBytes();
+        }
+    }
+
+    /** A fetch that waits at the end of the log, only to learn that records have arrived. */
+    private static final class Watch {
+        final long offset;
+        WaitingFetch fetch = WaitingFetch.NOT_WAITING;
+
+        Watch(long offset) {
+            this.offset = offset;
+        }
+    }
+
+    GroupPartition(
+            DeliveryContext context,
+            Lead lead,
+            DeliveryMemory.Account memory,
+            Consumer<GroupPartition> onClose) {
+        this.context = context;
+        this.lead = lead;
+        this.memory = memory;
+        this.onClose = onClose;
+        settings = new GroupSettings(lead.key().group(), context.broker().image());
+        usedMs = context.nowMs();
+        load = StateLoad.start(context, lead, settings);
+        context.whenDone(load, this::loadEnded);
+    }
+
+    private void loadEnded(StateLoad.Loaded state, @Nullable Throwable failure) {
+        if (failure != null) {
+            fail(MlogException.causeOf(failure));
+            return;
+        }
+        guard(() -> {
+            states =
+                    new RecordStates(
+                            context, lead, settings, memory, state, this::wake, this::fenced);
+            loaded.complete(states);
+            wake();
+        });
+    }
+
+    Lead lead() {
+        return lead;
+    }
+
+    /** The states of the records; null while they are being loaded, and after closing. */
+    @Nullable RecordStates states() {
+        usedMs = context.nowMs();
+        return states;
+    }
+
+    /** Completes on the owner, or fails with the reason for closing. */
+    CompletableFuture<RecordStates> loaded() {
+        return loaded;
+    }
+
+    /** Why this object is no longer used; null while it is. */
+    @Nullable MlogException closed() {
+        return closed;
+    }
+
+    // ---- fetching
+
+    void add(Waiter waiter) {
+        waiters.add(waiter);
+    }
+
+    void remove(Waiter waiter) {
+        waiters.remove(waiter);
+        turnedAway.remove(waiter);
+        usedMs = context.nowMs();
+    }
+
+    /** Whether records that are in the log may become available within moments. */
+    boolean isBusy() {
+        return closed == null && (states == null || reading || awaitsLease || wakePending);
+    }
+
+    /**
+     * Reads from the next available offset. The future completes on any thread.
+     *
+     * @param first whether to read even if the group was at the end of the log
+     * @return null if there is nothing to read; the waiter is then woken when that changes
+     */
+    @Nullable CompletableFuture<Read> read(
+            Waiter waiter, boolean first, int records, int minBytes, int maxBytes) {
+        if (reading) {
+            turnedAway.add(waiter);
+            return null;
+        }
+        long offset = states == null ? -1 : states.fetchOffset();
+        pollOnTick |= offset < 0 && memory.room() == 0;
+        if (states == null || offset < 0 || (!first && isAtEnd(offset))) {
+            return null;
+        }
+        reading = true;
+        long wanted =
+                Math.max(states.bytesFor(offset, records), Math.max(minBytes, MIN_READ_BYTES));
+        CompletableFuture<Read> read = new CompletableFuture<>();
+        fetch(
+                offset,
+                (int) Math.min(wanted, maxBytes),
+                0,
+                fetched -> read.complete(new Read(this, offset, fetched)));
+        return read;
+    }
+
+    private boolean isAtEnd(long offset) {
+        return watch != null && offset >= watch.offset;
+    }
+
+    private WaitingFetch fetch(
+            long offset, int maxBytes, int maxWaitMs, Consumer<PartitionFetched> done) {
+        var wanted =
+                new FetchCommand.PartitionFetch(
+                        lead.partition(), lead.key().topic(), offset, maxBytes, lead.leaderEpoch());
+        return context.broker()
+                .records()
+                .fetch(
+                        new FetchCommand(
+                                settings.isolation(),
+                                false,
+                                maxWaitMs,
+                                1,
+                                maxBytes,
+                                List.of(wanted)),
+                        fetched -> done.accept(fetched.getFirst()));
+    }
+
+    /**
+     * Acquires records of a read.
+     *
+     * @return null if there are none now; the waiters are then woken when that changes
+     */
+    @Nullable AcquiredRecords acquire(Read read, ShareFetchCommand fetch, int maxRecords) {
+        AcquiredRecords result = null;
+        try {
+            result = states == null ? null : acquire(states, read, fetch, maxRecords);
+        } catch (IOException e) {
+            result =
+                    AcquiredRecords.failed(
+                            lead.partition(),
+                            ErrorCode.STORAGE_ERROR,
+                            "records of "
+                                    + lead.partition()
+                                    + " cannot be read: "
+                                    + e.getMessage());
+        } catch (RuntimeException e) {
+            fail(e);
+        }
+        if (result == null || result.ranges().isEmpty()) {
+            read.fetched.records().release();
+        }
+        endRead();
+        return result;
+    }
+
+    private @Nullable AcquiredRecords acquire(
+            RecordStates current, Read read, ShareFetchCommand fetch, int maxRecords)
+            throws IOException {
+        PartitionFetched fetched = read.fetched;
+        if (fetched.error() != ErrorCode.NONE) {
+            return unreadable(current, read);
+        }
+        if (read.offset != current.fetchOffset()) {
+            wake();
+            return null;
+        }
+        if (read.sizeBytes() == 0) {
+            watchFrom(read.offset);
+            return null;
+        }
+        awaitsLease = !current.obtainLease();
+        AcquiredRecords acquired =
+                awaitsLease ? null : current.acquire(fetch, maxRecords, read.offset, fetched);
+        if (acquired != null || read.offset != current.fetchOffset()) {
+            wake();
+        } else {
+            pollOnTick = true;
+        }
+        return acquired;
+    }
+
+    private @Nullable AcquiredRecords unreadable(RecordStates current, Read read) {
+        PartitionFetched fetched = read.fetched;
+        switch (fetched.error()) {
+            case OFFSET_OUT_OF_RANGE -> {
+                current.skipTo(fetched.logStartOffset());
+                if (read.offset != current.fetchOffset()) {
+                    wake();
+                }
+            }
+            // The partition has not caught up with the metadata yet, or is ahead of it.
+            case UNKNOWN_LEADER_EPOCH, FENCED_LEADER_EPOCH, OFFSET_NOT_AVAILABLE -> {}
+            default -> {
+                return AcquiredRecords.failed(
+                        lead.partition(), fetched.error(), String.valueOf(fetched.message()));
+            }
+        }
+        pollOnTick = true;
+        return null;
+    }
+
+    /** Ends a read that found too few bytes; its waiter is woken when more have arrived. */
+    void discard(Read read) {
+        PartitionFetched fetched = read.fetched;
+        fetched.records().release();
+        if (closed == null) {
+            long end =
+                    settings.isolation() == Isolation.READ_COMMITTED
+                            ? fetched.lastStableOffset()
+                            : fetched.highWatermark();
+            watchFrom(Math.max(read.offset, end));
+        }
+        endRead();
+    }
+
+    private void endRead() {
+        reading = false;
+        if (!turnedAway.isEmpty()) {
+            List<Waiter> waiting = List.copyOf(turnedAway);
+            turnedAway.clear();
+            context.owner().execute(() -> waiting.forEach(Waiter::attempt));
+        }
+    }
+
+    private void watchFrom(long offset) {
+        if (watch != null && watch.offset == offset) {
+            return;
+        }
+        endWatch();
+        Watch started = new Watch(offset);
+        watch = started;
+        started.fetch =
+                fetch(
+                        offset,
+                        1,
+                        WATCH_MS,
+                        fetched -> {
+                            fetched.records().release();
+                            context.owner().execute(() -> watchEnded(started, fetched.error()));
+                        });
+    }
+
+    private void watchEnded(Watch ended, ErrorCode error) {
+        if (!ended.equals(watch)) {
+            return;
+        }
+        watch = null;
+        if (error == ErrorCode.NONE) {
+            wakeNow();
+        } else {
+            pollOnTick = true;
+        }
+    }
+
+    private void endWatch() {
+        if (watch != null) {
+            watch.fetch.cancel();
+            watch = null;
+        }
+    }
+
+    private void wake() {
+        awaitsLease = false;
+        if (!wakePending && !waiters.isEmpty()) {
+            wakePending = true;
+            context.owner().execute(this::wakeNow);
+        }
+    }
+
+    private void wakeNow() {
+        wakePending = false;
+        List.copyOf(waiters).forEach(Waiter::attempt);
+    }
+
+    // ---- upkeep
+
+    void tick() {
+        if (states != null) {
+            guard(states::tick);
+        }
+        if (pollOnTick) {
+            pollOnTick = false;
+            wake();
+        }
+    }
+
+    void follow(MetadataImage image) {
+        if (settings.follow(image)) {
+            endWatch();
+            wake();
+        }
+    }
+
+    /** Whether closing loses nothing, and no request has come for that time. */
+    boolean isIdle(long forMs) {
+        return waiters.isEmpty()
+                && states != null
+                && states.isAtRest()
+                && context.nowMs() - usedMs >= forMs;
+    }
+
+    /** Runs a step in Kafka's code. After a failure the state is read from the store again. */
+    void guard(Runnable step) {
+        try {
+            if (closed == null) {
+                step.run();
+            }
+        } catch (RuntimeException e) {
+            fail(e);
+        }
+    }
+
+    private void fail(Throwable failure) {
+        if (failure instanceof MlogException known) {
+            close(known);
+        } else if (closed == null) {
+            LOG.error("{} has failed and will be loaded again", lead, failure);
+            close(
+                    new MlogException(
+                            ErrorCode.UNKNOWN_SERVER_ERROR, lead + " has failed: " + failure));
+        }
+    }
+
+    private void fenced(StateException failure) {
+        if (failure.error() == StateRequests.NO_MEMORY) {
+            LOG.warn("{}: {}", lead, failure.reason());
+            close(new MlogException(ErrorCode.POLICY_VIOLATION, failure.reason()));
+        } else {
+            close(
+                    new MlogException(
+                            ErrorCode.NOT_LEADER,
+                            lead
+                                    + " has another leader, or its offsets were reset or deleted: "
+                                    + failure.reason()));
+        }
+    }
+
+    /** Forgets all locks, and gives the reason to everything that waits. Idempotent. */
+    void close(MlogException reason) {
+        if (closed != null) {
+            return;
+        }
+        closed = reason;
+        load.cancel(false);
+        endWatch();
+        if (states != null) {
+            states.close(reason);
+            states = null;
+        }
+        memory.close();
+        onClose.accept(this);
+        loaded.completeExceptionally(reason);
+        wake();
+    }
+}

@@ -1,0 +1,114 @@
+package io.mlog.shares.delivery;
+
+import io.mlog.core.metadata.image.ConfigOwner;
+import io.mlog.core.metadata.image.MetadataImage;
+import io.mlog.services.Isolation;
+import java.util.Map;
+import java.util.Optional;
+import org.apache.kafka.coordinator.group.GroupConfig;
+import org.apache.kafka.coordinator.group.ShareGroupAutoOffsetResetStrategy;
+import org.apache.kafka.coordinator.group.modern.share.ShareGroupConfig;
+import org.apache.kafka.coordinator.group.modern.share.ShareGroupConfigProvider;
+
+/**
+ * The configs of one share group, with Kafka's defaults. The values were validated before they were
+ * stored in the metadata.
+ */
+public final class GroupSettings extends ShareGroupConfigProvider {
+    private final ConfigOwner owner;
+    private Map<String, String> set = Map.of();
+
+    public GroupSettings(String group, MetadataImage image) {
+        super(null);
+        owner = ConfigOwner.group(group);
+        follow(image);
+    }
+
+    /** Takes the image's configs, and returns whether they have changed. */
+    boolean follow(MetadataImage image) {
+        Map<String, String> before = set;
+        set = image.configs(owner);
+        return !before.equals(set);
+    }
+
+    public int lockDurationMs() {
+        return number(
+                GroupConfig.SHARE_RECORD_LOCK_DURATION_MS_CONFIG,
+                ShareGroupConfig.SHARE_GROUP_RECORD_LOCK_DURATION_MS_DEFAULT);
+    }
+
+    int deliveryLimit() {
+        return number(
+                GroupConfig.SHARE_DELIVERY_COUNT_LIMIT_CONFIG,
+                ShareGroupConfig.SHARE_GROUP_DELIVERY_COUNT_LIMIT_DEFAULT);
+    }
+
+    int maxLocks() {
+        return number(
+                GroupConfig.SHARE_PARTITION_MAX_RECORD_LOCKS_CONFIG,
+                ShareGroupConfig.SHARE_GROUP_PARTITION_MAX_RECORD_LOCKS_DEFAULT);
+    }
+
+    Isolation isolation() {
+        return text(GroupConfig.SHARE_ISOLATION_LEVEL_CONFIG).equalsIgnoreCase("read_committed")
+                ? Isolation.READ_COMMITTED
+                : Isolation.READ_UNCOMMITTED;
+    }
+
+    ShareGroupAutoOffsetResetStrategy reset() {
+        String text = text(GroupConfig.SHARE_AUTO_OFFSET_RESET_CONFIG);
+        return text.isEmpty()
+                ? ShareGroupAutoOffsetResetStrategy.LATEST
+                : ShareGroupAutoOffsetResetStrategy.fromString(text);
+    }
+
+    /** The dead-letter topic; empty if the group has none. */
+    Optional<String> deadLetterTopic() {
+        return Optional.of(text("errors.deadletterqueue.topic.name"))
+                .filter(name -> !name.isEmpty());
+    }
+
+    /** Whether a dead letter has the key and the value of its record. */
+    boolean copiesRecords() {
+        return text("errors.deadletterqueue.copy.record.enable").equalsIgnoreCase("true");
+    }
+
+    private int number(String name, int otherwise) {
+        String text = text(name);
+        return text.isEmpty() ? otherwise : Integer.parseInt(text);
+    }
+
+    private String text(String name) {
+        return set.getOrDefault(name, "").strip();
+    }
+
+    @Override
+    public int recordLockDurationMsOrDefault(String group, int unused) {
+        return lockDurationMs();
+    }
+
+    @Override
+    public int deliveryCountLimitOrDefault(String group, int unused) {
+        return deliveryLimit();
+    }
+
+    @Override
+    public int partitionMaxRecordLocksOrDefault(String group, int unused) {
+        return maxLocks();
+    }
+
+    @Override
+    public boolean isRenewAcknowledgeEnabled(String group) {
+        return !text(GroupConfig.SHARE_RENEW_ACKNOWLEDGE_ENABLE_CONFIG).equalsIgnoreCase("false");
+    }
+
+    @Override
+    public ShareGroupAutoOffsetResetStrategy autoOffsetReset(String group) {
+        return reset();
+    }
+
+    @Override
+    public Optional<String> errorsDLQTopicName(String group) {
+        return deadLetterTopic();
+    }
+}

@@ -1,0 +1,227 @@
+package io.mlog.shares.delivery;
+
+import io.mlog.model.ErrorCode;
+import io.mlog.model.MlogException;
+import io.mlog.services.AcquiredRecords;
+import io.mlog.services.MemoryKind;
+import io.mlog.services.ShareFetchCommand;
+import io.mlog.services.Timer;
+import io.mlog.services.WaitingFetch;
+import io.mlog.shares.delivery.GroupPartition.Read;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.concurrent.CompletableFuture;
+import java.util.function.Consumer;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * One share fetch until its response. It passes over its partitions, and waits for them to wake it
+ * if it has acquired nothing. A pass is suspended while a read waits for the disk.
+ */
+final class PendingFetch implements GroupPartition.Waiter, WaitingFetch {
+    /**
+     * After its own wait, a fetch waits so much longer for a partition that is about to be ready.
+     */
+    private static final long GRACE_MS = 1_000;
+
+    /** A fetch of more partitions counts against the budget while it waits. */
+    private static final int UNCOUNTED_PARTITIONS = 16;
+
+    private static final int WAITING_PARTITION_BYTES = 100;
+
+    /** More cannot be in flight in a partition, and Kafka's arithmetic does not overflow. */
+    private static final int MAX_RECORDS = 1 << 20;
+
+    private final DeliveryContext context;
+    private final ShareFetchCommand command;
+    private final Consumer<List<AcquiredRecords>> done;
+    private final long deadlineMs;
+    private final List<AcquiredRecords> results = new ArrayList<>();
+
+    /** Reads of this pass that together have fewer than {@code minBytes}. */
+    private final List<Read> held = new ArrayList<>();
+
+    private List<GroupPartition> partitions = List.of();
+    private Timer.@Nullable Cancellable timeout;
+    private volatile boolean cancelled;
+    private boolean started;
+    private boolean finished;
+    private boolean passing;
+    private boolean wokenMeanwhile;
+    private boolean firstPass = true;
+    private int next;
+    private long foundBytes;
+    private long bytesLeft;
+    private int recordsLeft;
+    private long countedBytes;
+
+    /** Any thread. */
+    PendingFetch(
+            DeliveryContext context,
+            ShareFetchCommand command,
+            Consumer<List<AcquiredRecords>> done) {
+        this.context = context;
+        this.command = command;
+        this.done = done;
+        deadlineMs = context.nowMs() + command.maxWaitMs();
+        bytesLeft = command.maxBytes();
+        recordsLeft = Math.min(command.maxRecords(), MAX_RECORDS);
+    }
+
+    /** Starts with the usable partitions, and the errors of the others. */
+    void start(List<GroupPartition> usable, List<AcquiredRecords> errors) {
+        started = true;
+        partitions = usable;
+        results.addAll(errors);
+        partitions.forEach(partition -> partition.add(this));
+        attempt();
+    }
+
+    /** Any thread. */
+    @Override
+    public void cancel() {
+        cancelled = true;
+        context.owner().execute(this::attempt);
+    }
+
+    @Override
+    public void attempt() {
+        if (passing) {
+            wokenMeanwhile = true;
+        } else if (started && !finished) {
+            passing = true;
+            next = 0;
+            foundBytes = 0;
+            pass();
+        }
+    }
+
+    private void pass() {
+        while (!cancelled && next < partitions.size() && recordsLeft > 0 && bytesLeft > 0) {
+            CompletableFuture<Read> read =
+                    partitions
+                            .get(next++)
+                            .read(
+                                    this,
+                                    firstPass,
+                                    recordsLeft,
+                                    command.minBytes(),
+                                    (int) bytesLeft);
+            if (read != null && !read.isDone()) {
+                context.whenDone(
+                        read,
+                        (result, _) -> {
+                            take(result);
+                            pass();
+                        });
+                return;
+            }
+            if (read != null) {
+                take(read.join());
+            }
+        }
+        endPass();
+    }
+
+    private void take(Read read) {
+        foundBytes += read.sizeBytes();
+        if (read.sizeBytes() == 0) {
+            acquire(read);
+            return;
+        }
+        held.add(read);
+        if (foundBytes >= command.minBytes() || context.nowMs() >= deadlineMs) {
+            held.forEach(this::acquire);
+            held.clear();
+        }
+    }
+
+    private void acquire(Read read) {
+        boolean tooLarge = bytesLeft < command.maxBytes() && read.sizeBytes() > bytesLeft;
+        if (cancelled || recordsLeft <= 0 || tooLarge) {
+            read.partition().discard(read);
+            return;
+        }
+        AcquiredRecords acquired = read.partition().acquire(read, command, recordsLeft);
+        if (acquired != null) {
+            results.add(acquired);
+            bytesLeft -= acquired.records().sizeBytes();
+            for (AcquiredRecords.Range range : acquired.ranges()) {
+                recordsLeft -=
+                        (int) Math.min(recordsLeft, range.lastOffset() - range.firstOffset() + 1);
+            }
+        }
+    }
+
+    private void endPass() {
+        held.forEach(read -> read.partition().discard(read));
+        held.clear();
+        passing = false;
+        firstPass = false;
+        partitions.forEach(this::reportIfClosed);
+        if (cancelled || !results.isEmpty() || recordsLeft <= 0 || bytesLeft <= 0) {
+            finish();
+        } else if (wokenMeanwhile) {
+            wokenMeanwhile = false;
+            attempt();
+        } else {
+            await();
+        }
+    }
+
+    private void reportIfClosed(GroupPartition partition) {
+        MlogException reason = partition.closed();
+        if (reason != null
+                && results.stream()
+                        .noneMatch(each -> each.partition().equals(partition.lead().partition()))) {
+            results.add(
+                    AcquiredRecords.failed(
+                            partition.lead().partition(), reason.code(), reason.reason()));
+        }
+    }
+
+    private void await() {
+        long nowMs = context.nowMs();
+        boolean expired = nowMs >= deadlineMs;
+        long untilMs =
+                expired && partitions.stream().anyMatch(GroupPartition::isBusy)
+                        ? deadlineMs + GRACE_MS
+                        : deadlineMs;
+        if (nowMs >= untilMs || !hasMemoryToWait()) {
+            finish();
+        } else if (timeout == null) {
+            timeout =
+                    context.after(
+                            untilMs - nowMs,
+                            () -> {
+                                timeout = null;
+                                attempt();
+                            });
+        }
+    }
+
+    /** A request of a few bytes can wait for thousands of partitions of its session. */
+    private boolean hasMemoryToWait() {
+        if (partitions.size() <= UNCOUNTED_PARTITIONS || countedBytes > 0) {
+            return true;
+        }
+        long bytes = (long) WAITING_PARTITION_BYTES * partitions.size();
+        countedBytes =
+                context.broker().memory().addWithinShare(MemoryKind.WAITING_REQUESTS, bytes)
+                        ? bytes
+                        : 0;
+        return countedBytes > 0;
+    }
+
+    private void finish() {
+        finished = true;
+        if (timeout != null) {
+            timeout.cancel();
+        }
+        partitions.forEach(partition -> partition.remove(this));
+        context.broker().memory().add(MemoryKind.WAITING_REQUESTS, -countedBytes);
+        if (!cancelled || results.stream().anyMatch(each -> each.error() == ErrorCode.NONE)) {
+            done.accept(results);
+        }
+    }
+}

@@ -1,0 +1,104 @@
+package io.mlog.shares.delivery;
+
+import io.mlog.services.DeliveryStatus.Unfinished;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.EnumMap;
+import java.util.List;
+import java.util.Map;
+import java.util.stream.Stream;
+import kafka.server.share.OpenSharePartition;
+import org.apache.kafka.server.share.fetch.InFlightBatch;
+import org.apache.kafka.server.share.fetch.RecordState;
+import org.apache.kafka.server.util.timer.TimerTask;
+import org.jspecify.annotations.Nullable;
+
+/** Counts the records in flight by state, and finds those that an operator should look at. */
+final class RecordCensus {
+    private static final int MOST_DELIVERED_SHOWN = 4;
+
+    private final long startOffset;
+    private final Map<TimerTask, Long> lockRemainingMs;
+    private final Map<RecordState, Integer> counts = new EnumMap<>(RecordState.class);
+    private final List<Unfinished> unfinished = new ArrayList<>();
+    private int awaitingRedelivery;
+
+    RecordCensus(OpenSharePartition partition, Map<TimerTask, Long> lockRemainingMs) {
+        this.startOffset = partition.startOffset();
+        this.lockRemainingMs = lockRemainingMs;
+        partition.cachedState().values().forEach(this::add);
+    }
+
+    private void add(InFlightBatch batch) {
+        if (batch.offsetState() == null) {
+            add(
+                    batch.firstOffset(),
+                    batch.lastOffset(),
+                    batch.batchState(),
+                    batch.batchDeliveryCount(),
+                    batch.batchMemberId(),
+                    batch.batchAcquisitionLockTimeoutTask());
+            return;
+        }
+        batch.offsetState()
+                .forEach((offset, each) ->
+                        add(
+                                offset,
+                                offset,
+                                each.state(),
+                                each.deliveryCount(),
+                                each.memberId(),
+                                each.acquisitionLockTimeoutTask()));
+    }
+
+    private void add(
+            long firstOffset,
+            long lastOffset,
+            RecordState state,
+            int deliveryCount,
+            String memberId,
+            @Nullable TimerTask lock) {
+        if (lastOffset < startOffset) {
+            return;
+        }
+        long first = Math.max(firstOffset, startOffset);
+        int records = (int) (lastOffset - first + 1);
+        counts.merge(state, records, Integer::sum);
+        if (state == RecordState.ACQUIRED) {
+            unfinished.add(
+                    new Unfinished(
+                            first,
+                            deliveryCount,
+                            memberId,
+                            lockRemainingMs.getOrDefault(lock, 0L)));
+        } else if (state == RecordState.AVAILABLE && deliveryCount > 0) {
+            awaitingRedelivery += records;
+            unfinished.add(new Unfinished(first, deliveryCount, "", 0));
+        }
+    }
+
+    int count(RecordState state) {
+        return counts.getOrDefault(state, 0);
+    }
+
+    int finished() {
+        return count(RecordState.ACKNOWLEDGED) + count(RecordState.ARCHIVED);
+    }
+
+    int awaitingRedelivery() {
+        return awaitingRedelivery;
+    }
+
+    /** The first unfinished record and those with the most deliveries, by offset. */
+    List<Unfinished> unfinished() {
+        Stream<Unfinished> mostDelivered =
+                unfinished.stream()
+                        .filter(each -> each.deliveryCount() > 1 || each.memberId().isEmpty())
+                        .sorted(Comparator.comparingInt(Unfinished::deliveryCount).reversed())
+                        .limit(MOST_DELIVERED_SHOWN);
+        return Stream.concat(unfinished.stream().limit(1), mostDelivered)
+                .distinct()
+                .sorted(Comparator.comparingLong(Unfinished::offset))
+                .toList();
+    }
+}

@@ -1,0 +1,375 @@
+package io.mlog.shares.delivery;
+
+import io.mlog.kafka.api.KafkaErrors;
+import io.mlog.model.ErrorCode;
+import io.mlog.model.MlogException;
+import io.mlog.services.Acknowledgement;
+import io.mlog.services.AcquiredRecords;
+import io.mlog.services.DeliveryStatus;
+import io.mlog.services.PartitionFetched;
+import io.mlog.services.ShareFetchCommand;
+import io.mlog.shares.state.StateException;
+import java.io.IOException;
+import java.util.List;
+import java.util.Optional;
+import java.util.OptionalInt;
+import java.util.OptionalLong;
+import java.util.concurrent.CompletableFuture;
+import java.util.function.Consumer;
+import java.util.stream.Stream;
+import kafka.server.share.OpenSharePartition;
+import org.apache.kafka.clients.consumer.internals.ShareAcquireMode;
+import org.apache.kafka.common.TopicIdPartition;
+import org.apache.kafka.common.message.FetchResponseData;
+import org.apache.kafka.common.protocol.Errors;
+import org.apache.kafka.server.share.fetch.RecordState;
+import org.apache.kafka.server.share.persister.PersisterStateBatch;
+import org.apache.kafka.server.storage.log.FetchIsolation;
+import org.apache.kafka.server.storage.log.FetchPartitionData;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The states of the records that one group has in flight in one partition. Kafka's {@code
+ * SharePartition} makes every transition; this class connects it to the store, the dead-letter
+ * topic and the memory budget. It does not read the log, and knows no waiting fetch.
+ */
+final class RecordStates implements StateWrites.Listener {
+    /** Kafka acquires a producer's batch as a whole, whatever its size. This is the bound here. */
+    private static final int MAX_NEW_RECORDS = 20_000;
+
+    /** A start offset that has moved is stored after this time, unless a write has stored it. */
+    private static final long STORE_START_AFTER_MS = 1_000;
+
+    private final DeliveryContext context;
+    private final Lead lead;
+    private final GroupSettings settings;
+    private final DeliveryMemory.Account memory;
+    private final Runnable changed;
+    private final Consumer<StateException> fenced;
+    private final LockTimer locks;
+    private final StateWrites writes;
+    private final DeadLetterQueue deadLetters;
+    private final Confirmations confirmations;
+    private final OpenSharePartition partition;
+    private final int stateEpoch;
+    private long lastStoredMs;
+    private long redeliveries;
+    private long bytesPerRecord;
+    private long gapsBeingAcknowledged;
+
+    /**
+     * Continues from the stored state.
+     *
+     * @param changed called when records may have become available
+     * @param fenced called when the state can no longer be stored
+     */
+    RecordStates(
+            DeliveryContext context,
+            Lead lead,
+            GroupSettings settings,
+            DeliveryMemory.Account memory,
+            StateLoad.Loaded loaded,
+            Runnable changed,
+            Consumer<StateException> fenced) {
+        this.context = context;
+        this.lead = lead;
+        this.settings = settings;
+        this.memory = memory;
+        this.changed = changed;
+        this.fenced = fenced;
+        stateEpoch = loaded.state().stateEpoch();
+        locks = new LockTimer(context::nowMs);
+        writes =
+                new StateWrites(
+                        context, lead.key(), loaded.state(), loaded.storedStartOffset(), this);
+        deadLetters = new DeadLetterQueue(context, lead, settings);
+        confirmations =
+                new Confirmations(
+                        context, lead.leaderEpoch() > 0 && loaded.storedStartOffset() >= 0);
+        partition =
+                new OpenSharePartition(
+                        lead.key().group(),
+                        new TopicIdPartition(
+                                lead.key().topicId(),
+                                lead.key().partition(),
+                                lead.partition().topic()),
+                        lead.leaderEpoch(),
+                        locks,
+                        writes,
+                        settings,
+                        SilentPartitionMetrics.INSTANCE,
+                        deadLetters,
+                        changed);
+        partition.maybeInitialize().join();
+        memory.add(Math.min(span(), settings.maxLocks() + MAX_NEW_RECORDS));
+        if (loaded.storedStartOffset() < 0) {
+            // Otherwise the next leader would choose a later start offset, and skip records.
+            storeStartOffset();
+        }
+    }
+
+    /** An upper bound of the offsets in flight. */
+    private long span() {
+        return partition.endOffset() - partition.startOffset() + 1;
+    }
+
+    // ---- fetching
+
+    /** The offset from which to read; negative if no record can be acquired now. */
+    long fetchOffset() {
+        if (!partition.canAcquireRecords()) {
+            return -1;
+        }
+        long offset = partition.nextFetchOffset();
+        return offset <= partition.endOffset() || memory.room() > 0 ? offset : -1;
+    }
+
+    /** About twice the bytes that contain so many records, and all that can be redelivered. */
+    long bytesFor(long fetchOffset, int records) {
+        return 2 * bytesPerRecord * (Math.max(0, partition.endOffset() - fetchOffset) + records);
+    }
+
+    /** Whether records may be delivered now. If not, the write that allows it is started. */
+    boolean obtainLease() {
+        if (writes.storedStartOffset() >= 0 && confirmations.mayDeliver()) {
+            return true;
+        }
+        storeStartOffset();
+        return false;
+    }
+
+    private void storeStartOffset() {
+        if (writes.isIdle()) {
+            var _ = partition.writeStartOffset();
+        }
+    }
+
+    /** The records before that offset have been deleted. */
+    void skipTo(long logStartOffset) {
+        partition.updateCacheAndOffsets(logStartOffset);
+        partition.advanceStartOffset();
+        memory.atMost(span());
+    }
+
+    /**
+     * Acquires available records among those that were read. The result takes over their slice.
+     *
+     * @return null if none is available
+     */
+    @Nullable AcquiredRecords acquire(
+            ShareFetchCommand fetch, int maxRecords, long fetchOffset, PartitionFetched read)
+            throws IOException {
+        memory.heldBy(fetch.memberId());
+        long newOffset = Math.max(fetchOffset, partition.endOffset() + (span() > 1 ? 1 : 0));
+        long allowed = Math.min(memory.room(), MAX_NEW_RECORDS);
+        if (allowed == 0 && fetchOffset <= partition.endOffset()) {
+            newOffset = partition.endOffset() + 1;
+        }
+        BatchHeaders batches =
+                BatchHeaders.read(
+                        read.records(),
+                        partition.startOffset(),
+                        newOffset,
+                        maxRecords + 1,
+                        allowed);
+        if (batches.isEmpty()) {
+            return null;
+        }
+        bytesPerRecord = batches.bytesPerOffset();
+        List<AcquiredRecords.Range> ranges = acquire(fetch, maxRecords, fetchOffset, batches, read);
+        memory.add(
+                Math.max(
+                        0, partition.endOffset() - Math.max(newOffset, batches.firstOffset()) + 1));
+        if (ranges.isEmpty() || !read.aborted().isEmpty()) {
+            partition.advanceStartOffset();
+        }
+        memory.atMost(span());
+        if (ranges.isEmpty()) {
+            return null;
+        }
+        ranges.forEach(this::count);
+        return new AcquiredRecords(
+                lead.partition(),
+                ErrorCode.NONE,
+                null,
+                batches.covering(ranges.getFirst().firstOffset(), ranges.getLast().lastOffset()),
+                ranges);
+    }
+
+    private List<AcquiredRecords.Range> acquire(
+            ShareFetchCommand fetch,
+            int maxRecords,
+            long fetchOffset,
+            BatchHeaders batches,
+            PartitionFetched read) {
+        List<FetchResponseData.AbortedTransaction> aborted =
+                read.aborted().stream()
+                        .map(each ->
+                                new FetchResponseData.AbortedTransaction()
+                                        .setProducerId(each.producerId())
+                                        .setFirstOffset(each.firstOffset()))
+                        .toList();
+        FetchPartitionData data =
+                new FetchPartitionData(
+                        Errors.NONE,
+                        read.highWatermark(),
+                        read.logStartOffset(),
+                        batches.records(),
+                        Optional.empty(),
+                        OptionalLong.empty(),
+                        Optional.of(aborted),
+                        OptionalInt.empty(),
+                        false);
+        return partition
+                .acquire(
+                        fetch.memberId(),
+                        fetch.exact()
+                                ? ShareAcquireMode.RECORD_LIMIT
+                                : ShareAcquireMode.BATCH_OPTIMIZED,
+                        Math.max(1, fetch.batchSize()),
+                        maxRecords,
+                        fetchOffset,
+                        data,
+                        aborted.isEmpty()
+                                ? FetchIsolation.HIGH_WATERMARK
+                                : FetchIsolation.TXN_COMMITTED)
+                .acquiredRecords()
+                .stream()
+                .map(each ->
+                        new AcquiredRecords.Range(
+                                each.firstOffset(), each.lastOffset(), each.deliveryCount()))
+                .toList();
+    }
+
+    private void count(AcquiredRecords.Range range) {
+        long records = range.lastOffset() - range.firstOffset() + 1;
+        context.totals().deliveries.addAndGet(records);
+        if (range.deliveryCount() > 1) {
+            redeliveries += records;
+            context.totals().redeliveries.addAndGet(records);
+        }
+    }
+
+    // ---- acknowledging
+
+    void acknowledge(String memberId, List<Acknowledgement> all, CompletableFuture<Void> response) {
+        var batches = Acknowledgements.from(partition.startOffset(), all);
+        gapsBeingAcknowledged = Acknowledgements.gaps(batches);
+        try {
+            confirm(partition.acknowledge(memberId, batches), response);
+        } finally {
+            gapsBeingAcknowledged = 0;
+        }
+    }
+
+    void release(String memberId, CompletableFuture<Void> response) {
+        confirm(partition.releaseAcquiredRecords(memberId), response);
+    }
+
+    /**
+     * An acknowledgement below the start offset writes nothing, but must wait too: the change that
+     * moved the start offset may not be stored yet.
+     */
+    private void confirm(CompletableFuture<Void> applied, CompletableFuture<Void> response) {
+        if (!applied.isCompletedExceptionally()) {
+            confirmations.add(writes.drained(), response);
+            return;
+        }
+        Throwable failure = MlogException.causeOf(applied.handle((_, cause) -> cause).join());
+        response.completeExceptionally(
+                new MlogException(
+                        KafkaErrors.code(Errors.forException(failure).code()),
+                        String.valueOf(failure.getMessage())));
+    }
+
+    /** Without a dead-letter topic, an archived offset is a discarded record unless it is a gap. */
+    @Override
+    public void changed(PersisterStateBatch batch) {
+        if (batch.deliveryState() == RecordState.ARCHIVED.id()
+                && settings.deadLetterTopic().isEmpty()) {
+            long offsets = batch.lastOffset() - batch.firstOffset() + 1;
+            long gaps = Math.min(offsets, gapsBeingAcknowledged);
+            gapsBeingAcknowledged -= gaps;
+            deadLetters.countDiscarded(offsets - gaps);
+        }
+    }
+
+    @Override
+    public void stored(long sentAtMs) {
+        lastStoredMs = context.nowMs();
+        memory.atMost(span());
+        confirmations.stored(sentAtMs);
+        changed.run();
+    }
+
+    @Override
+    public void fenced(StateException failure) {
+        fenced.accept(failure);
+    }
+
+    // ---- upkeep
+
+    /** Expires locks and confirmations. */
+    void tick() {
+        locks.expire();
+        confirmations.respond();
+        if (partition.startOffset() > writes.storedStartOffset()
+                && context.nowMs() - lastStoredMs >= STORE_START_AFTER_MS) {
+            storeStartOffset();
+        }
+    }
+
+    /** Whether the store has everything, so that dropping this object loses nothing. */
+    boolean isAtRest() {
+        return locks.size() == 0
+                && writes.isIdle()
+                && deadLetters.isIdle()
+                && confirmations.isIdle();
+    }
+
+    /** Completes with false if the group's offsets were reset or deleted since they were read. */
+    CompletableFuture<Boolean> isCurrent() {
+        long startOffset = writes.storedStartOffset();
+        return context.store()
+                .summary(lead.key())
+                .handle((stored, failure) ->
+                        failure != null
+                                || (stored.stateEpoch() == stateEpoch
+                                        && stored.startOffset() >= startOffset));
+    }
+
+    DeliveryStatus status(long highWatermark) {
+        RecordCensus census = new RecordCensus(partition, locks.remainingMs());
+        boolean noMemory = memory.room() == 0;
+        String problem =
+                Stream.of(
+                                writes.problem(),
+                                deadLetters.problem(),
+                                noMemory
+                                        ? context.memory().rejection("a further record in flight")
+                                        : "")
+                        .filter(each -> !each.isEmpty())
+                        .findFirst()
+                        .orElse("");
+        return new DeliveryStatus(
+                partition.startOffset(),
+                Math.max(0, highWatermark - partition.startOffset() - census.finished()),
+                census.count(RecordState.ACQUIRED),
+                census.awaitingRedelivery(),
+                census.count(RecordState.ARCHIVING),
+                noMemory || span() >= settings.maxLocks(),
+                settings.deliveryLimit(),
+                redeliveries,
+                deadLetters.written(),
+                deadLetters.discarded(),
+                problem,
+                census.unfinished());
+    }
+
+    void close(MlogException reason) {
+        writes.stop();
+        deadLetters.stop();
+        locks.close();
+        confirmations.failAll(reason);
+    }
+}

@@ -1,0 +1,117 @@
+package io.mlog.shares.delivery;
+
+import io.mlog.model.ErrorCode;
+import io.mlog.model.MlogException;
+import io.mlog.services.OffsetFound;
+import io.mlog.services.OffsetWanted;
+import io.mlog.shares.state.StateException;
+import java.util.concurrent.CompletableFuture;
+import org.apache.kafka.common.message.ReadShareGroupStateResponseData.PartitionResult;
+import org.apache.kafka.common.protocol.Errors;
+import org.apache.kafka.coordinator.group.ShareGroupAutoOffsetResetStrategy;
+
+/** Reads a group's stored state in a partition, and finds the start offset of a new group. */
+final class StateLoad {
+    private static final long RETRY_MS = 10_000;
+
+    /** The state of a new subscription is being initialized. It also slows a client's retries. */
+    private static final long UNINITIALIZED_RETRY_MS = 300;
+
+    private static final long BACKOFF_MS = 25;
+
+    private final DeliveryContext context;
+    private final Lead lead;
+    private final ShareGroupAutoOffsetResetStrategy reset;
+    private final long startMs;
+    private final CompletableFuture<Loaded> result = new CompletableFuture<>();
+
+    /**
+     * The result.
+     *
+     * @param state always has a start offset
+     * @param storedStartOffset -1 if the start offset is not stored yet
+     */
+    record Loaded(PartitionResult state, long storedStartOffset) {}
+
+    private StateLoad(DeliveryContext context, Lead lead, ShareGroupAutoOffsetResetStrategy reset) {
+        this.context = context;
+        this.lead = lead;
+        this.reset = reset;
+        this.startMs = context.nowMs();
+    }
+
+    /** Starts to load. The future fails with {@link MlogException}; cancelling it ends retries. */
+    static CompletableFuture<Loaded> start(
+            DeliveryContext context, Lead lead, GroupSettings settings) {
+        StateLoad load = new StateLoad(context, lead, settings.reset());
+        load.attempt();
+        return load.result;
+    }
+
+    private void attempt() {
+        if (result.isDone()) {
+            return;
+        }
+        context.whenDone(
+                context.store()
+                        .read(lead.key(), lead.leaderEpoch())
+                        .thenCompose(this::withStartOffset),
+                (loaded, failure) -> {
+                    if (failure == null) {
+                        result.complete(loaded);
+                    } else {
+                        failed(StateException.of(failure));
+                    }
+                });
+    }
+
+    private void failed(StateException failure) {
+        boolean absent =
+                failure.error() == Errors.INVALID_REQUEST
+                        || failure.error() == Errors.UNKNOWN_TOPIC_OR_PARTITION;
+        long limitMs = absent ? UNINITIALIZED_RETRY_MS : failure.isRetriable() ? RETRY_MS : 0;
+        if (context.nowMs() - startMs < limitMs) {
+            context.after(BACKOFF_MS, this::attempt);
+        } else if (absent) {
+            result.completeExceptionally(
+                    new MlogException(
+                            ErrorCode.UNKNOWN_TOPIC_OR_PARTITION,
+                            lead
+                                    + " has no state yet: a member must subscribe to the topic first"));
+        } else {
+            // Kafka's clients retry after this error, but report COORDINATOR_NOT_AVAILABLE.
+            result.completeExceptionally(
+                    new MlogException(
+                            ErrorCode.NOT_LEADER,
+                            "the state of " + lead + " cannot be read: " + failure.reason()));
+        }
+    }
+
+    private CompletableFuture<Loaded> withStartOffset(PartitionResult state) {
+        long stored = state.startOffset();
+        return stored >= 0
+                ? CompletableFuture.completedFuture(new Loaded(state, stored))
+                : firstOffset()
+                        .thenApply(offset -> new Loaded(state.setStartOffset(offset), stored));
+    }
+
+    /** If no record is recent enough, the group starts at the end as it was before the search. */
+    private CompletableFuture<Long> firstOffset() {
+        return switch (reset.type()) {
+            case EARLIEST -> find(new OffsetWanted.Earliest());
+            case LATEST -> find(new OffsetWanted.Latest());
+            case BY_DURATION ->
+                    find(new OffsetWanted.Latest())
+                            .thenCompose(end ->
+                                    find(new OffsetWanted.AtOrAfter(Math.max(0, reset.timestamp())))
+                                            .thenApply(found -> found < 0 ? end : found));
+        };
+    }
+
+    private CompletableFuture<Long> find(OffsetWanted wanted) {
+        return context.broker()
+                .records()
+                .findOffset(lead.partition(), wanted)
+                .thenApply(OffsetFound::offset);
+    }
+}

@@ -1,0 +1,202 @@
+package io.mlog.shares.state;
+
+import io.mlog.core.metadata.image.MetadataImage;
+import io.mlog.core.metadata.image.TopicImage;
+import io.mlog.groups.GroupTopics;
+import io.mlog.groups.embed.KafkaMetadataView;
+import io.mlog.groups.embed.LoadEpochs;
+import io.mlog.groups.embed.SilentRuntimeMetrics;
+import io.mlog.services.CoordinatorLog;
+import io.mlog.shares.cluster.ShareContext;
+import java.util.Collections;
+import java.util.HashMap;
+import java.util.Map;
+import java.util.OptionalInt;
+import java.util.Set;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.Executor;
+import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.stream.IntStream;
+import org.apache.kafka.common.config.AbstractConfig;
+import org.apache.kafka.common.metrics.Metrics;
+import org.apache.kafka.common.utils.Time;
+import org.apache.kafka.common.utils.Utils;
+import org.apache.kafka.coordinator.share.ShareCoordinator;
+import org.apache.kafka.coordinator.share.ShareCoordinatorConfig;
+import org.apache.kafka.coordinator.share.ShareCoordinatorService;
+import org.apache.kafka.coordinator.share.metrics.ShareCoordinatorMetrics;
+import org.apache.kafka.server.util.timer.SystemTimer;
+import org.apache.kafka.server.util.timer.SystemTimerReaper;
+import org.apache.kafka.server.util.timer.Timer;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Runs Kafka's share coordinator for the partitions of the state topic that this broker leads. It
+ * starts with the first such partition. A serial executor passes on lost leaderships, topics and
+ * new leaderships, in that order, and loads the partitions; it may block for seconds.
+ */
+public final class StateCoordinator {
+    /** How often idle keys get a snapshot and older records are deleted. It bounds a load. */
+    private static final int PRUNE_INTERVAL_MS = 30_000;
+
+    private static final int RELOAD_DELAY_MS = 5_000;
+
+    private final ShareContext broker;
+    private final Executor executor;
+    private final StateLedger ledger;
+    private final LoadEpochs loads = new LoadEpochs();
+    private final AtomicBoolean updatePending = new AtomicBoolean();
+    private final CompletableFuture<ShareCoordinator> started = new CompletableFuture<>();
+
+    // Owned by the executor.
+    private final Map<Integer, Integer> leaderEpochs = new HashMap<>();
+    private @Nullable Running running;
+    private Map<String, GroupTopics.Topic> topics = Map.of();
+    private boolean closed;
+
+    private record Running(
+            ShareCoordinatorService service,
+            KafkaMetadataView view,
+            Timer timer,
+            Metrics metrics) {}
+
+    public StateCoordinator(ShareContext broker, Executor executor) {
+        this.broker = broker;
+        this.executor = executor;
+        this.ledger = new StateLedger(broker.memory(), () -> broker.image().brokers().size());
+    }
+
+    /** The coordinator; null until this broker has led a partition. Any thread. */
+    @Nullable ShareCoordinator service() {
+        return started.getNow(null);
+    }
+
+    StateLedger ledger() {
+        return ledger;
+    }
+
+    /** The metadata or a leadership may have changed. Any thread; does not block. */
+    public void update() {
+        if (updatePending.compareAndSet(false, true)) {
+            executor.execute(this::follow);
+        }
+    }
+
+    private void follow() {
+        updatePending.set(false);
+        if (closed || (running == null && partitions().allMatch(each -> epochOf(each) < 0))) {
+            return;
+        }
+        Running current = running == null ? start() : running;
+        running = current;
+        for (int partition : Set.copyOf(leaderEpochs.keySet())) {
+            if (!Integer.valueOf(epochOf(partition)).equals(leaderEpochs.get(partition))) {
+                resign(current, partition);
+            }
+        }
+        followTopics(current, broker.image());
+        partitions().forEach(partition -> elect(current, partition));
+        started.complete(current.service);
+    }
+
+    private static IntStream partitions() {
+        return IntStream.range(0, StateTopic.PARTITIONS);
+    }
+
+    private int epochOf(int partition) {
+        return broker.stateLogs().log(partition).map(CoordinatorLog::leaderEpoch).orElse(-1);
+    }
+
+    private void elect(Running current, int partition) {
+        int epoch = epochOf(partition);
+        if (epoch >= 0 && leaderEpochs.putIfAbsent(partition, epoch) == null) {
+            current.service.onElection(partition, epoch);
+        }
+    }
+
+    private void resign(Running current, int partition) {
+        leaderEpochs.remove(partition);
+        loads.end(partition);
+        current.service.onResignation(partition, OptionalInt.empty());
+        ledger.unload(partition);
+    }
+
+    /** Kafka's coordinator would stay unavailable until the next election. */
+    private void loadFailed(int partition) {
+        broker.timer().after(RELOAD_DELAY_MS, () -> executor.execute(() -> reload(partition)));
+    }
+
+    private void reload(int partition) {
+        if (running != null && leaderEpochs.containsKey(partition)) {
+            resign(running, partition);
+            follow();
+        }
+    }
+
+    /** The coordinator needs only the IDs of topics and their numbers of partitions. */
+    private void followTopics(Running current, MetadataImage image) {
+        if (image.topicsByName().size() == topics.size()
+                && image.topicsByName().values().stream().allMatch(this::isKnown)) {
+            return;
+        }
+        Map<String, GroupTopics.Topic> next = new HashMap<>();
+        for (TopicImage topic : image.topicsByName().values()) {
+            next.put(
+                    topic.name(),
+                    new GroupTopics.Topic(
+                            topic.id(), Collections.nCopies(topic.partitions().size(), Set.of())));
+        }
+        GroupTopics view = new GroupTopics(image.appliedIndex(), next);
+        topics = view.topics();
+        KafkaMetadataView.Step step = current.view.next(view);
+        current.service.onMetadataUpdate(step.delta(), step.image());
+    }
+
+    private boolean isKnown(TopicImage topic) {
+        GroupTopics.Topic known = topics.get(topic.name());
+        return known != null
+                && known.id().equals(topic.id())
+                && known.racks().size() == topic.partitions().size();
+    }
+
+    private Running start() {
+        Map<String, Integer> settings =
+                Map.of(
+                        "share.coordinator.state.topic.prune.interval.ms", PRUNE_INTERVAL_MS,
+                        "share.coordinator.cold.partition.snapshot.interval.ms", PRUNE_INTERVAL_MS);
+        ShareCoordinatorConfig config =
+                new ShareCoordinatorConfig(
+                        new AbstractConfig(ShareCoordinatorConfig.CONFIG_DEF, settings, false));
+        Timer timer = new SystemTimerReaper("share-state-timer", new SystemTimer("share-state"));
+        Metrics metrics = new Metrics();
+        ShareCoordinatorService service =
+                new ShareCoordinatorService.Builder(broker.brokerId(), config)
+                        .withWriter(new StateLogWriter(broker.stateLogs(), loads, ledger))
+                        .withLoader(
+                                new StateLogLoader(
+                                        broker, loads, ledger, executor, this::loadFailed))
+                        .withTime(Time.SYSTEM)
+                        .withTimer(timer)
+                        .withCoordinatorMetrics(new ShareCoordinatorMetrics(metrics))
+                        .withCoordinatorRuntimeMetrics(new SilentRuntimeMetrics())
+                        .build();
+        service.startup(() -> StateTopic.PARTITIONS);
+        return new Running(service, KafkaMetadataView.withShareGroups(), timer, metrics);
+    }
+
+    /** Ends a running load, and then stops the coordinator on the executor. Any thread. */
+    public void close() {
+        loads.endAll();
+        executor.execute(() -> {
+            closed = true;
+            Running current = running;
+            running = null;
+            if (current != null) {
+                Set.copyOf(leaderEpochs.keySet()).forEach(each -> resign(current, each));
+                current.service.shutdown();
+                Utils.closeQuietly(current.timer, "the share coordinator's timer");
+                current.metrics.close();
+            }
+        });
+    }
+}

@@ -1,0 +1,41 @@
+package io.mlog.shares.state;
+
+import io.mlog.model.InternalTopics;
+import io.mlog.model.TopicId;
+import io.mlog.model.TopicPartition;
+import java.util.Comparator;
+import org.apache.kafka.common.Uuid;
+import org.apache.kafka.server.share.SharePartitionKey;
+
+/**
+ * Names the stored state of one share group in one partition. It is comparable, so that hash tables
+ * stay fast if a client chooses group IDs with equal hashes.
+ */
+public record StateKey(String group, Uuid topicId, int partition) implements Comparable<StateKey> {
+    private static final Comparator<StateKey> ORDER =
+            Comparator.comparing(StateKey::group)
+                    .thenComparing(StateKey::topicId)
+                    .thenComparingInt(StateKey::partition);
+
+    public StateKey(String group, TopicId topic, int partition) {
+        this(group, new Uuid(topic.mostSignificantBits(), topic.leastSignificantBits()), partition);
+    }
+
+    /** The ID of the topic whose records the group reads. */
+    public TopicId topic() {
+        return new TopicId(topicId.getMostSignificantBits(), topicId.getLeastSignificantBits());
+    }
+
+    /** The partition of the state topic that stores this key, as Kafka computes it. */
+    public TopicPartition storedIn() {
+        int hash = SharePartitionKey.asCoordinatorKey(group, topicId, partition).hashCode();
+        return new TopicPartition(
+                InternalTopics.SHARE_GROUP_STATE,
+                (hash == Integer.MIN_VALUE ? 0 : Math.abs(hash)) % StateTopic.PARTITIONS);
+    }
+
+    @Override
+    public int compareTo(StateKey other) {
+        return ORDER.compare(this, other);
+    }
+}

@@ -1,0 +1,187 @@
+package io.mlog.shares.state;
+
+import io.mlog.services.MemoryBudget;
+import io.mlog.services.MemoryKind;
+import java.util.ArrayDeque;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.function.IntSupplier;
+import java.util.function.ToLongFunction;
+import org.apache.kafka.common.message.WriteShareGroupStateRequestData;
+import org.apache.kafka.common.protocol.ApiMessage;
+import org.apache.kafka.coordinator.common.runtime.CoordinatorRecord;
+import org.apache.kafka.coordinator.share.generated.ShareSnapshotKey;
+import org.apache.kafka.coordinator.share.generated.ShareSnapshotValue;
+import org.apache.kafka.coordinator.share.generated.ShareUpdateKey;
+import org.apache.kafka.coordinator.share.generated.ShareUpdateValue;
+import org.apache.kafka.server.share.fetch.RecordState;
+
+/**
+ * Estimates the heap of the share coordinator, which does not track it, from the records that it
+ * loads and writes. Any thread; guarded by its monitor.
+ *
+ * <p>The group coordinator has paid for each key with a few ranges of offsets. Further ranges draw
+ * on a third of {@link MemoryKind#SHARE_GROUPS}. That third is divided among the brokers, because a
+ * failover can move all partitions of the state topic to one of them.
+ */
+final class StateLedger {
+    static final int RANGE_BYTES = 36;
+    static final int PREPAID_RANGES = 16;
+    private static final int KEY_BYTES = 1_500;
+    private static final int COPIES_OF_GROUP = 3;
+    private static final int PARTS_OF_SHARE = 3;
+
+    private final MemoryBudget budget;
+    private final IntSupplier brokers;
+    private final Map<StateKey, Account> accounts = new HashMap<>();
+    private long keyBytes;
+    private long rangeBytes;
+
+    StateLedger(MemoryBudget budget, IntSupplier brokers) {
+        this.budget = budget;
+        this.brokers = brokers;
+    }
+
+    /** The ranges of one or more records, which are gone when the start offset has passed them. */
+    private record Ranges(long lastOffset, long count) {}
+
+    private static final class Account {
+        private static final int MAX_ENTRIES = 8;
+
+        private final ArrayDeque<Ranges> entries = new ArrayDeque<>(2);
+        private long startOffset = -1;
+
+        /** An upper bound: the coordinator merges ranges that overlap or touch. */
+        long ranges() {
+            long count = 0;
+            long lastOffset = startOffset - 1;
+            for (Ranges each : entries) {
+                count += each.count;
+                lastOffset = Math.max(lastOffset, each.lastOffset);
+            }
+            // A range inside another one splits it in two.
+            return Math.min(2 * count, lastOffset - startOffset + 1);
+        }
+
+        long bytes() {
+            return Math.max(0, ranges() - PREPAID_RANGES) * RANGE_BYTES;
+        }
+
+        void add(long newStartOffset, Ranges added) {
+            startOffset = Math.max(startOffset, newStartOffset);
+            if (entries.size() == MAX_ENTRIES) {
+                Ranges first = entries.removeFirst();
+                Ranges second = entries.removeFirst();
+                entries.addFirst(
+                        new Ranges(
+                                Math.max(first.lastOffset, second.lastOffset),
+                                first.count + second.count));
+            }
+            entries.addLast(added);
+            entries.removeIf(each -> each.count == 0 || each.lastOffset < startOffset);
+        }
+    }
+
+    /** The key of one of the coordinator's records. */
+    static StateKey keyOf(CoordinatorRecord record) {
+        return switch (record.key()) {
+            case ShareSnapshotKey at -> new StateKey(at.groupId(), at.topicId(), at.partition());
+            case ShareUpdateKey at -> new StateKey(at.groupId(), at.topicId(), at.partition());
+            default -> throw new IllegalArgumentException("unknown state key " + record.key());
+        };
+    }
+
+    /** Counts a record that was loaded or appended. */
+    synchronized void apply(StateKey key, CoordinatorRecord record) {
+        ApiMessage value = record.value() == null ? null : record.value().message();
+        if (value instanceof ShareUpdateValue update) {
+            add(key, update.startOffset(), of(update.stateBatches(), each -> each.lastOffset()));
+            return;
+        }
+        remove(key);
+        if (value instanceof ShareSnapshotValue all) {
+            add(key, all.startOffset(), of(all.stateBatches(), each -> each.lastOffset()));
+        }
+    }
+
+    private static <B> Ranges of(List<B> batches, ToLongFunction<B> lastOffset) {
+        return new Ranges(batches.stream().mapToLong(lastOffset).max().orElse(-1), batches.size());
+    }
+
+    private void add(StateKey key, long startOffset, Ranges ranges) {
+        Account account = accounts.get(key);
+        if (account == null) {
+            account = new Account();
+            accounts.put(key, account);
+            keyBytes += bytesOf(key);
+        }
+        long before = account.bytes();
+        account.add(startOffset, ranges);
+        count(account.bytes() - before);
+    }
+
+    private void remove(StateKey key) {
+        Account account = accounts.remove(key);
+        if (account != null) {
+            keyBytes -= bytesOf(key);
+            count(-account.bytes());
+        }
+    }
+
+    private void count(long bytes) {
+        rangeBytes += bytes;
+        budget.add(MemoryKind.SHARE_GROUPS, bytes);
+    }
+
+    private static long bytesOf(StateKey key) {
+        return KEY_BYTES + (long) COPIES_OF_GROUP * key.group().length();
+    }
+
+    /** The coordinator has dropped a partition of the state topic. */
+    synchronized void unload(int partition) {
+        accounts.keySet().stream()
+                .filter(key -> key.storedIn().partition() == partition)
+                .toList()
+                .forEach(this::remove);
+    }
+
+    /** Whether a leader has stored a start offset for the key. */
+    synchronized boolean isInUse(StateKey key) {
+        Account account = accounts.get(key);
+        return account != null && account.startOffset >= 0;
+    }
+
+    /** Limits only requests that have bypassed the group coordinator's admission. */
+    synchronized boolean admitsKey(StateKey key) {
+        return accounts.containsKey(key)
+                || keyBytes + bytesOf(key) <= budget.admissionBytes(MemoryKind.GROUPS);
+    }
+
+    /**
+     * Whether the write fits. The last quarter is reserved for writes that finish the first record,
+     * because only those let the state shrink again.
+     */
+    synchronized boolean admits(StateKey key, WriteShareGroupStateRequestData.PartitionData write) {
+        Account account = accounts.get(key);
+        int added = 2 * write.stateBatches().size();
+        if (account == null || added == 0 || account.ranges() + added <= PREPAID_RANGES) {
+            return true;
+        }
+        long limit = finishesFirst(write) ? limitBytes() : limitBytes() / 4 * 3;
+        return rangeBytes + (long) added * RANGE_BYTES <= limit;
+    }
+
+    private static boolean finishesFirst(WriteShareGroupStateRequestData.PartitionData write) {
+        return write.stateBatches().stream()
+                .anyMatch(batch ->
+                        batch.firstOffset() <= write.startOffset()
+                                && batch.deliveryState() != RecordState.AVAILABLE.id());
+    }
+
+    long limitBytes() {
+        return budget.admissionBytes(MemoryKind.SHARE_GROUPS)
+                / PARTS_OF_SHARE
+                / Math.clamp(brokers.getAsInt(), 1, StateTopic.PARTITIONS);
+    }
+}

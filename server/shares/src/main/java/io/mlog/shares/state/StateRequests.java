@@ -1,0 +1,142 @@
+package io.mlog.shares.state;
+
+import io.mlog.model.ErrorCode;
+import io.mlog.model.MlogException;
+import io.mlog.services.MemoryBudget;
+import io.mlog.services.MemoryKind;
+import java.nio.ByteBuffer;
+import java.util.List;
+import java.util.concurrent.CompletableFuture;
+import org.apache.kafka.common.message.DeleteShareGroupStateRequestData;
+import org.apache.kafka.common.message.InitializeShareGroupStateRequestData;
+import org.apache.kafka.common.message.InitializeShareGroupStateResponseData;
+import org.apache.kafka.common.message.ReadShareGroupStateRequestData;
+import org.apache.kafka.common.message.ReadShareGroupStateSummaryRequestData;
+import org.apache.kafka.common.message.WriteShareGroupStateRequestData;
+import org.apache.kafka.common.protocol.ApiKeys;
+import org.apache.kafka.common.protocol.ApiMessage;
+import org.apache.kafka.common.protocol.ByteBufferAccessor;
+import org.apache.kafka.common.protocol.Errors;
+import org.apache.kafka.common.protocol.MessageUtil;
+import org.apache.kafka.common.requests.AbstractRequest;
+import org.apache.kafka.common.requests.InitializeShareGroupStateResponse;
+import org.apache.kafka.coordinator.share.ShareCoordinator;
+
+/** Passes requests about stored state to this broker's coordinator, if they fit. Any thread. */
+public final class StateRequests {
+    /** The error of a write or an initialization that does not fit into memory. */
+    public static final Errors NO_MEMORY = Errors.POLICY_VIOLATION;
+
+    private final StateCoordinator coordinator;
+
+    public StateRequests(StateCoordinator coordinator) {
+        this.coordinator = coordinator;
+    }
+
+    /** Responds to an encoded request. */
+    public CompletableFuture<ByteBuffer> handle(short apiKey, short version, ByteBuffer body) {
+        AbstractRequest request =
+                AbstractRequest.parseRequest(
+                                ApiKeys.forId(apiKey), version, new ByteBufferAccessor(body))
+                        .request;
+        return handle(request.data())
+                .handle((response, failure) ->
+                        failure == null ? response : errorResponse(request, failure))
+                .thenApply(
+                        response -> MessageUtil.toByteBufferAccessor(response, version).buffer());
+    }
+
+    private static ApiMessage errorResponse(AbstractRequest request, Throwable failure) {
+        Throwable cause = MlogException.causeOf(failure);
+        return request.getErrorResponse(
+                        cause instanceof MlogException known
+                                ? Errors.forCode(known.code().kafkaCode()).exception(known.reason())
+                                : cause)
+                .data();
+    }
+
+    /** Responds to a request; fails with {@link MlogException} if it is rejected as a whole. */
+    CompletableFuture<ApiMessage> handle(ApiMessage request) {
+        return CompletableFuture.completedFuture(request)
+                .thenCompose(each -> dispatch(each).thenApply(response -> response));
+    }
+
+    /** The coordinator does not use the context of a request. */
+    private CompletableFuture<? extends ApiMessage> dispatch(ApiMessage request) {
+        ShareCoordinator service = coordinator.service();
+        if (service == null) {
+            throw new MlogException(
+                    ErrorCode.NOT_COORDINATOR, "this broker has not loaded any share group state");
+        }
+        return switch (request) {
+            case WriteShareGroupStateRequestData write -> service.writeState(null, admit(write));
+            case ReadShareGroupStateRequestData read -> service.readState(null, read);
+            case ReadShareGroupStateSummaryRequestData read -> service.readStateSummary(null, read);
+            case DeleteShareGroupStateRequestData delete -> service.deleteState(null, delete);
+            case InitializeShareGroupStateRequestData first -> initialize(service, first);
+            default -> throw new IllegalArgumentException("API " + request.apiKey());
+        };
+    }
+
+    private WriteShareGroupStateRequestData admit(WriteShareGroupStateRequestData write) {
+        requireOne(write.topics().stream().mapToInt(topic -> topic.partitions().size()).sum());
+        for (var topic : write.topics()) {
+            for (var partition : topic.partitions()) {
+                StateKey key =
+                        new StateKey(write.groupId(), topic.topicId(), partition.partition());
+                if (!coordinator.ledger().admits(key, partition)) {
+                    throw noMemory("the acknowledgement");
+                }
+            }
+        }
+        return write;
+    }
+
+    /**
+     * A repeated or delayed first initialization must not erase what a group has acknowledged
+     * since. Resetting offsets names a start offset, and deleting them removes the key.
+     */
+    private CompletableFuture<InitializeShareGroupStateResponseData> initialize(
+            ShareCoordinator service, InitializeShareGroupStateRequestData request) {
+        requireOne(request.topics().stream().mapToInt(topic -> topic.partitions().size()).sum());
+        for (var topic : request.topics()) {
+            for (var first : topic.partitions()) {
+                StateKey key = new StateKey(request.groupId(), topic.topicId(), first.partition());
+                if (first.startOffset() < 0 && coordinator.ledger().isInUse(key)) {
+                    return CompletableFuture.completedFuture(initialized(key));
+                }
+                if (!coordinator.ledger().admitsKey(key)) {
+                    throw noMemory("the new partition of a share group");
+                }
+            }
+        }
+        return service.initializeState(null, request);
+    }
+
+    private static InitializeShareGroupStateResponseData initialized(StateKey key) {
+        var partition =
+                InitializeShareGroupStateResponse.toResponsePartitionResult(key.partition());
+        return new InitializeShareGroupStateResponseData()
+                .setResults(
+                        List.of(
+                                InitializeShareGroupStateResponse.toResponseInitializeStateResult(
+                                        key.topicId(), List.of(partition))));
+    }
+
+    /** Memory is admitted for one partition at a time, and mlog's brokers send no more. */
+    private static void requireOne(int partitions) {
+        if (partitions > 1) {
+            throw new MlogException(
+                    ErrorCode.INVALID_REQUEST,
+                    "the request changes the state of %d partitions; send one request for each"
+                            .formatted(partitions));
+        }
+    }
+
+    private MlogException noMemory(String what) {
+        return new MlogException(
+                ErrorCode.POLICY_VIOLATION,
+                MemoryBudget.rejection(
+                        MemoryKind.SHARE_GROUPS, what, coordinator.ledger().limitBytes()));
+    }
+}
