@@ -45,10 +45,7 @@ final class ShareAcknowledgeHandler {
                                         .map(ShareAcknowledgeHandler::refusal)));
     }
 
-    /**
-     * The service ignores offsets below the start offset, as Kafka does. That would confirm a lock
-     * which expired long ago, so they are rejected here.
-     */
+    /** Ignoring finished offsets, as Kafka does, would confirm a lock that expired long ago. */
     private CompletableFuture<Void> apply(
             ShareAcknowledge.Request request, ShareAcknowledge.Partition wanted) {
         if (isRecreated(wanted)) {
@@ -59,23 +56,12 @@ final class ShareAcknowledgeHandler {
                                     .formatted(wanted.topic())));
         }
         TopicPartition partition = new TopicPartition(wanted.topic(), wanted.partition());
-        long firstOffset = wanted.offsets().getFirst().first();
-        return shares.status(request.group(), partition)
-                .thenCompose(status -> {
-                    if (firstOffset < status.startOffset()) {
-                        throw new MlogException(
-                                ErrorCode.INVALID_RECORD_STATE,
-                                "the group has already finished offset %d of %s"
-                                        .formatted(firstOffset, partition));
-                    }
-                    return shares.acknowledge(
-                            request.group(),
-                            request.memberId(),
-                            partition,
-                            wanted.offsets().stream()
-                                    .map(ShareAcknowledgeHandler::acknowledgement)
-                                    .toList());
-                });
+        return shares.acknowledge(
+                request.group(),
+                request.memberId(),
+                partition,
+                wanted.offsets().stream().map(ShareAcknowledgeHandler::acknowledgement).toList(),
+                false);
     }
 
     private boolean isRecreated(ShareAcknowledge.Partition wanted) {

@@ -5,7 +5,9 @@ import io.mlog.fixtures.FakeSecurity;
 import io.mlog.fixtures.FakeTopics;
 import io.mlog.fixtures.Unused;
 import io.mlog.metrics.RequestMetrics;
+import io.mlog.model.ErrorCode;
 import io.mlog.model.HostPort;
+import io.mlog.model.MlogException;
 import io.mlog.model.TopicPartition;
 import io.mlog.protocol.RequestCodec;
 import io.mlog.protocol.ResponseCodec;
@@ -111,7 +113,12 @@ final class ShareRpc implements ShareService, JsonExchange {
             String group,
             String memberId,
             TopicPartition partition,
-            List<Acknowledgement> acknowledgements) {
+            List<Acknowledgement> acknowledgements,
+            boolean ignoreFinished) {
+        if (!ignoreFinished && acknowledgements.getFirst().firstOffset() < startOffset) {
+            return CompletableFuture.failedFuture(
+                    new MlogException(ErrorCode.INVALID_RECORD_STATE, "finished"));
+        }
         acknowledged.addAll(acknowledgements);
         return durable;
     }

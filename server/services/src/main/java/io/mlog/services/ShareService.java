@@ -31,15 +31,18 @@ public interface ShareService {
      * Applies all acknowledgements, or none. Completes when they are as durable as a record with
      * {@code acks=all}. Fails with INVALID_RECORD_STATE if the member does not hold a record, for
      * example because the lock has expired. After REQUEST_TIMED_OUT or NOT_LEADER the outcome is
-     * unknown. As in Kafka, offsets below the start offset are ignored.
+     * unknown.
      *
      * @param acknowledgements ascending and not overlapping; otherwise INVALID_REQUEST
+     * @param ignoreFinished whether offsets below the start offset are ignored, as in Kafka, or get
+     *     INVALID_RECORD_STATE
      */
     CompletableFuture<Void> acknowledge(
             String group,
             String memberId,
             TopicPartition partition,
-            List<Acknowledgement> acknowledgements);
+            List<Acknowledgement> acknowledgements,
+            boolean ignoreFinished);
 
     /** Releases every record of the partition that the member holds. */
     CompletableFuture<Void> release(String group, String memberId, TopicPartition partition);

@@ -111,8 +111,12 @@ public final class Shares implements ShareService, ShareStorage, Feature {
 
     @Override
     public CompletableFuture<Void> acknowledge(
-            String group, String memberId, TopicPartition partition, List<Acknowledgement> all) {
-        return deliveries.acknowledge(group, memberId, partition, all);
+            String group,
+            String memberId,
+            TopicPartition partition,
+            List<Acknowledgement> all,
+            boolean ignoreFinished) {
+        return deliveries.acknowledge(group, memberId, partition, all, ignoreFinished);
     }
 
     @Override

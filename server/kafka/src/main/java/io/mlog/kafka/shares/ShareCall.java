@@ -122,6 +122,6 @@ final class ShareCall {
                     ErrorCode.INVALID_REQUEST,
                     "the request renews a lock, but does not set IsRenewAck");
         }
-        return shares.acknowledge(member.group(), member.id(), partition, all);
+        return shares.acknowledge(member.group(), member.id(), partition, all, true);
     }
 }

@@ -135,12 +135,19 @@ public final class Deliveries {
 
     /** See {@link ShareService#acknowledge}. */
     public CompletableFuture<Void> acknowledge(
-            String group, String memberId, TopicPartition name, List<Acknowledgement> all) {
+            String group,
+            String memberId,
+            TopicPartition name,
+            List<Acknowledgement> all,
+            boolean ignoreFinished) {
         return onOwner(response -> {
             checkMemberId(memberId);
             Acknowledgements.check(all);
             Lead lead = lead(group, name);
-            if (!change(lead, response, states -> states.acknowledge(memberId, all, response))) {
+            if (!change(
+                    lead,
+                    response,
+                    states -> states.acknowledge(memberId, all, ignoreFinished, response))) {
                 throw new MlogException(
                         ErrorCode.INVALID_RECORD_STATE,
                         "the member holds no record of "

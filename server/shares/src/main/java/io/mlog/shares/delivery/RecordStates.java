@@ -252,7 +252,21 @@ final class RecordStates implements StateWrites.Listener {
 
     // ---- acknowledging
 
-    void acknowledge(String memberId, List<Acknowledgement> all, CompletableFuture<Void> response) {
+    void acknowledge(
+            String memberId,
+            List<Acknowledgement> all,
+            boolean ignoreFinished,
+            CompletableFuture<Void> response) {
+        if (!ignoreFinished
+                && !all.isEmpty()
+                && all.getFirst().firstOffset() < partition.startOffset()) {
+            response.completeExceptionally(
+                    new MlogException(
+                            ErrorCode.INVALID_RECORD_STATE,
+                            "the group has already finished offset %d of %s"
+                                    .formatted(all.getFirst().firstOffset(), lead.partition())));
+            return;
+        }
         var batches = Acknowledgements.from(partition.startOffset(), all);
         gapsBeingAcknowledged = Acknowledgements.gaps(batches);
         try {

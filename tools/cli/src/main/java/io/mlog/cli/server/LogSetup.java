@@ -73,6 +73,8 @@ public final class LogSetup extends ContextAwareBase implements Configurator {
         context.getLogger("io.scalecube").setLevel(Level.ERROR);
         // Avro warns about details of schemas, which clients could use to fill the log.
         context.getLogger("org.apache.avro").setLevel(Level.ERROR);
+        // Kafka warns about every record of a share group that is delivered for the last time.
+        context.getLogger("kafka.server.share").setLevel(Level.ERROR);
     }
 
     private static Encoder<ILoggingEvent> encoder(LoggerContext context, LogFormat format) {

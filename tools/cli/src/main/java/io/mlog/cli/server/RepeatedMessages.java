@@ -4,6 +4,7 @@ import ch.qos.logback.classic.spi.ILoggingEvent;
 import ch.qos.logback.core.filter.Filter;
 import ch.qos.logback.core.spi.FilterReply;
 import java.util.LinkedHashMap;
+import java.util.List;
 import java.util.Map;
 import java.util.concurrent.TimeUnit;
 
@@ -14,7 +15,7 @@ import java.util.concurrent.TimeUnit;
  * messages are not limited. Any thread.
  */
 final class RepeatedMessages extends Filter<ILoggingEvent> {
-    private static final String LIBRARY = "org.apache.kafka.";
+    private static final List<String> LIBRARY = List.of("org.apache.kafka.", "kafka.server.");
     private static final long SILENCE_MS = TimeUnit.MINUTES.toMillis(1);
     private static final int MOST_REMEMBERED = 1000;
 
@@ -23,7 +24,7 @@ final class RepeatedMessages extends Filter<ILoggingEvent> {
 
     @Override
     public FilterReply decide(ILoggingEvent event) {
-        return !event.getLoggerName().startsWith(LIBRARY)
+        return LIBRARY.stream().noneMatch(event.getLoggerName()::startsWith)
                         || isDue(speaker(event), event.getTimeStamp())
                 ? FilterReply.NEUTRAL
                 : FilterReply.DENY;
