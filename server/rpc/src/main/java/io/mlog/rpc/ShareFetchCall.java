@@ -253,9 +253,7 @@ final class ShareFetchCall {
                             .acknowledge(
                                     request.group(),
                                     request.memberId(),
-                                    partition,
-                                    acknowledgements)
-                            .exceptionally(failure -> {
+                                    partition, acknowledgements, true).exceptionally(failure -> {
                                 LOG.debug(
                                         "cannot acknowledge the unreturned offsets of {}",
                                         partition,

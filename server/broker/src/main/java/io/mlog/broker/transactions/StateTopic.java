@@ -53,9 +53,9 @@ public final class StateTopic {
                 .get((hash == Integer.MIN_VALUE ? 0 : Math.abs(hash)) % topic.partitions().size());
     }
 
-    /** Its log has the coordinator's records and nothing else. */
+    /** The logs of the transaction and share coordinators have their records and nothing else. */
     static void refuseTransactionsIn(TopicPartition partition) {
-        if (partition.topic().equals(InternalTopics.TRANSACTION_STATE)) {
+        if (partition.topic().equals(InternalTopics.TRANSACTION_STATE) || partition.topic().equals(InternalTopics.SHARE_GROUP_STATE)) {
             InternalTopics.refuse(partition.topic(), "it cannot be part of a transaction");
         }
     }
