@@ -42,6 +42,16 @@ final class Table {
                 .add(measurement);
     }
 
+    /** The median of the candidate's ratios to the reference, as the table shows it. */
+    double ratio(String row, String candidate, ToDoubleFunction<Measurement> figure) {
+        Map<String, List<Measurement>> candidates = rows.getOrDefault(row, Map.of());
+        return median(
+                ratios(
+                        candidates.getOrDefault(candidate, List.of()),
+                        candidates.getOrDefault(reference, List.of()),
+                        figure));
+    }
+
     @Override
     public String toString() {
         StringBuilder out = new StringBuilder("| work | broker |");
@@ -74,13 +84,7 @@ final class Table {
         if (all == base) {
             return shown;
         }
-        double[] ratios =
-                IntStream.range(0, Math.min(all.size(), base.size()))
-                        .mapToDouble(round ->
-                                figure.applyAsDouble(all.get(round))
-                                        / figure.applyAsDouble(base.get(round)))
-                        .sorted()
-                        .toArray();
+        double[] ratios = ratios(all, base, figure);
         double ratio = median(ratios);
         if (!Double.isFinite(ratio)) {
             return shown;
@@ -94,6 +98,17 @@ final class Table {
                                 ratios[0],
                                 ratios[ratios.length - 1]);
         return shown + String.format(Locale.ROOT, " (%.2f×%s)", ratio, spread);
+    }
+
+    /** The ratio of each round, in ascending order. */
+    private static double[] ratios(
+            List<Measurement> all, List<Measurement> base, ToDoubleFunction<Measurement> figure) {
+        return IntStream.range(0, Math.min(all.size(), base.size()))
+                .mapToDouble(round ->
+                        figure.applyAsDouble(all.get(round))
+                                / figure.applyAsDouble(base.get(round)))
+                .sorted()
+                .toArray();
     }
 
     /** NaN when there is nothing, or nothing that was measured. */
