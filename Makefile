@@ -115,10 +115,10 @@ simulate: tools ## simulate clusters with injected faults; SEEDS=100000 sets the
 	  -Dsimulation.seeds=$(or $(SEEDS),$(if $(SEED),1,100000)) $(if $(SEED),-Dsimulation.seed=$(SEED)) $(if $(EVENTS),-Dsimulation.events=$(EVENTS)) \
 	  -Dtest.jvm='-Xmx1g -XX:+UseParallelGC' -Dtest.timeoutSeconds=0
 
-chaos: build ## inject faults into three brokers under load; DURATION=2m [SEED=N] [FAULTS=Kill,FullDisk] [SECURE=1]
+chaos: build ## inject faults into three brokers under load; DURATION=2m RECORDS=200000 [SEED=N] [FAULTS=Kill,FullDisk] [SECURE=1]
 	@scripts/run-tests test -pl testing/system-tests -am -Dtest='ChaosTest#nothingIsLostDoubledOrTakenBackForLong' -Dsurefire.failIfNoSpecifiedTests=false \
 	  -Dtest.excludedGroups= -Dtest.timeoutSeconds=0 $(if $(DURATION),-Dmlog.chaos.duration=$(DURATION)) $(if $(SEED),-Dmlog.chaos.seed=$(SEED)) \
-	  $(if $(FAULTS),-Dmlog.chaos.faults=$(FAULTS)) $(if $(SECURE),-Dmlog.chaos.secure=true)
+	  $(if $(RECORDS),-Dmlog.chaos.records=$(RECORDS)) $(if $(FAULTS),-Dmlog.chaos.faults=$(FAULTS)) $(if $(SECURE),-Dmlog.chaos.secure=true)
 
 test-coverage: build ## run the tests of make test and make test-system, and report the coverage of each module
 	@scripts/run-tests test -Pcoverage $(OPTS)

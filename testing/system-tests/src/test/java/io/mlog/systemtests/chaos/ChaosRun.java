@@ -5,18 +5,18 @@ import io.mlog.systemtests.harness.ObservedTopic;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
-import java.util.Optional;
 import java.util.TreeMap;
 import java.util.concurrent.TimeUnit;
 
 /**
  * Carries out a schedule against a cluster: each fault for its time, then all is made well again,
- * and after the calm every writer and the copy job must get on. One thread.
+ * and after the calm every writer and every job must get on. One thread.
  */
 final class ChaosRun {
     private final FaultyCluster cluster;
     private final ObservedTopic topic;
     private final Stage stage;
+    private final List<Job> jobs;
     private final ProcessFaults processes;
     private final NetworkFaults network;
     private final DiskFaults disks;
@@ -24,19 +24,25 @@ final class ChaosRun {
     private final Map<String, Integer> counts = new TreeMap<>();
     private Duration longestRecovery = Duration.ZERO;
 
-    ChaosRun(FaultyCluster cluster, ObservedTopic topic, Optional<CopyJob> job) {
+    ChaosRun(FaultyCluster cluster, ObservedTopic topic, List<Job> jobs) {
         this.cluster = cluster;
         this.topic = topic;
-        this.stage = new Stage(cluster, topic, job);
+        this.stage = new Stage(cluster, topic, jobs);
+        this.jobs = jobs;
         this.processes = new ProcessFaults(stage);
         this.network = new NetworkFaults(stage);
         this.disks = new DiskFaults(stage);
         this.secrets = new SecretChanges(stage);
     }
 
-    /** Begins steps until the time is over; stops early when the topic has a violation. */
+    /**
+     * Begins steps until the duration is over and no job needs more, or until the topic has a
+     * violation.
+     */
     void run(Schedule schedule, Duration duration) throws Exception {
-        while (stage.passed().compareTo(duration) < 0 && topic.violations().isEmpty()) {
+        while ((stage.passed().compareTo(duration) < 0
+                        || jobs.stream().anyMatch(Job::needsMoreFaults))
+                && topic.violations().isEmpty()) {
             Step step = schedule.next();
             counts.merge(step.fault().getClass().getSimpleName(), 1, Integer::sum);
             carryOut(step);

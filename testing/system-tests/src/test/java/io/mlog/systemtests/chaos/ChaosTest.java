@@ -10,10 +10,13 @@ import io.mlog.systemtests.harness.Folders;
 import io.mlog.systemtests.harness.KafkaSink;
 import io.mlog.systemtests.harness.MlogSink;
 import io.mlog.systemtests.harness.ObservedTopic;
+import io.mlog.systemtests.history.Violation;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 import java.util.TreeSet;
@@ -38,6 +41,7 @@ class ChaosTest {
     private static final String ELECTION_WAIT_MS = "3000";
     private static final String TOPIC = "chaos";
     private static final int PARTITIONS = 2;
+    private static final String QUEUE_RECORDS = "200000";
 
     @Test
     @Timeout(600)
@@ -45,7 +49,9 @@ class ChaosTest {
         run(Pace.BRIEF, BRIEFLY);
     }
 
-    /** What {@code make chaos} runs; a {@link CopyJob} works beside the writers. */
+    /**
+     * What {@code make chaos} runs; a {@link CopyJob} and a {@link QueueJob} run with the writers.
+     */
     @Test
     @Tag("slow")
     @Timeout(value = 48, unit = TimeUnit.HOURS)
@@ -74,26 +80,14 @@ class ChaosTest {
                 topic.readCopies();
                 topic.tail();
                 if (pace == Pace.THOROUGH) {
-                    try (CopyJob job = CopyJob.start(cluster, topic)) {
-                        job.awaitProgress(LIMIT);
-                        play(
-                                seed,
-                                new ChaosRun(cluster, topic, Optional.of(job)),
-                                new Schedule(seed, pace, possible(cluster)),
-                                duration,
-                                topic);
-                        assertThat(job.judge(LIMIT))
-                                .as("what seed %d did to the copy job", seed)
-                                .isEmpty();
-                        System.out.println("chaos: seed " + seed + ": " + job);
-                    }
+                    playWithJobs(seed, cluster, duration, topic);
                 } else {
                     Predicate<Fault> withoutJob =
                             possible(cluster)
                                     .and(fault -> !(fault instanceof Fault.KillCoordinators));
                     play(
                             seed,
-                            new ChaosRun(cluster, topic, Optional.empty()),
+                            new ChaosRun(cluster, topic, List.of()),
                             new Schedule(seed, pace, withoutJob),
                             duration,
                             topic);
@@ -101,6 +95,32 @@ class ChaosTest {
             }
         }
         delete(folder);
+    }
+
+    private static void playWithJobs(
+            long seed, FaultyCluster cluster, Duration duration, ObservedTopic topic)
+            throws Exception {
+        int records = Integer.parseInt(System.getProperty("mlog.chaos.records", QUEUE_RECORDS));
+        if (records < 1) {
+            throw new IllegalArgumentException("the queue needs at least 1 record, not " + records);
+        }
+        try (CopyJob copy = CopyJob.start(cluster, topic);
+                QueueJob queue = QueueJob.start(cluster, seed, records, duration)) {
+            List<Job> jobs = List.of(copy, queue);
+            jobs.forEach(job -> job.awaitProgress(LIMIT));
+            System.out.printf(
+                    "chaos: the faults begin at %.1f s in the histories of the queue%n",
+                    queue.passed().toMillis() / 1e3);
+            Schedule schedule = new Schedule(seed, Pace.THOROUGH, possible(cluster));
+            play(seed, new ChaosRun(cluster, topic, jobs), schedule, duration, topic);
+            List<Violation> violations = new ArrayList<>();
+            for (Job job : jobs) {
+                violations.addAll(job.judge(LIMIT));
+                System.out.println("chaos: seed " + seed + ": " + job);
+            }
+            violations.forEach(each -> System.out.println("chaos: seed " + seed + ": " + each));
+            assertThat(violations).as("what seed %d did to the jobs", seed).isEmpty();
+        }
     }
 
     private static void play(

@@ -27,7 +27,7 @@ import org.apache.kafka.common.TopicPartition;
  * Copies a topic exactly once while things go wrong: a {@link CopyWorker} and an {@link
  * OutputReader} on threads of their own, and the verdict on what they did. One thread.
  */
-final class CopyJob implements AutoCloseable {
+final class CopyJob implements Job, AutoCloseable {
     static final String OUTPUT = "copied";
     static final String GROUP = "copiers";
     static final String TRANSACTIONAL_ID = "copier";
@@ -65,8 +65,19 @@ final class CopyJob implements AutoCloseable {
         return new CopyJob(cluster, input);
     }
 
+    @Override
+    public List<String> topics() {
+        return List.of(OUTPUT, OFFSETS, STATE);
+    }
+
+    @Override
+    public boolean needsMoreFaults() {
+        return false;
+    }
+
     /** Waits until a transaction that begins from now on is read in every partition. */
-    void awaitProgress(Duration limit) {
+    @Override
+    public void awaitProgress(Duration limit) {
         int next = history.begun();
         await(
                 limit,
@@ -96,7 +107,8 @@ final class CopyJob implements AutoCloseable {
      *
      * @return what was found; empty when all is well
      */
-    List<Violation> judge(Duration limit) throws Exception {
+    @Override
+    public List<Violation> judge(Duration limit) throws Exception {
         try (var asker =
                 KafkaClients.consumer(
                         cluster.addresses(),

@@ -6,9 +6,9 @@ import io.mlog.systemtests.faults.FaultyCluster;
 import io.mlog.systemtests.harness.ObservedTopic;
 import java.time.Duration;
 import java.util.List;
-import java.util.Optional;
 import java.util.OptionalInt;
 import java.util.concurrent.TimeUnit;
+import java.util.stream.Stream;
 
 /**
  * What all faults of a run have in common: the cluster and the topic they happen to, whom they hit,
@@ -21,15 +21,15 @@ final class Stage {
 
     private final FaultyCluster cluster;
     private final ObservedTopic topic;
-    private final Optional<CopyJob> job;
+    private final List<Job> jobs;
     private final long beganNanos = System.nanoTime();
     private int steps;
     private String latest = "the start";
 
-    Stage(FaultyCluster cluster, ObservedTopic topic, Optional<CopyJob> job) {
+    Stage(FaultyCluster cluster, ObservedTopic topic, List<Job> jobs) {
         this.cluster = cluster;
         this.topic = topic;
-        this.job = job;
+        this.jobs = jobs;
     }
 
     FaultyCluster cluster() {
@@ -78,12 +78,12 @@ final class Stage {
         return Duration.ofNanos(System.nanoTime() - began);
     }
 
-    /** The same, and until the copy job has got on, if there is one. */
+    /** The same, and until every job has made progress. */
     Duration awaitProgressWithJob() {
         long began = System.nanoTime();
         awaitProgress();
         try {
-            job.ifPresent(copying -> copying.awaitProgress(PROGRESS_LIMIT));
+            jobs.forEach(job -> job.awaitProgress(PROGRESS_LIMIT));
         } catch (AssertionError e) {
             throw new AssertionError("after %s: %s".formatted(latest, e.getMessage()), e);
         }
@@ -93,9 +93,11 @@ final class Stage {
     /** Waits until each of these knows that every replica is in sync. */
     void awaitAllInSync(List<Integer> asked) {
         List<String> topics =
-                job.isPresent()
-                        ? List.of(topic.name(), CopyJob.OUTPUT, CopyJob.OFFSETS, CopyJob.STATE)
-                        : List.of(topic.name());
+                Stream.concat(
+                                Stream.of(topic.name()),
+                                jobs.stream().flatMap(job -> job.topics().stream()))
+                        .distinct()
+                        .toList();
         for (int node : asked) {
             topics.forEach(name -> cluster.view().awaitAllInSync(IN_SYNC_LIMIT, node, name));
         }

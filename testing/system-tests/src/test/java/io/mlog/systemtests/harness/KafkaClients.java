@@ -10,6 +10,7 @@ import java.util.function.Consumer;
 import org.apache.kafka.clients.admin.Admin;
 import org.apache.kafka.clients.consumer.ConsumerRecord;
 import org.apache.kafka.clients.consumer.KafkaConsumer;
+import org.apache.kafka.clients.consumer.KafkaShareConsumer;
 import org.apache.kafka.clients.producer.KafkaProducer;
 import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.serialization.ByteArrayDeserializer;
@@ -32,6 +33,12 @@ public final class KafkaClients {
     public static KafkaConsumer<byte[], byte[]> consumer(String address, Map<String, Object> more) {
 
         return new KafkaConsumer<>(
+                settings(address, more), new ByteArrayDeserializer(), new ByteArrayDeserializer());
+    }
+
+    public static KafkaShareConsumer<byte[], byte[]> shareConsumer(
+            String address, Map<String, Object> more) {
+        return new KafkaShareConsumer<>(
                 settings(address, more), new ByteArrayDeserializer(), new ByteArrayDeserializer());
     }
 

@@ -4,7 +4,7 @@ package io.mlog.systemtests.history;
 public record Violation(Kind kind, String text) {
     /** What was broken. */
     public enum Kind {
-        /** An acknowledged record is not where the acknowledgement said. */
+        /** An acknowledged record is not where the acknowledgement said, or a queue dropped it. */
         LOST,
         /** An offset was seen to hold different records, or a record different offsets. */
         TWO_VALUES,
@@ -23,7 +23,13 @@ public record Violation(Kind kind, String text) {
         /** The output of a copy job is not its input, or its group is not at the input's end. */
         MISCOPIED,
         /** A transaction counts in part, or otherwise than its producer was told. */
-        WRONG_OUTCOME
+        WRONG_OUTCOME,
+        /** A share group delivered a record that was already finished. */
+        REDELIVERED,
+        /** A dead letter has wrong headers or content, or nothing justifies it. */
+        WRONG_DEAD_LETTER,
+        /** A share group reports a backlog after its workers have run out of records. */
+        BACKLOG
     }
 
     @Override

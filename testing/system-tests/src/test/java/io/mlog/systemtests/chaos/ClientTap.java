@@ -1,0 +1,104 @@
+package io.mlog.systemtests.chaos;
+
+import java.lang.reflect.Field;
+import java.lang.reflect.InvocationHandler;
+import java.lang.reflect.InvocationTargetException;
+import java.lang.reflect.Method;
+import java.lang.reflect.Proxy;
+import java.util.List;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.locks.LockSupport;
+import org.apache.kafka.clients.ClientRequest;
+import org.apache.kafka.clients.ClientResponse;
+import org.apache.kafka.clients.KafkaClient;
+import org.apache.kafka.clients.consumer.KafkaShareConsumer;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Sits between a {@link KafkaShareConsumer} and its network client. It reports the consumer's
+ * requests and responses, and can silence the consumer as if its process had been killed.
+ *
+ * <p>The consumer's API offers neither: it fetches in the background, and always leaves the group
+ * when it is closed. A TCP proxy could not read the requests under TLS. The tap is therefore
+ * installed by reflection, which fails at once if a new client version renames one of the fields.
+ */
+final class ClientTap implements InvocationHandler {
+    private static final List<String> PATH =
+            List.of(
+                    "delegate",
+                    "applicationEventHandler",
+                    "networkThread",
+                    "networkClientDelegate");
+    private static final long SILENT_POLL_NANOS = TimeUnit.MILLISECONDS.toNanos(20);
+
+    private final KafkaClient client;
+    private final ShareTraffic traffic;
+    private volatile boolean silent;
+
+    private ClientTap(KafkaClient client, ShareTraffic traffic) {
+        this.client = client;
+        this.traffic = traffic;
+    }
+
+    /** Call this before the consumer subscribes. */
+    static ClientTap install(KafkaShareConsumer<?, ?> consumer, ShareTraffic traffic)
+            throws ReflectiveOperationException {
+        Object owner = consumer;
+        for (String name : PATH) {
+            owner = field(owner, name).get(owner);
+        }
+        Field field = field(owner, "client");
+        ClientTap tap = new ClientTap((KafkaClient) field.get(owner), traffic);
+        Class<?>[] types = {KafkaClient.class};
+        field.set(owner, Proxy.newProxyInstance(KafkaClient.class.getClassLoader(), types, tap));
+        return tap;
+    }
+
+    private static Field field(Object owner, String name) throws NoSuchFieldException {
+        Field field = owner.getClass().getDeclaredField(name);
+        field.setAccessible(true);
+        return field;
+    }
+
+    /** Nothing is sent or received from now on. The sockets stay open until the consumer closes. */
+    void silence() {
+        silent = true;
+    }
+
+    @Override
+    public @Nullable Object invoke(Object proxy, Method method, Object[] arguments)
+            throws Throwable {
+        switch (method.getName()) {
+            case "poll" -> {
+                return poll((long) arguments[0], (long) arguments[1]);
+            }
+            case "send" -> {
+                if (silent) {
+                    return null;
+                }
+                traffic.sending((ClientRequest) arguments[0]);
+            }
+            case "close" -> {
+                if (method.getParameterCount() == 0) {
+                    traffic.closed();
+                }
+            }
+            default -> {}
+        }
+        try {
+            return method.invoke(client, arguments);
+        } catch (InvocationTargetException e) {
+            throw e.getTargetException();
+        }
+    }
+
+    private List<ClientResponse> poll(long timeoutMs, long nowMs) {
+        if (silent) {
+            LockSupport.parkNanos(SILENT_POLL_NANOS);
+            return List.of();
+        }
+        List<ClientResponse> responses = client.poll(timeoutMs, nowMs);
+        responses.forEach(traffic::received);
+        return responses;
+    }
+}
