@@ -149,7 +149,11 @@ public final class ShareComparison {
                 var _ =
                         producer.send(
                                 new ProducerRecord<>(TOPIC, i % PARTITIONS, null, value),
-                                (_, e) -> failure.compareAndSet(null, e));
+                                (_, e) -> {
+                                    if (e != null) {
+                                        failure.set(e);
+                                    }
+                                });
             }
         }
         if (failure.get() != null) {

@@ -1,10 +1,10 @@
 package io.mlog.systemtests.chaos;
 
 import io.mlog.systemtests.history.QueueEvent.Acknowledgement;
+import io.mlog.systemtests.history.QueueEvent.AcknowledgementType;
 import io.mlog.systemtests.history.QueueEvent.Delivery;
 import io.mlog.systemtests.history.QueueEvent.Outcome;
 import io.mlog.systemtests.history.QueueEvent.Request;
-import io.mlog.systemtests.history.QueueEvent.Type;
 import io.mlog.systemtests.history.QueueHistory;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -29,7 +29,8 @@ import org.jspecify.annotations.Nullable;
  * QueueHistory}. The worker reads a single topic. Owned by the consumer's network thread.
  */
 final class ShareTraffic {
-    private static final List<Type> TYPES_BY_ID = List.of(Type.values());
+    private static final List<AcknowledgementType> TYPES_BY_ID =
+            List.of(AcknowledgementType.values());
 
     private final String worker;
     private final QueueHistory history;
@@ -135,7 +136,7 @@ final class ShareTraffic {
         for (int i = 0; i < batch.types().size(); i++) {
             long first = batch.firstOffset() + i;
             long last = batch.types().size() == 1 ? batch.lastOffset() : first;
-            Type type = TYPES_BY_ID.get(batch.types().get(i));
+            AcknowledgementType type = TYPES_BY_ID.get(batch.types().get(i));
             history.add(
                     batch.partition(),
                     first,

@@ -43,11 +43,12 @@ public sealed interface QueueEvent {
      *
      * @param response the name of the error code, or why there is none
      */
-    record Acknowledgement(Request request, Type type, Outcome outcome, String response)
+    record Acknowledgement(
+            Request request, AcknowledgementType type, Outcome outcome, String response)
             implements QueueEvent {
         /** Whether it ends the record's deliveries if it takes effect. */
         boolean isFinal() {
-            return type == Type.ACCEPT || type == Type.REJECT;
+            return type == AcknowledgementType.ACCEPT || type == AcknowledgementType.REJECT;
         }
 
         @Override
@@ -57,7 +58,7 @@ public sealed interface QueueEvent {
     }
 
     /** The types of acknowledgement, in the order of their protocol IDs. */
-    enum Type {
+    enum AcknowledgementType {
         GAP,
         ACCEPT,
         RELEASE,

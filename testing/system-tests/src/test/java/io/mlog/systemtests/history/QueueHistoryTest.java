@@ -1,18 +1,18 @@
 package io.mlog.systemtests.history;
 
+import static io.mlog.systemtests.history.QueueEvent.AcknowledgementType.ACCEPT;
+import static io.mlog.systemtests.history.QueueEvent.AcknowledgementType.REJECT;
+import static io.mlog.systemtests.history.QueueEvent.AcknowledgementType.RELEASE;
 import static io.mlog.systemtests.history.QueueEvent.Outcome.CONFIRMED;
 import static io.mlog.systemtests.history.QueueEvent.Outcome.DENIED;
 import static io.mlog.systemtests.history.QueueEvent.Outcome.UNKNOWN;
-import static io.mlog.systemtests.history.QueueEvent.Type.ACCEPT;
-import static io.mlog.systemtests.history.QueueEvent.Type.REJECT;
-import static io.mlog.systemtests.history.QueueEvent.Type.RELEASE;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.mlog.systemtests.history.QueueEvent.Acknowledgement;
+import io.mlog.systemtests.history.QueueEvent.AcknowledgementType;
 import io.mlog.systemtests.history.QueueEvent.Delivery;
 import io.mlog.systemtests.history.QueueEvent.Outcome;
 import io.mlog.systemtests.history.QueueEvent.Request;
-import io.mlog.systemtests.history.QueueEvent.Type;
 import io.mlog.systemtests.history.Violation.Kind;
 import java.util.HashMap;
 import java.util.List;
@@ -64,7 +64,7 @@ class QueueHistoryTest {
         "REJECT,UNKNOWN",
         "REJECT,CONFIRMED"
     })
-    void aRecordWithNeitherAcceptNorDeadLetterIsLost(Type type, Outcome outcome) {
+    void aRecordWithNeitherAcceptNorDeadLetterIsLost(AcknowledgementType type, Outcome outcome) {
         acknowledge(request("a", 3, 4), type, outcome);
         assertThat(kinds()).containsExactly(Kind.LOST);
     }
@@ -89,7 +89,7 @@ class QueueHistoryTest {
 
     @ParameterizedTest
     @EnumSource(names = {"ACCEPT", "REJECT"})
-    void aFetchSentAfterTheConfirmationMustNotGetTheRecordFromAnyBroker(Type type) {
+    void aFetchSentAfterTheConfirmationMustNotGetTheRecordFromAnyBroker(AcknowledgementType type) {
         acknowledge(request("a", 3, 4), type, CONFIRMED);
         deliver(new Request("b", 2, 5, 6, Request.NEVER), 1);
         acknowledge(new Request("b", 2, 7, 8, Request.NEVER), ACCEPT, CONFIRMED);
@@ -261,7 +261,7 @@ class QueueHistoryTest {
         history.add(0, OFFSET, OFFSET, new Delivery(request, count));
     }
 
-    private void acknowledge(Request request, Type type, Outcome outcome) {
+    private void acknowledge(Request request, AcknowledgementType type, Outcome outcome) {
         history.add(0, OFFSET, OFFSET, new Acknowledgement(request, type, outcome, "any"));
     }
 

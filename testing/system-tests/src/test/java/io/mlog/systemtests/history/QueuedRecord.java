@@ -1,10 +1,10 @@
 package io.mlog.systemtests.history;
 
 import io.mlog.systemtests.history.QueueEvent.Acknowledgement;
+import io.mlog.systemtests.history.QueueEvent.AcknowledgementType;
 import io.mlog.systemtests.history.QueueEvent.Delivery;
 import io.mlog.systemtests.history.QueueEvent.Outcome;
 import io.mlog.systemtests.history.QueueEvent.Request;
-import io.mlog.systemtests.history.QueueEvent.Type;
 import io.mlog.systemtests.history.Violation.Kind;
 import java.util.ArrayList;
 import java.util.Comparator;
@@ -75,10 +75,10 @@ final class QueuedRecord {
         if (!deadLetters.isEmpty()) {
             return End.DEAD_LETTERED;
         }
-        if (possible(Type.ACCEPT).anyMatch(QueuedRecord::isConfirmed)) {
+        if (possible(AcknowledgementType.ACCEPT).anyMatch(QueuedRecord::isConfirmed)) {
             return End.ACCEPTED;
         }
-        return possible(Type.ACCEPT).anyMatch(accept -> !cameBack(accept))
+        return possible(AcknowledgementType.ACCEPT).anyMatch(accept -> !cameBack(accept))
                 ? End.PRESUMED_ACCEPTED
                 : End.OPEN;
     }
@@ -86,8 +86,8 @@ final class QueuedRecord {
     /** Whether the history is incomplete without a dead letter that may still be written. */
     boolean lacksDeadLetter() {
         return deadLetters.isEmpty()
-                && possible(Type.REJECT).anyMatch(QueuedRecord::isConfirmed)
-                && possible(Type.ACCEPT).findAny().isEmpty();
+                && possible(AcknowledgementType.REJECT).anyMatch(QueuedRecord::isConfirmed)
+                && possible(AcknowledgementType.ACCEPT).findAny().isEmpty();
     }
 
     /**
@@ -197,7 +197,7 @@ final class QueuedRecord {
         return switch (letter.header(DeadLetter.MESSAGE)) {
             case DeadLetter.OVER_LIMIT -> isAtLimit(letter);
             case DeadLetter.REJECTED ->
-                    possible(Type.REJECT)
+                    possible(AcknowledgementType.REJECT)
                             .anyMatch(reject ->
                                     mayHaveCount(reject, letter.number(DeadLetter.DELIVERY_COUNT)));
             default -> false;
@@ -221,7 +221,7 @@ final class QueuedRecord {
                 .filter(each -> each.isFinal() && each.outcome() != Outcome.DENIED);
     }
 
-    private Stream<Acknowledgement> possible(Type type) {
+    private Stream<Acknowledgement> possible(AcknowledgementType type) {
         return finals().filter(each -> each.type() == type);
     }
 
