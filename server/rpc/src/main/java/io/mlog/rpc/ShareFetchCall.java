@@ -253,7 +253,10 @@ final class ShareFetchCall {
                             .acknowledge(
                                     request.group(),
                                     request.memberId(),
-                                    partition, acknowledgements, true).exceptionally(failure -> {
+                                    partition,
+                                    acknowledgements,
+                                    true)
+                            .exceptionally(failure -> {
                                 LOG.debug(
                                         "cannot acknowledge the unreturned offsets of {}",
                                         partition,

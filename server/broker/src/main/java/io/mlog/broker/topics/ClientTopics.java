@@ -105,7 +105,11 @@ public final class ClientTopics implements TopicService {
     @Override
     public CompletableFuture<TopicImage> alterConfigs(
             String topic, List<ConfigChange> changes, boolean validateOnly) {
-        Optional<String> harmful = changes.stream().map(ConfigChange::name).filter(name -> canDeleteState(topic, name)).findFirst();
+        Optional<String> harmful =
+                changes.stream()
+                        .map(ConfigChange::name)
+                        .filter(name -> canDeleteState(topic, name))
+                        .findFirst();
         Map<String, String> set = new LinkedHashMap<>();
         changes.stream()
                 .filter(change -> change.operation() != ConfigChange.Operation.DELETE)
@@ -118,14 +122,17 @@ public final class ClientTopics implements TopicService {
                                 set,
                                 validateOnly,
                                 () -> topics.alterConfigs(topic, changes, validateOnly));
-        return harmful.isEmpty() ? alter.get() : unlessInternal(topic, "its " + harmful.get() + " cannot be changed", alter);
+        return harmful.isEmpty()
+                ? alter.get()
+                : unlessInternal(topic, "its " + harmful.get() + " cannot be changed", alter);
     }
 
     /** The state of share groups is not compacted, so retention applies to it. */
     private static boolean canDeleteState(String topic, String config) {
         return config.equals(CLEANUP_POLICY)
                 || (topic.equals(InternalTopics.SHARE_GROUP_STATE)
-                        && (config.equals(TopicConfigs.RETENTION_MS) || config.equals(TopicConfigs.RETENTION_BYTES)));
+                        && (config.equals(TopicConfigs.RETENTION_MS)
+                                || config.equals(TopicConfigs.RETENTION_BYTES)));
     }
 
     @Override

@@ -55,7 +55,8 @@ public final class StateTopic {
 
     /** The logs of the transaction and share coordinators have their records and nothing else. */
     static void refuseTransactionsIn(TopicPartition partition) {
-        if (partition.topic().equals(InternalTopics.TRANSACTION_STATE) || partition.topic().equals(InternalTopics.SHARE_GROUP_STATE)) {
+        if (partition.topic().equals(InternalTopics.TRANSACTION_STATE)
+                || partition.topic().equals(InternalTopics.SHARE_GROUP_STATE)) {
             InternalTopics.refuse(partition.topic(), "it cannot be part of a transaction");
         }
     }

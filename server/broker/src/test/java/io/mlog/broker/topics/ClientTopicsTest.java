@@ -47,6 +47,16 @@ class ClientTopicsTest {
     }
 
     @Test
+    void retentionCannotDeleteTheStateOfShareGroups() {
+        for (String config : List.of("retention.ms", "retention.bytes")) {
+            refused(
+                    topics.alterConfigs(InternalTopics.SHARE_GROUP_STATE, change(config), false),
+                    config);
+        }
+        assertThat(done).isEmpty();
+    }
+
+    @Test
     void whatDoesNotHurtThemMayBeConfigured() {
         topics.alterConfigs(INTERNAL, change("segment.bytes"), false).join();
 

@@ -64,7 +64,17 @@ final class ArchitectureTest {
                     Map.entry(
                             "schemas",
                             List.of("model", "records", "services", "protocol", "formats")),
-                    Map.entry("groups", List.of("model", "services")), Map.entry("shares", List.of("model", "records", "core", "metrics", "services", "groups", "kafka")),
+                    Map.entry("groups", List.of("model", "services")),
+                    Map.entry(
+                            "shares",
+                            List.of(
+                                    "model",
+                                    "records",
+                                    "core",
+                                    "metrics",
+                                    "services",
+                                    "groups",
+                                    "kafka")),
                     Map.entry("kafka", List.of("model", "records", "core", "services")),
                     Map.entry("cluster", List.of("model", "core")),
                     Map.entry("client", List.of("model", "protocol")),
@@ -86,7 +96,8 @@ final class ArchitectureTest {
                                     "partitions",
                                     "inspection",
                                     "rpc",
-                                    "schemas")),
+                                    "schemas",
+                                    "shares")),
                     Map.entry(
                             "cli",
                             List.of(
@@ -227,13 +238,21 @@ final class ArchitectureTest {
                 onlyIn(
                         "org.apache.kafka..",
                         "io.mlog.kafka..",
-                        "io.mlog.groups..", "io.mlog.shares..",
+                        "io.mlog.groups..",
+                        "io.mlog.shares..",
                         "io.mlog.cli.bench.."),
                 onlyIn("org.HdrHistogram..", "io.mlog.cli.bench.."),
                 onlyIn("org.apache.kafka.coordinator..", "io.mlog.groups..", "io.mlog.shares.."),
-                onlyIn("org.apache.kafka.image..", "io.mlog.groups.embed..", "io.mlog.shares.state.."),
-                onlyIn("org.apache.kafka.server..", "io.mlog.groups..", "io.mlog.shares.."), onlyIn("kafka..", "io.mlog.shares.delivery.."),
-                onlyIn("org.apache.kafka.storage..", "io.mlog.groups.embed..", "io.mlog.shares.state.."),
+                onlyIn(
+                        "org.apache.kafka.image..",
+                        "io.mlog.groups.embed..",
+                        "io.mlog.shares.state.."),
+                onlyIn("org.apache.kafka.server..", "io.mlog.groups..", "io.mlog.shares.."),
+                onlyIn("kafka..", "io.mlog.shares.delivery.."),
+                onlyIn(
+                        "org.apache.kafka.storage..",
+                        "io.mlog.groups.embed..",
+                        "io.mlog.shares.state.."),
                 onlyIn("com.yammer.metrics..", "io.mlog.groups.embed.."),
                 onlyIn("org.apache.ratis..", "io.mlog.cluster.raft.."),
                 onlyIn("io.scalecube..", "io.mlog.cluster.gossip.."),
