@@ -195,6 +195,8 @@ class SettingsTest {
         given.put("balance-disk-percent", "90");
         given.put("schema-registry", "read");
         given.put("schemas-topic", "registry");
+        given.put("dead-letter-topic-prefix", "failed-");
+        given.put("dead-letter-auto-create", "true");
         given.put("group-min-session-timeout-ms", "5000");
         given.put("group-max-session-timeout-ms", "600000");
         given.put("group-initial-rebalance-delay-ms", "100");

@@ -185,7 +185,10 @@ final class SettingValuesTest {
     void tableIsShortEnoughAndItsNamesAreUnique() {
         assertThat(Settings.all())
                 .hasSizeLessThanOrEqualTo(
-                        65 + SchemaSettings.ALL.size() + SecuritySettings.ALL.size());
+                        65
+                                + SchemaSettings.ALL.size()
+                                + ShareSettings.ALL.size()
+                                + SecuritySettings.ALL.size());
         assertThat(Settings.all()).extracting(Setting::name).doesNotHaveDuplicates();
         for (Setting<?> setting : Settings.all()) {
             setting.defaultText().ifPresent(text -> setting.parse(text, "its default"));

@@ -49,9 +49,11 @@ class ClientTopicsTest {
     @Test
     void retentionCannotDeleteTheStateOfShareGroups() {
         for (String config : List.of("retention.ms", "retention.bytes")) {
-            refused(
-                    topics.alterConfigs(InternalTopics.SHARE_GROUP_STATE, change(config), false),
-                    config);
+            assertThat(
+                            topics.alterConfigs(
+                                            InternalTopics.SHARE_GROUP_STATE, change(config), false)
+                                    .exceptionNow())
+                    .hasMessageContaining("its " + config + " cannot be changed");
         }
         assertThat(done).isEmpty();
     }
