@@ -22,23 +22,30 @@ import org.jspecify.annotations.Nullable;
  */
 final class PeerExchanges implements Peers, AutoCloseable {
     private static final int MAX_RESPONSE_BYTES = 8 << 20;
-    private static final int MAX_PENDING = 10_000;
-    private static final long CHECK_MS = 500;
+    static final int MAX_PENDING = 10_000;
+    private static final int CHECKS_PER_SILENCE = 12;
 
     /** The other broker gives up a write after 5 s, and then responds. */
-    private static final long SILENCE_MS = 6_000;
+    static final long SILENCE_MS = 6_000;
 
     private final Sockets sockets;
     private final PeerSecurity security;
+    private final long silenceMs;
     private final Map<Route, Lane> lanes = new HashMap<>();
     private @Nullable PeerConnections connections;
     private boolean closed;
 
     private record Route(HostPort broker, int lane) {}
 
-    PeerExchanges(Sockets sockets, PeerSecurity security) {
+    /**
+     * Connects to no broker yet.
+     *
+     * @param silenceMs after so long without a response, the pending requests of a connection fail
+     */
+    PeerExchanges(Sockets sockets, PeerSecurity security, long silenceMs) {
         this.sockets = sockets;
         this.security = security;
+        this.silenceMs = silenceMs;
     }
 
     @Override
@@ -63,6 +70,10 @@ final class PeerExchanges implements Peers, AutoCloseable {
                 .send(frame);
     }
 
+    /**
+     * Fails every pending request. None is missed: {@link #exchange} queues its task under the
+     * monitor, and the event loop runs all queued tasks before it ends.
+     */
     @Override
     public void close() {
         PeerConnections started;
@@ -79,11 +90,11 @@ final class PeerExchanges implements Peers, AutoCloseable {
     }
 
     /** One connection. Owner: its event loop. */
-    private static final class Lane implements PeerConnection.Peer {
+    private final class Lane implements PeerConnection.Peer {
         private final HostPort broker;
         private final PeerConnection connection;
         private final ArrayDeque<CompletableFuture<ByteBuffer>> pending = new ArrayDeque<>();
-        private long silentMs;
+        private int silentChecks;
         private boolean checking;
 
         Lane(PeerConnections connections, HostPort broker) {
@@ -104,19 +115,19 @@ final class PeerExchanges implements Peers, AutoCloseable {
                 return;
             }
             if (pending.isEmpty()) {
-                silentMs = 0;
+                silentChecks = 0;
             }
             pending.addLast(response);
             connection.send(frame);
             if (!checking) {
                 checking = true;
-                connection.after(CHECK_MS, this::check);
+                connection.after(silenceMs / CHECKS_PER_SILENCE, this::check);
             }
         }
 
         @Override
         public void frame(ByteBuffer payload) {
-            silentMs = 0;
+            silentChecks = 0;
             CompletableFuture<ByteBuffer> response = pending.pollFirst();
             if (response != null) {
                 response.complete(ByteBuffer.allocate(payload.remaining()).put(payload).flip());
@@ -129,14 +140,14 @@ final class PeerExchanges implements Peers, AutoCloseable {
         }
 
         private void check() {
-            silentMs += CHECK_MS;
-            if (!pending.isEmpty() && silentMs > SILENCE_MS) {
+            silentChecks++;
+            if (!pending.isEmpty() && silentChecks > CHECKS_PER_SILENCE) {
                 connection.hangUp();
-                failAll("no response within " + SILENCE_MS + " ms");
+                failAll("no response within " + silenceMs + " ms");
             }
             checking = !pending.isEmpty();
             if (checking) {
-                connection.after(CHECK_MS, this::check);
+                connection.after(silenceMs / CHECKS_PER_SILENCE, this::check);
             }
         }
 

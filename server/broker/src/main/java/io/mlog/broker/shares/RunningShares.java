@@ -23,7 +23,8 @@ import java.util.concurrent.CompletableFuture;
 record RunningShares(Shares shares, PeerExchanges peers) {
 
     static RunningShares start(FeatureContext broker, TopicService topics) {
-        PeerExchanges peers = new PeerExchanges(broker.sockets(), broker.peers());
+        PeerExchanges peers =
+                new PeerExchanges(broker.sockets(), broker.peers(), PeerExchanges.SILENCE_MS);
         InternalTopicCreation stateTopic =
                 new InternalTopicCreation(
                         topics, StateTopic.with(broker.config().groups().offsetsReplicas()));
