@@ -500,7 +500,13 @@ final class BrokerStart {
                         registry,
                         providers.shares()::service);
         return new RunningBroker(
-                closing, config.network(), services, scans, given.memory(), registration.founded());
+                closing,
+                config.network(),
+                services,
+                scans,
+                given.memory(),
+                broker.timer(),
+                registration.founded());
     }
 
     private static MetadataTopics.Defaults defaults(TopicDefaults topics) {

@@ -13,6 +13,7 @@ import io.mlog.rpc.JsonRpc;
 import io.mlog.rpc.RpcLimits;
 import io.mlog.services.MemoryBudget;
 import io.mlog.services.Services;
+import io.mlog.services.Timer;
 import io.mlog.services.WaitingFetch;
 import java.nio.ByteBuffer;
 import java.time.Clock;
@@ -29,6 +30,7 @@ record RunningBroker(
         Services services,
         Executor workers,
         MemoryBudget memory,
+        Timer timer,
         boolean founded)
         implements AutoCloseable {
     JsonRpc json(RequestMetrics requests) {
@@ -46,7 +48,7 @@ record RunningBroker(
     }
 
     KafkaService kafka(Metrics metrics) {
-        KafkaApi api = new KafkaApi(services, kafkaLimits(), memory);
+        KafkaApi api = new KafkaApi(services, kafkaLimits(), memory, timer);
         metrics.add(new KafkaMetrics(api));
         return new KafkaService() {
             @Override

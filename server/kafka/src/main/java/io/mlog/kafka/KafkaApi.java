@@ -60,6 +60,7 @@ import io.mlog.services.PlacementService;
 import io.mlog.services.RecordService;
 import io.mlog.services.SecurityService;
 import io.mlog.services.Services;
+import io.mlog.services.Timer;
 import io.mlog.services.TopicService;
 import io.mlog.services.TransactionService;
 import io.mlog.services.WaitingFetch;
@@ -79,8 +80,8 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * The Kafka protocol of one broker: one request frame in, one reply out. Thread-safe; no state
- * except fetch sessions. It does not order replies: the listener sends each connection its answers
- * in the order of the requests.
+ * except fetch and share sessions. It does not order replies: the listener sends each connection
+ * its answers in the order of the requests.
  */
 public final class KafkaApi {
     private static final int KEY_VERSION_AND_CORRELATION_ID_BYTES = 8;
@@ -94,7 +95,7 @@ public final class KafkaApi {
     /** By API key; null for an API that is not supported. */
     private final @Nullable ApiHandler<?>[] handlers;
 
-    public KafkaApi(Services services, KafkaLimits limits, MemoryBudget memory) {
+    public KafkaApi(Services services, KafkaLimits limits, MemoryBudget memory, Timer timer) {
         RecordService records = services.records();
         TopicService topics = services.topics();
         GroupService groups = services.groups();
@@ -116,7 +117,7 @@ public final class KafkaApi {
         others.add(
                 new FindCoordinatorHandler(
                         groups, transactions, services.shares(), topics, addresses));
-        others.addAll(new LazyShareHandlers(services, limits, memory).all());
+        others.addAll(new LazyShareHandlers(services, limits, memory, timer).all());
         others.addAll(transactionHandlers(transactions, topics, broker));
         others.addAll(securityHandlers(services.security()));
         for (GroupApi api : GroupApi.values()) {

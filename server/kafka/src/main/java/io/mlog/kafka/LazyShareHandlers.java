@@ -7,6 +7,7 @@ import io.mlog.kafka.api.KafkaLimits;
 import io.mlog.kafka.shares.ShareHandlers;
 import io.mlog.services.MemoryBudget;
 import io.mlog.services.Services;
+import io.mlog.services.Timer;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.function.Consumer;
@@ -21,12 +22,14 @@ final class LazyShareHandlers {
     private final Services services;
     private final KafkaLimits limits;
     private final MemoryBudget memory;
+    private final Timer timer;
     private @Nullable ShareHandlers loaded; // guarded by this
 
-    LazyShareHandlers(Services services, KafkaLimits limits, MemoryBudget memory) {
+    LazyShareHandlers(Services services, KafkaLimits limits, MemoryBudget memory, Timer timer) {
         this.services = services;
         this.limits = limits;
         this.memory = memory;
+        this.timer = timer;
     }
 
     List<ApiHandler<?>> all() {
@@ -43,7 +46,7 @@ final class LazyShareHandlers {
 
     private synchronized ApiHandler<?> create(ApiVersionRange versions) {
         if (loaded == null) {
-            loaded = new ShareHandlers(services, limits, memory);
+            loaded = new ShareHandlers(services, limits, memory, timer);
         }
         return loaded.create(versions);
     }

@@ -50,12 +50,14 @@ final class ApiVersionsTest {
                     .extracting(FinalizedFeatureKey::name, FinalizedFeatureKey::maxVersionLevel)
                     .containsExactly(
                             tuple("group.version", (short) 1),
+                            tuple("share.version", (short) 2),
                             tuple("streams.version", (short) 1),
                             tuple("transaction.version", (short) 2));
             assertThat(told.supportedFeatures())
                     .extracting(SupportedFeatureKey::name, SupportedFeatureKey::maxVersion)
                     .containsExactly(
                             tuple("group.version", (short) 1),
+                            tuple("share.version", (short) 2),
                             tuple("streams.version", (short) 1),
                             tuple("transaction.version", (short) 2));
         }
@@ -120,8 +122,20 @@ final class ApiVersionsTest {
                         "ConsumerGroupDescribe 0-1",
                         "ListConfigResources 0-1",
                         "DescribeTopicPartitions 0-0",
+                        "ShareGroupHeartbeat 1-1",
+                        "ShareGroupDescribe 1-1",
+                        "ShareFetch 1-2",
+                        "ShareAcknowledge 1-2",
+                        "InitializeShareGroupState 0-0",
+                        "ReadShareGroupState 0-0",
+                        "WriteShareGroupState 0-1",
+                        "DeleteShareGroupState 0-0",
+                        "ReadShareGroupStateSummary 0-1",
                         "StreamsGroupHeartbeat 0-1",
-                        "StreamsGroupDescribe 0-1");
+                        "StreamsGroupDescribe 0-1",
+                        "DescribeShareGroupOffsets 0-1",
+                        "AlterShareGroupOffsets 0-0",
+                        "DeleteShareGroupOffsets 0-0");
     }
 
     @Test

@@ -11,7 +11,8 @@ import java.util.Map;
 
 /** A connection that remembers what the client called itself, and whether it is to end. */
 final class FakeConnection implements KafkaConnection {
-    private final FakeSecurity security = new FakeSecurity();
+    final FakeSecurity security = new FakeSecurity();
+    Throttle throttle = security;
     private String software = "unknown";
     boolean ending;
     private final Map<Object, Runnable> closeActions = new HashMap<>();
@@ -59,7 +60,7 @@ final class FakeConnection implements KafkaConnection {
 
     @Override
     public Throttle throttle() {
-        return security;
+        return throttle;
     }
 
     @Override

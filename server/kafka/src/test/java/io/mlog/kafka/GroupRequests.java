@@ -2,10 +2,18 @@ package io.mlog.kafka;
 
 import java.util.List;
 import org.apache.kafka.common.Uuid;
+import org.apache.kafka.common.message.AlterShareGroupOffsetsRequestData;
+import org.apache.kafka.common.message.AlterShareGroupOffsetsRequestData.AlterShareGroupOffsetsRequestPartition;
+import org.apache.kafka.common.message.AlterShareGroupOffsetsRequestData.AlterShareGroupOffsetsRequestTopic;
 import org.apache.kafka.common.message.ConsumerGroupDescribeRequestData;
 import org.apache.kafka.common.message.ConsumerGroupHeartbeatRequestData;
 import org.apache.kafka.common.message.DeleteGroupsRequestData;
+import org.apache.kafka.common.message.DeleteShareGroupOffsetsRequestData;
+import org.apache.kafka.common.message.DeleteShareGroupOffsetsRequestData.DeleteShareGroupOffsetsRequestTopic;
 import org.apache.kafka.common.message.DescribeGroupsRequestData;
+import org.apache.kafka.common.message.DescribeShareGroupOffsetsRequestData;
+import org.apache.kafka.common.message.DescribeShareGroupOffsetsRequestData.DescribeShareGroupOffsetsRequestGroup;
+import org.apache.kafka.common.message.DescribeShareGroupOffsetsRequestData.DescribeShareGroupOffsetsRequestTopic;
 import org.apache.kafka.common.message.FindCoordinatorRequestData;
 import org.apache.kafka.common.message.HeartbeatRequestData;
 import org.apache.kafka.common.message.JoinGroupRequestData;
@@ -25,6 +33,8 @@ import org.apache.kafka.common.message.OffsetFetchRequestData;
 import org.apache.kafka.common.message.OffsetFetchRequestData.OffsetFetchRequestGroup;
 import org.apache.kafka.common.message.OffsetFetchRequestData.OffsetFetchRequestTopic;
 import org.apache.kafka.common.message.OffsetFetchRequestData.OffsetFetchRequestTopics;
+import org.apache.kafka.common.message.ShareGroupDescribeRequestData;
+import org.apache.kafka.common.message.ShareGroupHeartbeatRequestData;
 import org.apache.kafka.common.message.StreamsGroupDescribeRequestData;
 import org.apache.kafka.common.message.StreamsGroupHeartbeatRequestData;
 import org.apache.kafka.common.message.StreamsGroupHeartbeatRequestData.Subtopology;
@@ -80,8 +90,47 @@ final class GroupRequests {
             case STREAMS_GROUP_HEARTBEAT -> streamsHeartbeat();
             case STREAMS_GROUP_DESCRIBE ->
                     new StreamsGroupDescribeRequestData().setGroupIds(List.of(GROUP));
+            case SHARE_GROUP_HEARTBEAT ->
+                    new ShareGroupHeartbeatRequestData()
+                            .setGroupId(GROUP)
+                            .setMemberId(MEMBER)
+                            .setSubscribedTopicNames(List.of("orders"));
+            case SHARE_GROUP_DESCRIBE ->
+                    new ShareGroupDescribeRequestData().setGroupIds(List.of(GROUP));
+            case DESCRIBE_SHARE_GROUP_OFFSETS -> describeShareOffsets();
+            case ALTER_SHARE_GROUP_OFFSETS -> alterShareOffsets();
+            case DELETE_SHARE_GROUP_OFFSETS ->
+                    new DeleteShareGroupOffsetsRequestData()
+                            .setGroupId(GROUP)
+                            .setTopics(
+                                    List.of(
+                                            new DeleteShareGroupOffsetsRequestTopic()
+                                                    .setTopicName("orders")));
             default -> throw new AssertionError("write a sample of " + key);
         };
+    }
+
+    private static DescribeShareGroupOffsetsRequestData describeShareOffsets() {
+        var topic =
+                new DescribeShareGroupOffsetsRequestTopic()
+                        .setTopicName("orders")
+                        .setPartitions(List.of(0, 1));
+        var group =
+                new DescribeShareGroupOffsetsRequestGroup()
+                        .setGroupId(GROUP)
+                        .setTopics(List.of(topic));
+        return new DescribeShareGroupOffsetsRequestData().setGroups(List.of(group));
+    }
+
+    private static AlterShareGroupOffsetsRequestData alterShareOffsets() {
+        var partition = new AlterShareGroupOffsetsRequestPartition().setStartOffset(7);
+        var request = new AlterShareGroupOffsetsRequestData().setGroupId(GROUP);
+        request.topics()
+                .add(
+                        new AlterShareGroupOffsetsRequestTopic()
+                                .setTopicName("orders")
+                                .setPartitions(List.of(partition)));
+        return request;
     }
 
     private static StreamsGroupHeartbeatRequestData streamsHeartbeat() {

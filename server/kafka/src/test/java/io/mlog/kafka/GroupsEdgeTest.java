@@ -80,10 +80,10 @@ final class GroupsEdgeTest {
     }
 
     @Test
-    void coordinatorsOfOtherThingsThanGroupsAreRefusedForGood() {
+    void coordinatorTypesThatTheVersionLacksAreRefusedForGood() {
         kafka.groups.coordinators.put("x", FakeBroker.ID);
 
-        assertThat(refused((byte) 2)).contains("share groups are not supported", "'x'");
+        assertThat(refused((byte) 2)).contains("needs version 6", "'x'");
         assertThat(refused((byte) 9)).contains("type 9", "'x'");
         assertThat(find(1, GroupRequests.findCoordinator((byte) 2, "x")).errorCode())
                 .isEqualTo(Errors.INVALID_REQUEST.code());

@@ -38,6 +38,7 @@ final class HostileRequestTest {
             }
         });
         assertThat(kafka.records.slicesOut).isZero();
+        assertThat(kafka.shares.slicesOut).isZero();
     }
 
     @Test
@@ -63,7 +64,7 @@ final class HostileRequestTest {
                     damaged.put(at, (byte) random.nextInt(256));
                 }
                 kafka.sendOnly(damaged);
-                kafka.records.wake(); // the flip may have made it a fetch that waits
+                kafka.wake(); // the flip may have made it a fetch that waits
                 assertThat(kafka.replies).as("seed 20261124, %s", key).hasSize(1);
                 if (kafka.replies.removeFirst() instanceof KafkaReply.Send send) {
                     send.release();
@@ -82,7 +83,7 @@ final class HostileRequestTest {
                 ByteBuffer frame = ByteBuffer.wrap(bytes);
                 frame.putShort(0, key.id).putShort(2, (short) version);
                 kafka.sendOnly(frame);
-                kafka.records.wake();
+                kafka.wake();
                 assertThat(kafka.replies).as("seed 42, %s", key).hasSize(1);
                 if (kafka.replies.removeFirst() instanceof KafkaReply.Send send) {
                     send.release();
@@ -184,7 +185,8 @@ final class HostileRequestTest {
                                     }
                                 }),
                         KafkaLimits.DEFAULTS,
-                        MemoryBudget.ofWholeHeap());
+                        MemoryBudget.ofWholeHeap(),
+                        kafka.timer);
 
         broken.handle(Requests.sample(ApiKeys.METADATA, 9), kafka.connection, kafka.replies::add);
 

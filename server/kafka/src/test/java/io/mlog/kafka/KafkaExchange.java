@@ -11,6 +11,7 @@ import io.mlog.fixtures.FakeReplicas;
 import io.mlog.fixtures.FakeSecurity;
 import io.mlog.fixtures.FakeTopics;
 import io.mlog.fixtures.FakeTransactions;
+import io.mlog.fixtures.ManualTimer;
 import io.mlog.fixtures.Unused;
 import io.mlog.kafka.api.KafkaLimits;
 import io.mlog.kafka.api.KafkaReply;
@@ -21,7 +22,6 @@ import io.mlog.services.GroupRequest;
 import io.mlog.services.MemoryBudget;
 import io.mlog.services.SchemaService;
 import io.mlog.services.Services;
-import io.mlog.services.ShareService;
 import io.mlog.services.WaitingFetch;
 import java.io.IOException;
 import java.io.UncheckedIOException;
@@ -48,6 +48,8 @@ final class KafkaExchange {
     final FakePlacement placement = new FakePlacement(topics);
     final FakeGroups groups = new FakeGroups(FakeBroker.ID, KafkaExchange::emptyResponse);
     final FakeTransactions transactions = new FakeTransactions();
+    final FakeShares shares = new FakeShares();
+    final ManualTimer timer = new ManualTimer();
     final FakeBroker broker = new FakeBroker();
     final FakeConfigs configs = new FakeConfigs();
     final FakeConnection connection = new FakeConnection();
@@ -60,7 +62,18 @@ final class KafkaExchange {
     }
 
     KafkaExchange(KafkaLimits limits) {
-        api = new KafkaApi(services(broker), limits, MemoryBudget.ofWholeHeap());
+        this(limits, MemoryBudget.ofWholeHeap());
+    }
+
+    KafkaExchange(KafkaLimits limits, MemoryBudget memory) {
+        api = new KafkaApi(services(broker), limits, memory, timer);
+    }
+
+    /** Ends every wait. */
+    void wake() {
+        records.wake();
+        shares.wake();
+        timer.pass(KafkaLimits.DEFAULTS.maxFetchWaitMs());
     }
 
     /** The fakes, with the given broker. */
@@ -78,7 +91,7 @@ final class KafkaExchange {
                 configs,
                 new FakeSecurity(),
                 Unused.service(SchemaService.class),
-                () -> Unused.service(ShareService.class));
+                shares::start);
     }
 
     private static ByteBuffer emptyResponse(GroupRequest request) {

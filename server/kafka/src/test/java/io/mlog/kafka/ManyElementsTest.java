@@ -41,7 +41,7 @@ final class ManyElementsTest {
     private static final int ROUNDS = 10;
 
     /** What is read into hash tables has less. */
-    private static final int MAX_HASHED = 256;
+    static final int MAX_HASHED = 256;
 
     private static final int MAX_PROTOCOLS = 100;
     private static final int MAX_TRANSACTIONS = 10_000;
@@ -63,7 +63,12 @@ final class ManyElementsTest {
                     ApiKeys.ALTER_REPLICA_LOG_DIRS,
                     ApiKeys.WRITE_TXN_MARKERS,
                     ApiKeys.TXN_OFFSET_COMMIT,
-                    ApiKeys.DESCRIBE_PRODUCERS);
+                    ApiKeys.DESCRIBE_PRODUCERS,
+                    ApiKeys.INITIALIZE_SHARE_GROUP_STATE,
+                    ApiKeys.READ_SHARE_GROUP_STATE,
+                    ApiKeys.WRITE_SHARE_GROUP_STATE,
+                    ApiKeys.DELETE_SHARE_GROUP_STATE,
+                    ApiKeys.READ_SHARE_GROUP_STATE_SUMMARY);
 
     private static final HexFormat HEX = HexFormat.of();
 
@@ -131,6 +136,10 @@ final class ManyElementsTest {
 
     /** Every array of every API, filled with equal elements; "61" is the topic a, "62" is none. */
     static List<Shape> shapes() {
+        return Stream.concat(commonShapes().stream(), ShareShapes.all().stream()).toList();
+    }
+
+    private static List<Shape> commonShapes() {
         return List.of(
                 shape("topics", ApiKeys.PRODUCE, 3, "ffff 0001 00000001", "0001 62 00000000", ""),
                 shape("topics", ApiKeys.PRODUCE, 0, "0001 00000001", "0001 62 00000000", ""),
@@ -478,12 +487,12 @@ final class ManyElementsTest {
                 shape("groups", ApiKeys.STREAMS_GROUP_DESCRIBE, 1, "", "02 62", "00 00 00"));
     }
 
-    private static Shape shape(
+    static Shape shape(
             String what, ApiKeys api, int version, String before, String element, String after) {
         return shape(what, api, version, before, element, after, MAX);
     }
 
-    private static Shape shape(
+    static Shape shape(
             String what,
             ApiKeys api,
             int version,
@@ -553,6 +562,26 @@ final class ManyElementsTest {
         assertThat(cost(frame)).isLessThan(IN_PASSING);
     }
 
+    /** Different topic IDs, of which Java's hash is the same. */
+    @ParameterizedTest
+    @EnumSource(names = {"SHARE_FETCH", "SHARE_ACKNOWLEDGE"})
+    void topicIdsThatCollideAreNoWorse(ApiKeys api) {
+        ByteBuffer frame = ShareShapes.collidingTopics(api, MAX / 4);
+
+        KafkaReply.Send reply = (KafkaReply.Send) prepared().send(frame.duplicate());
+
+        assertThat(reply.sizeBytes()).as("an entry for each topic").isBetween(MAX * 10L, 16L << 20);
+        assertThat(cost(frame)).isLessThan(IN_PASSING);
+    }
+
+    /** A broker with the topic a, and with the session that the share requests continue. */
+    private static KafkaExchange prepared() {
+        KafkaExchange kafka = new KafkaExchange();
+        kafka.topics.add("a", 1000);
+        kafka.send(ShareShapes.openSession());
+        return kafka;
+    }
+
     /** Names each element of the largest request and puts it into a table. */
     private static void plainWork() {
         Set<String> names = new HashSet<>();
@@ -570,8 +599,7 @@ final class ManyElementsTest {
         ThreadMXBean threads = ManagementFactory.getThreadMXBean();
         double best = Double.MAX_VALUE;
         for (int round = 0; round < ROUNDS && best >= IN_PASSING; round++) {
-            KafkaExchange kafka = new KafkaExchange();
-            kafka.topics.add("a", 1000);
+            KafkaExchange kafka = prepared();
             long before = threads.getCurrentThreadCpuTime();
             KafkaReply reply = kafka.send(frame.duplicate());
             long answered = threads.getCurrentThreadCpuTime();
@@ -619,8 +647,7 @@ final class ManyElementsTest {
     @ParameterizedTest
     @MethodSource("shapes")
     void theAnswerIsNotManyTimesTheRequest(Shape shape) {
-        KafkaExchange kafka = new KafkaExchange();
-        kafka.topics.add("a", 1000);
+        KafkaExchange kafka = prepared();
         ByteBuffer frame = shape.frame(shape.max - 2);
 
         KafkaReply.Send reply = (KafkaReply.Send) kafka.send(frame.duplicate());

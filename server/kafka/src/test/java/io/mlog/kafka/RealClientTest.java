@@ -197,7 +197,11 @@ final class RealClientTest {
             assertThat(admin.describeCluster().controller().get().id()).isEqualTo(FakeBroker.ID);
             assertThat(admin.describeCluster().nodes().get()).hasSize(1);
             assertThat(admin.describeFeatures().featureMetadata().get().finalizedFeatures())
-                    .containsOnlyKeys("group.version", "streams.version", "transaction.version");
+                    .containsOnlyKeys(
+                            "group.version",
+                            "share.version",
+                            "streams.version",
+                            "transaction.version");
         }
     }
 

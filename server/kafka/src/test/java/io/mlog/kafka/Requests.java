@@ -147,6 +147,14 @@ final class Requests {
                     DESCRIBE_TRANSACTIONS,
                     TXN_OFFSET_COMMIT ->
                     TransactionRequests.sample(key, version);
+            case SHARE_FETCH,
+                    SHARE_ACKNOWLEDGE,
+                    INITIALIZE_SHARE_GROUP_STATE,
+                    READ_SHARE_GROUP_STATE,
+                    WRITE_SHARE_GROUP_STATE,
+                    DELETE_SHARE_GROUP_STATE,
+                    READ_SHARE_GROUP_STATE_SUMMARY ->
+                    ShareRequests.sample(key, version);
             default -> GroupRequests.sample(key, version);
         };
     }

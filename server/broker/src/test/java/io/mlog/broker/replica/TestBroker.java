@@ -233,7 +233,11 @@ final class TestBroker implements AutoCloseable {
         bound.serve(
                 new RequestServices(
                         (request, exchange) -> exchange.replyNothing(),
-                        new KafkaApi(services, KafkaLimits.DEFAULTS, MemoryBudget.ofWholeHeap())
+                        new KafkaApi(
+                                        services,
+                                        KafkaLimits.DEFAULTS,
+                                        MemoryBudget.ofWholeHeap(),
+                                        timer)
                                 ::handle));
         return bound;
     }

@@ -31,6 +31,7 @@ public final class FindCoordinatorHandler implements ApiHandler<FindCoordinatorR
     private static final ApiVersionRange VERSIONS =
             ApiVersionRange.of(ApiKeys.FIND_COORDINATOR, 0, 6);
     private static final int FIRST_WITH_SEVERAL = 4;
+    private static final int FIRST_WITH_SHARES = 6;
 
     private static final byte GROUP = 0;
     private static final byte TRANSACTION = 1;
@@ -96,14 +97,25 @@ public final class FindCoordinatorHandler implements ApiHandler<FindCoordinatorR
                                                 key);
                                 yield transactions.coordinatorOf(key);
                             }
-                            case SHARE -> {
-                                call.caller().requireCluster(Operation.CLUSTER_ACTION);
-                                yield shares.get().stateCoordinatorOf(key);
-                            }
+                            case SHARE -> stateCoordinatorOf(key, call);
                             default -> throw unknownType(type, key);
                         },
                 brokerId -> coordinator(type, key, brokerId, call),
                 refusal -> refused(key, refusal));
+    }
+
+    private CompletableFuture<Integer> stateCoordinatorOf(String key, Call call) {
+        if (call.version() < FIRST_WITH_SHARES) {
+            throw new MlogException(
+                    ErrorCode.INVALID_REQUEST,
+                    "coordinator type 2 of '" + key + "' needs version 6 of FindCoordinator");
+        }
+        call.caller().requireCluster(Operation.CLUSTER_ACTION);
+        try {
+            return shares.get().stateCoordinatorOf(key);
+        } catch (MlogException unavailable) {
+            throw new MlogException(ErrorCode.COORDINATOR_NOT_AVAILABLE, unavailable.reason());
+        }
     }
 
     private Coordinator coordinator(byte type, String key, int brokerId, Call call) {

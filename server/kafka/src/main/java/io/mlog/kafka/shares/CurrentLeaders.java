@@ -28,24 +28,30 @@ final class CurrentLeaders {
         this.connection = connection;
     }
 
-    /** The leader to name for a partition that has this error. */
+    /**
+     * The leader to name for a partition that has this error. That is never this broker: Kafka's
+     * consumer would keep sending to it, even after its metadata names a newer leader.
+     */
     Leader after(short errorCode, ShareRequest.Key key) {
         if (errorCode != ErrorCode.NOT_LEADER.kafkaCode()) {
             return UNKNOWN;
         }
         MetadataImage image = services.topics().metadata();
-        Optional<PartitionImage> partition =
-                image.topic(TopicIds.of(key.topicId()))
-                        .map(topic -> topic.partitions().get(key.partition()))
-                        .filter(PartitionImage::hasLeader);
-        partition
-                .flatMap(known ->
-                        new BrokerAddresses(services.broker())
-                                .byId(known.leader(), image, connection))
-                .ifPresent(node -> named.put(node.id(), node));
-        return partition
-                .map(known -> new Leader(known.leader(), known.leaderEpoch()))
+        return image.topic(TopicIds.of(key.topicId()))
+                .filter(key::isIn)
+                .map(topic -> topic.partitions().get(key.partition()))
+                .flatMap(partition -> name(partition, image))
                 .orElse(UNKNOWN);
+    }
+
+    private Optional<Leader> name(PartitionImage partition, MetadataImage image) {
+        BrokerAddresses addresses = new BrokerAddresses(services.broker());
+        Optional<BrokerAddresses.Node> leader =
+                addresses
+                        .byId(partition.leader(), image, connection)
+                        .filter(node -> !addresses.isSelf(node.id()) && !node.fenced());
+        leader.ifPresent(node -> named.put(node.id(), node));
+        return leader.map(node -> new Leader(node.id(), partition.leaderEpoch()));
     }
 
     /** The addresses of the leaders that were named. */

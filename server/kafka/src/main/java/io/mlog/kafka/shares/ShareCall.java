@@ -26,6 +26,9 @@ import org.apache.kafka.common.protocol.Errors;
 
 /** What ShareFetch and ShareAcknowledge have in common: permissions, names and acknowledgements. */
 final class ShareCall {
+    /** Kafka's limit, which is the length of a UUID. */
+    private static final int MAX_MEMBER_ID_LENGTH = 36;
+
     private final ShareRequest request;
     private final Call call;
     private final Member member;
@@ -49,10 +52,10 @@ final class ShareCall {
         if (group.isEmpty()
                 || memberId == null
                 || memberId.isEmpty()
-                || memberId.length() > ShareService.MAX_MEMBER_ID_LENGTH) {
+                || memberId.length() > MAX_MEMBER_ID_LENGTH) {
             throw Errors.INVALID_REQUEST.exception(
                     "the group ID must not be empty, and the member ID must have 1 to %d characters"
-                            .formatted(ShareService.MAX_MEMBER_ID_LENGTH));
+                            .formatted(MAX_MEMBER_ID_LENGTH));
         }
         this.request = request;
         this.call = call;
@@ -61,6 +64,7 @@ final class ShareCall {
         try {
             this.shares = services.shares().get();
         } catch (MlogException e) {
+            // After this error clients report their acknowledgements as failed, and start again.
             throw (e.code().retriable()
                             ? Errors.SHARE_SESSION_NOT_FOUND
                             : Errors.forCode(e.code().kafkaCode()))
@@ -76,24 +80,26 @@ final class ShareCall {
         return shares;
     }
 
-    /** The name of a partition that the client may read; otherwise throws {@link MlogException}. */
+    /**
+     * The name of a partition that the client may read; otherwise throws {@link MlogException}. The
+     * messages name nothing, because a response may repeat them for each of its entries.
+     */
     TopicPartition resolve(Key key) {
         TopicImage topic =
                 image.topic(TopicIds.of(key.topicId()))
                         .orElseThrow(() ->
                                 new MlogException(
                                         ErrorCode.UNKNOWN_TOPIC_ID,
-                                        "there is no topic with the ID " + key.topicId()));
+                                        "there is no topic with this ID"));
         if (!readable.computeIfAbsent(
                 topic.name(), name -> call.allowsOnTopic(Operation.READ, name))) {
             throw new MlogException(
                     ErrorCode.TOPIC_AUTHORIZATION_FAILED,
                     Errors.TOPIC_AUTHORIZATION_FAILED.message());
         }
-        if (key.partition() < 0 || key.partition() >= topic.partitions().size()) {
+        if (!key.isIn(topic)) {
             throw new MlogException(
-                    ErrorCode.UNKNOWN_TOPIC_OR_PARTITION,
-                    "topic %s has no partition %d".formatted(topic.name(), key.partition()));
+                    ErrorCode.UNKNOWN_TOPIC_OR_PARTITION, "the topic has no such partition");
         }
         return new TopicPartition(topic.name(), key.partition());
     }

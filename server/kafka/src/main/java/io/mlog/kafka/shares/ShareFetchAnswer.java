@@ -2,14 +2,15 @@ package io.mlog.kafka.shares;
 
 import io.mlog.kafka.api.Call;
 import io.mlog.kafka.api.HashedByIdentity;
-import io.mlog.kafka.api.KafkaErrors;
 import io.mlog.kafka.api.KafkaReply;
 import io.mlog.kafka.api.Refusal;
 import io.mlog.kafka.api.SliceRecords;
 import io.mlog.kafka.shares.ShareRequest.Key;
+import io.mlog.model.ErrorCode;
 import io.mlog.model.MlogException;
 import io.mlog.model.QuotaKey;
 import io.mlog.model.TopicPartition;
+import io.mlog.records.RecordsSlice;
 import io.mlog.services.AcquiredRecords;
 import io.mlog.services.Services;
 import java.util.LinkedHashMap;
@@ -46,9 +47,7 @@ final class ShareFetchAnswer {
             try {
                 keys.put(share.resolve(key), key);
             } catch (MlogException e) {
-                entry(key)
-                        .setErrorCode(KafkaErrors.toClients(e.code()))
-                        .setErrorMessage(e.reason());
+                entry(key).setErrorCode(fetchError(e.code())).setErrorMessage(e.reason());
             }
         }
         return List.copyOf(keys.keySet());
@@ -70,6 +69,10 @@ final class ShareFetchAnswer {
             fetched.forEach(each -> each.records().release());
             throw e;
         }
+        fetched.stream()
+                .map(AcquiredRecords::records)
+                .filter(slice -> slice.sizeBytes() == 0)
+                .forEach(RecordsSlice::release);
         call.deliver(reply);
     }
 
@@ -93,7 +96,7 @@ final class ShareFetchAnswer {
 
     private void add(AcquiredRecords result) {
         PartitionData entry = entry(Objects.requireNonNull(keys.get(result.partition())));
-        entry.setErrorCode(KafkaErrors.toClients(result.error())).setErrorMessage(result.message());
+        entry.setErrorCode(fetchError(result.error())).setErrorMessage(result.message());
         if (result.records().sizeBytes() > 0) {
             entry.setRecords(new SliceRecords(result.records()));
         }
@@ -105,6 +108,22 @@ final class ShareFetchAnswer {
                                     .setLastOffset(range.lastOffset())
                                     .setDeliveryCount((short) range.deliveryCount()));
         }
+    }
+
+    /**
+     * Kafka's consumer and librdkafka retry a fetch only after a few errors, and pass all others to
+     * the application, even retriable ones. CORRUPT_MESSAGE is meant for the application.
+     */
+    private static short fetchError(ErrorCode code) {
+        return switch (code) {
+            case UNKNOWN_TOPIC_OR_PARTITION,
+                    UNKNOWN_TOPIC_ID,
+                    STORAGE_ERROR,
+                    OFFSET_NOT_AVAILABLE,
+                    CORRUPT_MESSAGE ->
+                    code.kafkaCode();
+            default -> (code.retriable() ? ErrorCode.NOT_LEADER : code).kafkaCode();
+        };
     }
 
     private ShareFetchResponseData response() {

@@ -6,10 +6,12 @@ import io.mlog.kafka.api.Call;
 import io.mlog.kafka.api.KafkaLimits;
 import io.mlog.kafka.shares.ShareRequest.Key;
 import io.mlog.kafka.shares.ShareRequest.Limits;
+import io.mlog.model.ErrorCode;
 import io.mlog.model.TopicPartition;
 import io.mlog.services.AcquiredRecords;
 import io.mlog.services.Services;
 import io.mlog.services.ShareFetchCommand;
+import io.mlog.services.Timer;
 import io.mlog.services.WaitingFetch;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
@@ -26,9 +28,13 @@ import org.apache.kafka.common.protocol.Readable;
  * the session. It responds when the acknowledgements are stored and the fetch has ended.
  */
 final class ShareFetchHandler implements ApiHandler<ShareRequest> {
+    /** Clients repeat a failed fetch without a backoff, so the broker delays the error. */
+    private static final int ERROR_DELAY_MS = 100;
+
     private final ApiVersionRange versions;
     private final Services services;
     private final KafkaLimits limits;
+    private final Timer timer;
     private final ShareSessions sessions;
     private final Function<ShareSessions.Ended, CompletableFuture<?>> release;
 
@@ -36,11 +42,13 @@ final class ShareFetchHandler implements ApiHandler<ShareRequest> {
             ApiVersionRange versions,
             Services services,
             KafkaLimits limits,
+            Timer timer,
             ShareSessions sessions,
             Function<ShareSessions.Ended, CompletableFuture<?>> release) {
         this.versions = versions;
         this.services = services;
         this.limits = limits;
+        this.timer = timer;
         this.sessions = sessions;
         this.release = release;
     }
@@ -65,9 +73,35 @@ final class ShareFetchHandler implements ApiHandler<ShareRequest> {
             } else {
                 fetch(request, share, call);
             }
+        } catch (ShareSessionLimitReachedException full) {
+            reject(full, maxWaitMs(request), call);
         } catch (ApiException e) {
-            call.reply(rejection(e));
+            reject(e, errorDelayMs(request), call);
         }
+    }
+
+    private void reject(ApiException error, int delayMs, Call call) {
+        ShareFetchResponseData response =
+                new ShareFetchResponseData()
+                        .setErrorCode(Errors.forException(error).code())
+                        .setErrorMessage(error.getMessage());
+        call.waitsFor(after(delayMs, () -> call.guard(() -> call.reply(response)))::cancel);
+    }
+
+    private Timer.Cancellable after(int delayMs, Runnable task) {
+        if (delayMs > 0) {
+            return timer.after(delayMs, task);
+        }
+        task.run();
+        return () -> {};
+    }
+
+    private int maxWaitMs(ShareRequest request) {
+        return Math.clamp(request.limits().maxWaitMs(), 0, limits.maxFetchWaitMs());
+    }
+
+    private int errorDelayMs(ShareRequest request) {
+        return Math.min(ERROR_DELAY_MS, maxWaitMs(request));
     }
 
     private static void check(ShareRequest request) {
@@ -94,41 +128,47 @@ final class ShareFetchHandler implements ApiHandler<ShareRequest> {
 
     private void fetch(ShareRequest request, ShareCall share, Call call) {
         Interruption interruption = new Interruption();
-        List<Key> keys;
-        try {
-            keys = sessions.fetch(share.member(), request, call.connection(), interruption);
-        } catch (ShareSessionLimitReachedException full) {
-            // A client repeats the request at once, so the error waits like an empty fetch.
-            ShareFetchCommand wait =
-                    command(request, share, call, List.of(), request.limits().maxWaitMs());
-            call.waitsFor(
-                    share.shares().fetch(wait, _ -> call.guard(() -> call.reply(rejection(full)))));
-            return;
-        }
+        List<Key> keys = sessions.fetch(share.member(), request, call.connection(), interruption);
+        call.waitsFor(interruption::run);
         ShareFetchAnswer answer = new ShareFetchAnswer(share, call, services);
         List<TopicPartition> partitions = request.renews() ? List.of() : answer.resolve(keys);
         var acknowledged = share.acknowledge();
-        ShareFetchCommand command =
-                command(
-                        request,
-                        share,
-                        call,
-                        partitions,
-                        partitions.isEmpty() ? 0 : request.limits().maxWaitMs());
         CompletableFuture<List<AcquiredRecords>> fetched = new CompletableFuture<>();
         WaitingFetch waiting =
-                share.shares().fetch(command, results -> completeOrRelease(fetched, results));
+                acquire(request, command(request, share, call, partitions), share, fetched);
         interruption.until(
                 fetched,
                 () -> {
                     waiting.cancel();
                     fetched.complete(List.of());
                 });
-        call.waitsFor(interruption::run);
         var _ =
                 acknowledged.thenAcceptBoth(
                         fetched,
                         (outcomes, results) -> call.guard(() -> answer.send(outcomes, results)));
+    }
+
+    private WaitingFetch acquire(
+            ShareRequest request,
+            ShareFetchCommand command,
+            ShareCall share,
+            CompletableFuture<List<AcquiredRecords>> fetched) {
+        int errorDelayMs = errorDelayMs(request);
+        if (command.partitions().isEmpty()) {
+            return after(errorDelayMs, () -> fetched.complete(List.of()))::cancel;
+        }
+        return share.shares()
+                .fetch(
+                        command,
+                        results ->
+                                after(
+                                        onlyErrors(results) ? errorDelayMs : 0,
+                                        () -> completeOrRelease(fetched, results)));
+    }
+
+    private static boolean onlyErrors(List<AcquiredRecords> results) {
+        return !results.isEmpty()
+                && results.stream().allMatch(each -> each.error() != ErrorCode.NONE);
     }
 
     private static void completeOrRelease(
@@ -139,11 +179,7 @@ final class ShareFetchHandler implements ApiHandler<ShareRequest> {
     }
 
     private ShareFetchCommand command(
-            ShareRequest request,
-            ShareCall share,
-            Call call,
-            List<TopicPartition> partitions,
-            int maxWaitMs) {
+            ShareRequest request, ShareCall share, Call call, List<TopicPartition> partitions) {
         Limits asked = request.limits();
         int mostBytes =
                 call.connection().throttle().fetchBytes(call.clientId(), limits.maxFetchBytes());
@@ -151,19 +187,13 @@ final class ShareFetchHandler implements ApiHandler<ShareRequest> {
                 share.member().group(),
                 share.member().id(),
                 partitions,
-                Math.clamp(maxWaitMs, 0, limits.maxFetchWaitMs()),
+                maxWaitMs(request),
                 Math.clamp(asked.minBytes(), 0, mostBytes),
                 Math.clamp(asked.maxBytes(), 0, mostBytes),
                 asked.maxRecords(),
                 asked.batchSize(),
                 asked.acquireMode() == Limits.RECORD_LIMIT,
                 request.epoch() == ShareRequest.OPEN);
-    }
-
-    private static ShareFetchResponseData rejection(ApiException error) {
-        return new ShareFetchResponseData()
-                .setErrorCode(Errors.forException(error).code())
-                .setErrorMessage(error.getMessage());
     }
 
     /** Ends a waiting fetch early. The session keeps it, so it forgets a fetch that has ended. */

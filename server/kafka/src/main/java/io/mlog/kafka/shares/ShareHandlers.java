@@ -10,6 +10,7 @@ import io.mlog.model.TopicPartition;
 import io.mlog.services.MemoryBudget;
 import io.mlog.services.Services;
 import io.mlog.services.ShareService;
+import io.mlog.services.Timer;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
@@ -19,19 +20,22 @@ import org.apache.kafka.common.protocol.ApiKeys;
 public final class ShareHandlers {
     private final Services services;
     private final KafkaLimits limits;
+    private final Timer timer;
     private final ShareSessions sessions;
 
-    public ShareHandlers(Services services, KafkaLimits limits, MemoryBudget memory) {
+    public ShareHandlers(Services services, KafkaLimits limits, MemoryBudget memory, Timer timer) {
         this.services = services;
         this.limits = limits;
-        this.sessions = new ShareSessions(memory, this::release);
+        this.timer = timer;
+        this.sessions = new ShareSessions(memory, limits.maxElements(), this::release);
     }
 
     /** The handler of that API. */
     public ApiHandler<?> create(ApiVersionRange versions) {
         return switch (ApiKeys.forId(versions.key())) {
             case SHARE_FETCH ->
-                    new ShareFetchHandler(versions, services, limits, sessions, this::release);
+                    new ShareFetchHandler(
+                            versions, services, limits, timer, sessions, this::release);
             case SHARE_ACKNOWLEDGE ->
                     new ShareAcknowledgeHandler(versions, services, sessions, this::release);
             default -> new ShareStateHandler(versions, services.shares());
@@ -50,7 +54,7 @@ public final class ShareHandlers {
         List<CompletableFuture<Void>> released = new ArrayList<>();
         for (ShareRequest.Key key : session.partitions()) {
             image.topic(TopicIds.of(key.topicId()))
-                    .filter(_ -> key.partition() >= 0)
+                    .filter(key::isIn)
                     .map(topic -> new TopicPartition(topic.name(), key.partition()))
                     .ifPresent(partition ->
                             released.add(

@@ -1,5 +1,6 @@
 package io.mlog.kafka.shares;
 
+import io.mlog.core.metadata.image.TopicImage;
 import io.mlog.kafka.api.FieldReader;
 import io.mlog.services.Acknowledgement;
 import java.util.ArrayList;
@@ -63,6 +64,11 @@ record ShareRequest(
     record Key(Uuid topicId, int partition) implements Comparable<Key> {
         private static final Comparator<Key> ORDER =
                 Comparator.comparing(Key::topicId).thenComparingInt(Key::partition);
+
+        /** Whether the topic has a partition of this number. */
+        boolean isIn(TopicImage topic) {
+            return partition >= 0 && partition < topic.partitions().size();
+        }
 
         @Override
         public int compareTo(Key other) {

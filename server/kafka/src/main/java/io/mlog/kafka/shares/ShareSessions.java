@@ -31,6 +31,7 @@ final class ShareSessions {
     private static final int PARTS_OF_SHARE = 4;
 
     private final MemoryBudget memory;
+    private final int maxPartitions;
     private final Consumer<Ended> ended;
     private final Map<Member, Session> byMember =
             new TreeMap<>(Comparator.comparing(Member::id).thenComparing(Member::group));
@@ -61,10 +62,13 @@ final class ShareSessions {
     /**
      * Has no sessions yet.
      *
-     * @param ended is given the sessions of a closed connection; must not block
+     * @param maxPartitions of one session, because each fetch works through all of them
+     * @param ended is given the sessions of a closed connection, and those beyond a limit; must not
+     *     block
      */
-    ShareSessions(MemoryBudget memory, Consumer<Ended> ended) {
+    ShareSessions(MemoryBudget memory, int maxPartitions, Consumer<Ended> ended) {
         this.memory = memory;
+        this.maxPartitions = maxPartitions;
         this.ended = ended;
     }
 
@@ -83,9 +87,12 @@ final class ShareSessions {
                         : next(member, request.epoch());
         session.partitions.addAll(request.partitions().keySet());
         request.forgotten().forEach(session.partitions::remove);
+        if (session.partitions.size() > maxPartitions) {
+            throw evict(session, "a share session is limited to " + maxPartitions + " partitions");
+        }
         if (!resize(session)) {
-            ended.accept(remove(session));
-            throw Errors.SHARE_SESSION_LIMIT_REACHED.exception(
+            throw evict(
+                    session,
                     MemoryBudget.rejection(
                             MemoryKind.SHARE_GROUPS, "the share session", limitBytes()));
         }
@@ -94,6 +101,11 @@ final class ShareSessions {
         List<Key> partitions = new ArrayList<>(session.partitions);
         Collections.rotate(partitions, -request.epoch());
         return partitions;
+    }
+
+    private ApiException evict(Session session, String reason) {
+        ended.accept(remove(session));
+        return Errors.SHARE_SESSION_LIMIT_REACHED.exception(reason);
     }
 
     /** As in Kafka, a member that opens its session again keeps its locks. */
