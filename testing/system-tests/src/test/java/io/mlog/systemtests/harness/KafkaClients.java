@@ -76,6 +76,22 @@ public final class KafkaClients {
         }
     }
 
+    /**
+     * Hands over the records of all partitions of a topic, which is not created if it is missing.
+     */
+    public static void readRecords(
+            String address, String topic, Consumer<ConsumerRecord<byte[], byte[]>> sink) {
+        Map<String, Object> settings =
+                Map.of("fetch.max.wait.ms", 10, "allow.auto.create.topics", false);
+        try (KafkaConsumer<byte[], byte[]> consumer = consumer(address, settings)) {
+            List<TopicPartition> partitions =
+                    consumer.partitionsFor(topic).stream()
+                            .map(info -> new TopicPartition(topic, info.partition()))
+                            .toList();
+            readToEnd(consumer, partitions, sink);
+        }
+    }
+
     private static void readToEnd(
             KafkaConsumer<byte[], byte[]> consumer,
             Collection<TopicPartition> partitions,

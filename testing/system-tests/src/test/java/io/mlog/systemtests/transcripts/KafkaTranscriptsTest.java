@@ -1,0 +1,45 @@
+package io.mlog.systemtests.transcripts;
+
+import java.nio.file.Path;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.AfterAll;
+import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.DynamicTest;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.TestFactory;
+import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.io.TempDir;
+
+/**
+ * Apache Kafka still gives the transcripts that mlog is compared with. With {@code
+ * -Dmlog.transcripts.write=true}, Kafka's results replace those in the files.
+ */
+@Tag("slow")
+@Timeout(900)
+class KafkaTranscriptsTest {
+    @TempDir static Path directory;
+    private static ApacheKafka kafka;
+    private static Transcripts transcripts;
+
+    @BeforeAll
+    static void start() throws Exception {
+        kafka = ApacheKafka.start(directory);
+        transcripts = new Transcripts(kafka.port(), "common", "kafka");
+    }
+
+    @AfterAll
+    static void stop() {
+        try (var _ = kafka;
+                var _ = transcripts) {
+            // Closes those that were started.
+        }
+    }
+
+    @TestFactory
+    Stream<DynamicTest> kafkaGivesTheRecordedResults() throws Exception {
+        if (Boolean.getBoolean("mlog.transcripts.write")) {
+            transcripts.write();
+        }
+        return transcripts.tests();
+    }
+}
