@@ -45,6 +45,12 @@ enum Client {
             return said("Version (\\S+) .*(librdkafka \\S+)", Launch.of("kcat", "-V"));
         }
     },
+    LIBRDKAFKA("C, librdkafka", Source.BUILD) {
+        @Override
+        String version() {
+            return Librdkafka.VERSION;
+        }
+    },
     KAFKA_PYTHON("Python, kafka-python", Source.MACHINE) {
         @Override
         void requireOrSkip() throws Exception {
