@@ -24,12 +24,11 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
 /**
- * Runs the tests of {@code examples/mlog-test} in JVMs of their own, with the packed jar. The
- * module {@code testing/system-tests/programs} gathers the other jars.
+ * Runs the tests of {@code examples/mlog-test} and {@code examples/share-groups} in JVMs of their
+ * own, with the packed jar. The module {@code testing/system-tests/programs} gathers the other
+ * jars.
  */
 class ExampleTest {
-    private static final Path EXAMPLE =
-            Checkout.root().resolve("examples/mlog-test/src/test/java/example");
     private static final Path OTHERS =
             Checkout.root().resolve("testing/system-tests/programs/target/jars");
     private static final Path PACKED = Checkout.root().resolve("api/mlog-test/target");
@@ -58,8 +57,25 @@ class ExampleTest {
         run(java, clients, junit);
     }
 
-    /** Prints nothing either: a warning of ours would be one in the tests of everybody. */
+    /** It needs newer clients than the other examples. */
+    @Test
+    void theOldestJavaRunsTheExampleOfShareGroups() throws Exception {
+        assertThat(run("share-groups", "17", "4.4.0", "1.11.4", "none")).contains("JobsTest");
+    }
+
     private void run(String java, String clients, String junit) throws Exception {
+        // Old clients log in by a method that Java 24 has given up.
+        boolean hasSasl = !(java.equals("25") && clients.equals("2.8.2"));
+
+        String report = run("mlog-test", java, clients, junit, hasSasl ? "none" : ".*RightsTest");
+
+        assertThat(report).contains("FailoverTest", "OrdersTest", "SchemasTest", "TransferTest");
+        assertThat(report.contains("RightsTest")).isEqualTo(hasSasl);
+    }
+
+    /** Prints nothing either: a warning of ours would be one in the tests of everybody. */
+    private String run(String example, String java, String clients, String junit, String excluded)
+            throws Exception {
         String classPath =
                 Stream.of(
                                 jar(PACKED, "mlog-test-"),
@@ -68,9 +84,7 @@ class ExampleTest {
                                 jar(OTHERS, "junit-platform-console-standalone-" + junit))
                         .map(Path::toString)
                         .collect(Collectors.joining(File.pathSeparator));
-        compile(classPath);
-        // Old clients log in by a method that Java 24 has given up.
-        boolean hasSasl = !(java.equals("25") && clients.equals("2.8.2"));
+        compile(Checkout.root().resolve("examples/" + example + "/src/test/java"), classPath);
         Ran ran =
                 Commands.run(
                                 LIMIT,
@@ -85,27 +99,20 @@ class ExampleTest {
                                         "--disable-banner",
                                         "--disable-ansi-colors",
                                         "--fail-if-no-tests",
-                                        "--exclude-classname="
-                                                + (hasSasl ? "none" : ".*RightsTest"),
+                                        "--exclude-classname=" + excluded,
                                         "--select-package=example"))
                         .ok();
-        assertThat(ran.out())
-                .contains(
-                        " 0 tests skipped",
-                        " 0 tests aborted",
-                        "FailoverTest",
-                        "OrdersTest",
-                        "SchemasTest",
-                        "TransferTest");
-        assertThat(ran.out().contains("RightsTest")).isEqualTo(hasSasl);
+
+        assertThat(ran.out()).contains(" 0 tests skipped", " 0 tests aborted");
         assertThat(ran.err().lines().filter(line -> !line.startsWith("SLF4J"))).isEmpty();
+        return ran.out();
     }
 
-    private void compile(String classPath) throws IOException {
+    private void compile(Path example, String classPath) throws IOException {
         Stream<String> options =
                 Stream.of("--release=17", "-proc:none", "-cp", classPath, "-d", classes.toString());
         String[] arguments =
-                Stream.concat(options, sources(EXAMPLE).stream().map(Path::toString))
+                Stream.concat(options, sources(example).stream().map(Path::toString))
                         .toArray(String[]::new);
         int failed = ToolProvider.getSystemJavaCompiler().run(null, null, null, arguments);
         assertThat(failed).as("errors of the compiler").isZero();

@@ -145,7 +145,7 @@ class PublishedTest {
         }
 
         @ParameterizedTest
-        @ValueSource(strings = {"spring-boot", "kafka-streams", "quarkus", "flink"})
+        @ValueSource(strings = {"spring-boot", "kafka-streams", "quarkus", "flink", "share-groups"})
         void theExampleOfAFrameworkPassesItsTest(String example) throws Exception {
             testExample(user, example);
         }
