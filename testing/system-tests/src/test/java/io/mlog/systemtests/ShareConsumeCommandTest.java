@@ -54,7 +54,8 @@ final class ShareConsumeCommandTest {
     static void stop() {
         try (BrokerProcess stopped = broker) {
             admin.close();
-            assertThat(stopped.process().output()).doesNotContain("ERROR");
+            assertThat(stopped.process().output().lines().filter(line -> line.contains("ERROR")))
+                    .isEmpty();
         }
     }
 

@@ -51,7 +51,8 @@ final class WorkerRoutesTest {
         try (BrokerProcess stopped = broker) {
             web.client().shutdownNow();
             admin.close();
-            assertThat(stopped.process().output()).doesNotContain("ERROR");
+            assertThat(stopped.process().output().lines().filter(line -> line.contains("ERROR")))
+                    .isEmpty();
         }
     }
 
