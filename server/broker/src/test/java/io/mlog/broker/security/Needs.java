@@ -62,6 +62,12 @@ final class Needs {
         }
     }
 
+    /** Opens a share session, which ShareAcknowledge needs too. */
+    static final Row SHARE_FETCH =
+            row("ShareFetch", "READ GROUP", "READ TOPIC")
+                    .with("acknowledgement_batches", new Object[0])
+                    .with("forgotten_topics_data", new Object[0]);
+
     static final List<Row> KAFKA =
             each(
                     row("ApiVersions SaslHandshake SaslAuthenticate DescribeCluster"),
@@ -89,21 +95,25 @@ final class Needs {
                     row(ALTER_CONFIGS, "ALTER_CONFIGS TOPIC").with("resource_type", TOPIC),
                     row("JoinGroup SyncGroup Heartbeat LeaveGroup", "READ GROUP"),
                     row(
-                            "ConsumerGroupHeartbeat StreamsGroupHeartbeat",
+                            "ConsumerGroupHeartbeat StreamsGroupHeartbeat ShareGroupHeartbeat",
                             "READ GROUP",
                             "DESCRIBE TOPIC"),
-                    row("OffsetCommit", "READ GROUP", "READ TOPIC"),
+                    row("OffsetCommit AlterShareGroupOffsets", "READ GROUP", "READ TOPIC"),
+                    SHARE_FETCH,
+                    row("ShareAcknowledge", "READ GROUP", "READ TOPIC")
+                            .with("share_session_epoch", 1),
+                    row("DescribeShareGroupOffsets", "DESCRIBE GROUP", "DESCRIBE TOPIC"),
                     row("OffsetFetch", "DESCRIBE GROUP", "DESCRIBE TOPIC")
                             .with("member_id", NULL)
                             .with("member_epoch", -1),
                     row(
-                                    "FindCoordinator DescribeGroups ConsumerGroupDescribe StreamsGroupDescribe",
+                                    "FindCoordinator DescribeGroups ConsumerGroupDescribe StreamsGroupDescribe ShareGroupDescribe",
                                     "DESCRIBE GROUP")
                             .with("key", "billing")
                             .with("coordinator_keys", new Object[] {"billing"}),
                     row("ListGroups", "DESCRIBE GROUP").listing(),
                     row("DeleteGroups", "DELETE GROUP"),
-                    row("OffsetDelete", "DELETE GROUP", "READ TOPIC"),
+                    row("OffsetDelete DeleteShareGroupOffsets", "DELETE GROUP", "READ TOPIC"),
                     row("DescribeConfigs", "DESCRIBE_CONFIGS GROUP")
                             .with("resource_type", GROUP)
                             .with("resource_name", "billing"),
@@ -138,7 +148,16 @@ final class Needs {
                             .with("resource_type", BROKER),
                     row(ALTER_CONFIGS + " AlterClientQuotas", "ALTER_CONFIGS CLUSTER")
                             .with("resource_type", BROKER),
-                    row("WriteTxnMarkers", "CLUSTER_ACTION CLUSTER"),
+                    row(
+                            "WriteTxnMarkers InitializeShareGroupState ReadShareGroupState WriteShareGroupState DeleteShareGroupState ReadShareGroupStateSummary",
+                            "CLUSTER_ACTION CLUSTER"),
+                    row("FindCoordinator", "CLUSTER_ACTION CLUSTER")
+                            .as("of share group state")
+                            .from(6)
+                            .with("key_type", (byte) 2)
+                            .with(
+                                    "coordinator_keys",
+                                    new Object[] {"billing:AAAAAAAAAAAAAAAAAAAAAg:0"}),
                     row("AddPartitionsToTxn", "CLUSTER_ACTION CLUSTER").as("of a leader").from(4),
                     row("Fetch", "CLUSTER_ACTION CLUSTER")
                             .as("of a follower")

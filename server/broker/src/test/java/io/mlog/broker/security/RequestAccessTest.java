@@ -114,12 +114,26 @@ final class RequestAccessTest {
 
     private static void check(Row row, Callable<List<String>> answers) throws Exception {
         broker.topic("orders");
+        TopicPartition partition = new TopicPartition("orders", 0);
         broker.admin()
-                .alterConsumerGroupOffsets(
-                        "billing",
-                        Map.of(new TopicPartition("orders", 0), new OffsetAndMetadata(0)))
+                .alterConsumerGroupOffsets("billing", Map.of(partition, new OffsetAndMetadata(0)))
                 .all()
                 .get();
+        if (!row.request().endsWith("ShareGroupOffsets")) {
+            checkNeeds(row, answers);
+            return;
+        }
+        // These requests check the type of the group before the permissions on its topics.
+        broker.admin().deleteConsumerGroups(List.of("billing")).all().get();
+        broker.admin().alterShareGroupOffsets("billing", Map.of(partition, 0L)).all().get();
+        try {
+            checkNeeds(row, answers);
+        } finally {
+            broker.admin().deleteShareGroups(List.of("billing")).all().get();
+        }
+    }
+
+    private static void checkNeeds(Row row, Callable<List<String>> answers) throws Exception {
         for (String need : row.needs()) {
             String type = typeOf(need);
             grant(
@@ -166,6 +180,11 @@ final class RequestAccessTest {
             Map<String, Object> values = new HashMap<>(row.values());
             values.putIfAbsent("topic_id", KafkaSamples.id(broker.topic("orders")));
             try (Wire wire = broker.plain()) {
+                if (api == ApiKeys.SHARE_ACKNOWLEDGE) {
+                    Map<String, Object> opening = new HashMap<>(Needs.SHARE_FETCH.values());
+                    opening.put("topic_id", KafkaSamples.id(broker.topic("orders")));
+                    wire.ask(KafkaSamples.of(ApiKeys.SHARE_FETCH, version, opening), version);
+                }
                 AbstractResponse answer = wire.ask(KafkaSamples.of(api, version, values), version);
                 answers.add("version " + version + ": " + withNamesOfErrors(answer.toString()));
             }
