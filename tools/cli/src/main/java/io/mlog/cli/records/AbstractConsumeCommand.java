@@ -177,7 +177,7 @@ abstract class AbstractConsumeCommand implements Callable<Integer> {
             if (ShareStart.isAtEnd(admin(), name, topic.name())) {
                 notice(
                         ("share group %s starts at the end of %s and gets only new records. To include older records,"
-                                        + " start a new group with --from-beginning, or rewind this one with 'mlog group seek'.")
+                                        + " start a new group with --from-beginning, or rewind this one with 'kafka-share-groups --reset-offsets'.")
                                 .formatted(name, topic.name()));
             }
         } catch (MlogException e) {
@@ -302,7 +302,7 @@ abstract class AbstractConsumeCommand implements Callable<Integer> {
                 .filter(at -> !(at instanceof StartAt.Beginning || at instanceof StartAt.End))
                 .isPresent()) {
             throw wrong(
-                    "--share-group cannot be combined with an offset or a time: move the group with 'mlog group seek'");
+                    "--share-group cannot be combined with an offset or a time: move the group with 'kafka-share-groups --reset-offsets'");
         }
         if (untilEnd) {
             throw wrong(
