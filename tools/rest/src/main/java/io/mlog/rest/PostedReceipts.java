@@ -13,7 +13,7 @@ import java.util.StringTokenizer;
 final class PostedReceipts {
     private static final int MAX_BODY_BYTES = ReceiveOptions.MAX_LIMIT * Receipt.MAX_CHARS;
     private static final String FORM =
-            "send receipts in the parameter 'receipt', or in the body: one per line, or as {\"receipts\":[\"…\"]}";
+            "send receipts in the parameter 'receipt', or in the body: one per line (with curl --data-binary, since -d removes line breaks), or as {\"receipts\":[\"…\"]}";
 
     private final String group;
     private final List<Receipt> receipts = new ArrayList<>();
