@@ -54,7 +54,8 @@ final class ShareConsumeCommandTest {
     static void stop() {
         try (BrokerProcess stopped = broker) {
             admin.close();
-            assertThat(stopped.process().output()).doesNotContain("ERROR");
+            assertThat(stopped.process().output().lines().filter(line -> line.contains("ERROR")))
+                    .isEmpty();
         }
     }
 
@@ -150,7 +151,7 @@ final class ShareConsumeCommandTest {
     @CsvSource({
         "--group=g,--group",
         "--partition=0,--partition",
-        "--offset=5,mlog group seek",
+        "--offset=5,--reset-offsets",
         "--until-end,--max",
         "--uncommitted,share.isolation.level"
     })

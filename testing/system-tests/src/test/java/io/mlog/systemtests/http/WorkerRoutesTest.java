@@ -51,7 +51,11 @@ final class WorkerRoutesTest {
         try (BrokerProcess stopped = broker) {
             web.client().shutdownNow();
             admin.close();
-            assertThat(stopped.process().output()).doesNotContain("ERROR");
+            assertThat(stopped.process().output().lines().filter(line -> line.contains("ERROR")))
+                    // Kafka's coordinator logs this for a fetch from a topic that was just
+                    // recreated.
+                    .filteredOn(line -> !line.contains("Read on uninitialized share partition"))
+                    .isEmpty();
         }
     }
 
