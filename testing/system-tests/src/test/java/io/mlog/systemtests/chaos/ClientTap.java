@@ -29,6 +29,10 @@ final class ClientTap implements InvocationHandler {
                     "applicationEventHandler",
                     "networkThread",
                     "networkClientDelegate");
+
+    /** Keeps the network thread from spinning during an outage. I/O still ends a poll at once. */
+    private static final long LEAST_POLL_MS = 20;
+
     private static final long SILENT_POLL_NANOS = TimeUnit.MILLISECONDS.toNanos(20);
 
     private final KafkaClient client;
@@ -97,7 +101,7 @@ final class ClientTap implements InvocationHandler {
             LockSupport.parkNanos(SILENT_POLL_NANOS);
             return List.of();
         }
-        List<ClientResponse> responses = client.poll(timeoutMs, nowMs);
+        List<ClientResponse> responses = client.poll(Math.max(timeoutMs, LEAST_POLL_MS), nowMs);
         responses.forEach(traffic::received);
         return responses;
     }

@@ -24,7 +24,13 @@ import org.jspecify.annotations.Nullable;
  * Runs on one thread until it is stopped.
  */
 final class QueueWorker implements Callable<@Nullable Void> {
-    private static final Duration POLL = Duration.ofMillis(500);
+    /**
+     * A worker sleeps between empty polls, because a blocking poll can spin while the consumer has
+     * no coordinator. Twenty of those would starve the network proxies in this JVM.
+     */
+    private static final long IDLE_MS = 50;
+
+    private static final long REPLACE_AFTER_ERROR_MS = 500;
     private static final int RELEASE_PERCENT = 5;
     private static final int REJECT_PERCENT = 1;
 
@@ -94,7 +100,7 @@ final class QueueWorker implements Callable<@Nullable Void> {
         } catch (KafkaException e) {
             team.count(e.getClass().getSimpleName());
             System.out.println("             " + name + " is replaced after " + e);
-            TimeUnit.MILLISECONDS.sleep(POLL.toMillis());
+            TimeUnit.MILLISECONDS.sleep(REPLACE_AFTER_ERROR_MS);
         } finally {
             close(consumer);
         }
@@ -105,8 +111,9 @@ final class QueueWorker implements Callable<@Nullable Void> {
         long killNanos = within(MOST_SECONDS_TO_KILL);
         long stallNanos = within(MOST_SECONDS_TO_STALL);
         while (!stopping) {
-            ConsumerRecords<byte[], byte[]> records = consumer.poll(POLL);
+            ConsumerRecords<byte[], byte[]> records = consumer.poll(Duration.ZERO);
             if (records.isEmpty()) {
+                TimeUnit.MILLISECONDS.sleep(IDLE_MS);
                 continue;
             }
             if (team.clock().getAsLong() > stallNanos) {

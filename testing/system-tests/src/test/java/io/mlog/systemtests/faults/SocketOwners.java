@@ -5,8 +5,12 @@ import java.net.Socket;
 import java.nio.file.DirectoryStream;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.HashMap;
+import java.util.List;
 import java.util.Map;
+import java.util.concurrent.TimeUnit;
 import java.util.function.Supplier;
+import java.util.regex.Pattern;
 
 /**
  * Finds out which process of this machine made a connection: the kernel names the inode of each
@@ -19,7 +23,17 @@ final class SocketOwners implements ProxyPort.Callers {
     private static final int REMOTE = 2;
     private static final int INODE = 9;
 
+    private static final Pattern SPACES = Pattern.compile(" +");
+
+    /**
+     * Reading the kernel's table is slow, so one reading serves all connections that wait to be
+     * accepted. The kernel does not use a pair of ports again within this time.
+     */
+    private static final long TABLE_VALID_NANOS = TimeUnit.MILLISECONDS.toNanos(500);
+
     private final Supplier<Map<Integer, Long>> processes;
+    private final Map<String, Long> inodes = new HashMap<>(); // guarded by this
+    private long readNanos; // guarded by this
 
     /**
      * @param processes the process of each node that has one, at the moment
@@ -30,10 +44,7 @@ final class SocketOwners implements ProxyPort.Callers {
 
     @Override
     public int of(Socket accepted) throws IOException {
-        long inode = inode("tcp6", accepted);
-        if (inode == 0) {
-            inode = inode("tcp", accepted);
-        }
+        long inode = inode(accepted);
         if (inode == 0) {
             return GONE;
         }
@@ -47,18 +58,32 @@ final class SocketOwners implements ProxyPort.Callers {
     }
 
     /** The inode of the caller's socket; 0 when it has none. */
-    private static long inode(String table, Socket accepted) throws IOException {
-        String local = ":%04X".formatted(accepted.getPort());
-        String remote = ":%04X".formatted(accepted.getLocalPort());
-        for (String line : Files.readAllLines(PROC.resolve("net").resolve(table))) {
-            String[] fields = line.strip().split(" +", INODE + 2);
-            if (fields.length > INODE
-                    && fields[LOCAL].endsWith(local)
-                    && fields[REMOTE].endsWith(remote)) {
-                return Long.parseLong(fields[INODE]);
+    private synchronized long inode(Socket accepted) throws IOException {
+        String ports = ":%04X:%04X".formatted(accepted.getPort(), accepted.getLocalPort());
+        if (System.nanoTime() - readNanos > TABLE_VALID_NANOS || !inodes.containsKey(ports)) {
+            inodes.clear();
+            read("tcp6");
+            if (!inodes.containsKey(ports)) {
+                read("tcp");
+            }
+            readNanos = System.nanoTime();
+        }
+        return inodes.getOrDefault(ports, 0L);
+    }
+
+    private void read(String table) throws IOException {
+        List<String> lines = Files.readAllLines(PROC.resolve("net").resolve(table));
+        for (String line : lines.subList(1, lines.size())) {
+            String[] fields = SPACES.split(line.strip(), INODE + 2);
+            if (fields.length > INODE && !fields[INODE].equals("0")) {
+                inodes.put(
+                        port(fields[LOCAL]) + port(fields[REMOTE]), Long.parseLong(fields[INODE]));
             }
         }
-        return 0;
+    }
+
+    private static String port(String address) {
+        return address.substring(address.indexOf(':'));
     }
 
     private static boolean has(long pid, Path socket) {
