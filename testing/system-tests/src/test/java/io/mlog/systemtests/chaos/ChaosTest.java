@@ -104,23 +104,30 @@ class ChaosTest {
         if (records < 1) {
             throw new IllegalArgumentException("the queue needs at least 1 record, not " + records);
         }
-        try (CopyJob copy = CopyJob.start(cluster, topic);
-                QueueJob queue = QueueJob.start(cluster, seed, records, duration)) {
-            List<Job> jobs = List.of(copy, queue);
-            jobs.forEach(job -> job.awaitProgress(LIMIT));
-            System.out.printf(
-                    "chaos: the faults begin at %.1f s in the histories of the queue%n",
-                    queue.passed().toMillis() / 1e3);
-            Schedule schedule = new Schedule(seed, Pace.THOROUGH, possible(cluster));
-            play(seed, new ChaosRun(cluster, topic, jobs), schedule, duration, topic);
-            List<Violation> violations = new ArrayList<>();
-            for (Job job : jobs) {
-                violations.addAll(job.judge(LIMIT));
-                System.out.println("chaos: seed " + seed + ": " + job);
+        // One after the other: a cold cluster on two cores is slow to start both.
+        try (CopyJob copy = CopyJob.start(cluster, topic)) {
+            copy.awaitProgress(LIMIT);
+            try (QueueJob queue = QueueJob.start(cluster, seed, records, duration)) {
+                queue.awaitProgress(LIMIT);
+                System.out.printf(
+                        "chaos: the faults begin at %.1f s in the histories of the queue%n",
+                        queue.passed().toMillis() / 1e3);
+                List<Job> jobs = List.of(copy, queue);
+                Schedule schedule = new Schedule(seed, Pace.THOROUGH, possible(cluster));
+                play(seed, new ChaosRun(cluster, topic, jobs), schedule, duration, topic);
+                judge(seed, jobs);
             }
-            violations.forEach(each -> System.out.println("chaos: seed " + seed + ": " + each));
-            assertThat(violations).as("what seed %d did to the jobs", seed).isEmpty();
         }
+    }
+
+    private static void judge(long seed, List<Job> jobs) throws Exception {
+        List<Violation> violations = new ArrayList<>();
+        for (Job job : jobs) {
+            violations.addAll(job.judge(LIMIT));
+            System.out.println("chaos: seed " + seed + ": " + job);
+        }
+        violations.forEach(each -> System.out.println("chaos: seed " + seed + ": " + each));
+        assertThat(violations).as("what seed %d did to the jobs", seed).isEmpty();
     }
 
     private static void play(
