@@ -1,13 +1,9 @@
 package io.mlog.client;
 
 import io.mlog.client.why.GroupOverview;
-import io.mlog.client.why.HoldingTransaction;
-import io.mlog.client.why.Why;
 import io.mlog.model.Acks;
 import io.mlog.model.Acl;
-import io.mlog.model.ErrorCode;
 import io.mlog.model.HostPort;
-import io.mlog.model.MlogException;
 import io.mlog.model.QuotaEntity;
 import io.mlog.model.QuotaKey;
 import io.mlog.model.ScramMechanism;
@@ -246,6 +242,7 @@ public final class AdminClient implements AutoCloseable {
 
     /**
      * Describes a group's members and committed offsets, and the high watermarks of its partitions.
+     * A share group has no committed offsets; {@link Inspector#lag} returns its deliveries.
      *
      * @throws io.mlog.model.MlogException GROUP_ID_NOT_FOUND if the group does not exist
      */
@@ -413,37 +410,17 @@ public final class AdminClient implements AutoCloseable {
      * Explains the state of a topic, as {@code mlog why topic} does. Queries the partition leaders.
      */
     public List<String> whyTopic(String topic) {
-        DescribeTopic.Response led = topicAsLed(topic);
-        List<HoldingTransaction> holding = holding(led);
-        return Why.topic(led, describeClusterByAll(), holding, System.currentTimeMillis());
+        return new WhyQueries(caller).topic(topic);
     }
 
     /** Explains the state of a partition, as {@code mlog why partition} does. */
     public List<String> whyPartition(TopicPartition partition) {
-        DescribeTopic.Response led = topicAsLed(partition.topic());
-        List<HoldingTransaction> holding = holding(led);
-        return Why.partition(
-                        led,
-                        partition.partition(),
-                        describeClusterByAll(),
-                        holding,
-                        System.currentTimeMillis())
-                .orElseThrow(() ->
-                        new MlogException(
-                                ErrorCode.UNKNOWN_TOPIC_OR_PARTITION,
-                                "partition " + partition + " does not exist"));
+        return new WhyQueries(caller).partition(partition);
     }
 
     /** Explains the state of a group, as {@code mlog why group} does. */
     public List<String> whyGroup(String group) {
-        GroupOverview overview = describeGroup(group);
-        List<HoldingTransaction> holding =
-                overview.heldBack().stream()
-                        .map(TopicPartition::topic)
-                        .distinct()
-                        .flatMap(topic -> holding(topicAsLed(topic)).stream())
-                        .toList();
-        return Why.group(overview, holding, System.currentTimeMillis());
+        return new WhyQueries(caller).group(describeGroup(group));
     }
 
     /** Describes the brokers of the cluster. */
@@ -550,14 +527,6 @@ public final class AdminClient implements AutoCloseable {
     @Override
     public void close() {
         caller.close();
-    }
-
-    private List<HoldingTransaction> holding(DescribeTopic.Response topic) {
-        return new TransactionQueries(caller).holding(topic);
-    }
-
-    private DescribeTopic.Response topicAsLed(String topic) {
-        return caller.await(new ClusterQueries(caller).topicAsLed(topic));
     }
 
     private <R extends RpcResponse> R read(RpcRequest<R> request) {

@@ -1,6 +1,7 @@
 package io.mlog.client;
 
 import io.mlog.client.why.GroupLag;
+import io.mlog.client.why.ShareProgress;
 import io.mlog.model.ErrorCode;
 import io.mlog.model.MlogException;
 import io.mlog.protocol.DescribeCluster;
@@ -18,6 +19,7 @@ import java.util.Objects;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
+import java.util.function.Predicate;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
@@ -35,24 +37,32 @@ final class GroupLags {
     }
 
     GroupLag one(String group) {
-        return lags(List.of(
-                        caller.await(
-                                caller.coordinator(
-                                        group,
-                                        new DescribeGroup.Request(group),
-                                        caller.requestDeadline()))))
-                .get(0);
+        return one(
+                caller.await(
+                        caller.coordinator(
+                                group,
+                                new DescribeGroup.Request(group),
+                                caller.requestDeadline())));
+    }
+
+    GroupLag one(DescribeGroup.Response group) {
+        return lags(List.of(group)).get(0);
+    }
+
+    List<GroupLag> all() {
+        return all(group -> true);
     }
 
     /** The furthest behind first; without groups that vanish or move meanwhile. */
-    List<GroupLag> all() {
+    List<GroupLag> all(Predicate<ListGroups.Group> wanted) {
         Map<String, DescribeGroup.Response> groups = new TreeMap<>();
         var lists = nodes.ask(new ListGroups.Request());
         nodes.members().stream()
                 .filter(node -> node.state().equals("up") && !lists.containsKey(node))
                 .forEach(node -> incomplete.add(node.id()));
         lists.forEach((node, listed) ->
-                describe(node, listed.groups()).forEach(group -> groups.put(group.group(), group)));
+                describe(node, listed.groups().stream().filter(wanted).toList())
+                        .forEach(group -> groups.put(group.group(), group)));
         record Ranked(GroupLag lag, long waitingMs, long records) {}
         return lags(groups.values()).stream()
                 .map(lag -> new Ranked(lag, lag.waitingMs(), lag.records()))
@@ -93,29 +103,44 @@ final class GroupLags {
     }
 
     private List<GroupLag> lags(Collection<DescribeGroup.Response> groups) {
+        List<ShareLag> shares =
+                new ShareQuery(caller, nodes)
+                        .run(groups.stream().filter(ShareProgress::appliesTo).toList());
+        long askedMs = System.currentTimeMillis();
+        Map<PartitionOffset, DescribeLag.Lag> known =
+                lagsAt(
+                        Stream.concat(
+                                groups.stream().flatMap(GroupLags::offsets),
+                                shares.stream().flatMap(share -> share.offsets(askedMs))));
+        long nowMs = System.currentTimeMillis();
+        return Stream.concat(
+                        groups.stream()
+                                .filter(group -> !ShareProgress.appliesTo(group))
+                                .map(group -> lag(group, known, nowMs)),
+                        shares.stream().map(share -> share.complete(known, nowMs)))
+                .toList();
+    }
+
+    private Map<PartitionOffset, DescribeLag.Lag> lagsAt(Stream<PartitionOffset> offsets) {
         Map<PartitionOffset, DescribeLag.Lag> known = new HashMap<>();
         for (List<PartitionOffset> some :
-                Chunks.of(
-                        groups.stream().flatMap(GroupLags::offsets).distinct().toList(),
-                        DescribeLag.MAX_OFFSETS)) {
+                Chunks.of(offsets.distinct().toList(), DescribeLag.MAX_OFFSETS)) {
             nodes.ask(new DescribeLag.Request(some))
                     .values()
                     .forEach(answer -> answer.lags().forEach(lag -> known.put(lag.at(), lag)));
         }
-        long nowMs = System.currentTimeMillis();
-        return groups.stream()
-                .map(group ->
-                        new GroupLag(
-                                group,
-                                offsets(group)
-                                        .map(known::get)
-                                        .filter(Objects::nonNull)
-                                        .collect(
-                                                Collectors.toMap(
-                                                        lag -> lag.at().topicPartition(),
-                                                        lag -> lag)),
-                                nowMs))
-                .toList();
+        return known;
+    }
+
+    private static GroupLag lag(
+            DescribeGroup.Response group, Map<PartitionOffset, DescribeLag.Lag> known, long nowMs) {
+        return new GroupLag(
+                group,
+                offsets(group)
+                        .map(known::get)
+                        .filter(Objects::nonNull)
+                        .collect(Collectors.toMap(lag -> lag.at().topicPartition(), lag -> lag)),
+                nowMs);
     }
 
     private static Stream<PartitionOffset> offsets(DescribeGroup.Response group) {

@@ -5,6 +5,7 @@ import io.mlog.model.TopicPartition;
 import io.mlog.protocol.DescribeVolume;
 import io.mlog.protocol.Finding;
 import io.mlog.protocol.ListFindings;
+import io.mlog.protocol.ListGroups;
 import io.mlog.protocol.RecordFilter;
 import io.mlog.protocol.Search;
 import java.util.List;
@@ -12,6 +13,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.OptionalInt;
 import java.util.TreeMap;
+import java.util.function.Predicate;
 
 /**
  * Searches records, measures consumer lag and reports problems as structured data. Created by
@@ -63,7 +65,7 @@ public final class Inspector {
                 .toList();
     }
 
-    /** Returns a group's lag and its causes. */
+    /** Returns a group's lag and its causes, and for a share group also its deliveries. */
     public GroupLag lag(String group) {
         return new GroupLags(caller, nodes()).one(group);
     }
@@ -71,6 +73,11 @@ public final class Inspector {
     /** Returns the lag of every group, highest first. */
     public List<GroupLag> lags() {
         return new GroupLags(caller, nodes()).all();
+    }
+
+    /** Returns the lag of the groups that {@code wanted} accepts, highest first. */
+    public List<GroupLag> lags(Predicate<ListGroups.Group> wanted) {
+        return new GroupLags(caller, nodes()).all(wanted);
     }
 
     /**

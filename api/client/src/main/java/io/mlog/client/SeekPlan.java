@@ -1,6 +1,7 @@
 package io.mlog.client;
 
 import io.mlog.client.why.GroupOverview;
+import io.mlog.client.why.ShareProgress;
 import io.mlog.model.ErrorCode;
 import io.mlog.model.MlogException;
 import io.mlog.model.Plural;
@@ -38,8 +39,8 @@ public record SeekPlan(String group, List<Move> moves) {
      *
      * @param topic empty for all topics for which the group has committed offsets
      * @param partitions empty for all partitions
-     * @throws MlogException if the group has members, there are no offsets to set, or an offset is
-     *     out of range
+     * @throws MlogException if the group is a share group or has members, there are no offsets to
+     *     set, or an offset is out of range
      */
     public static SeekPlan of(
             AdminClient admin,
@@ -99,6 +100,12 @@ public record SeekPlan(String group, List<Move> moves) {
         Map<TopicPartition, Long> offsets = new HashMap<>();
         try {
             GroupOverview overview = admin.describeGroup(group);
+            if (ShareProgress.appliesTo(overview.group())) {
+                throw new MlogException(
+                        ErrorCode.INVALID_REQUEST,
+                        "group '%s' is a share group, which has no committed offsets: to change its start offsets, stop its members and use kafka-share-groups --reset-offsets"
+                                .formatted(group));
+            }
             int members = overview.group().members().size();
             if (members > 0) {
                 throw new MlogException(

@@ -9,18 +9,31 @@ import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
 
 /**
- * A group's lag in records and in time, and its causes.
+ * A group's lag in records and in time, and its causes. The lag of a share group is its backlog,
+ * and is measured at its start offsets.
  *
- * @param lags the lag of each partition that has a committed offset and whose leader responded
+ * @param lags the lag of each partition that has a committed offset or a start offset, and whose
+ *     leader responded
  * @param nowMs the time of the query, in ms since the epoch
+ * @param share the deliveries of a share group; empty for other groups
  */
 public record GroupLag(
-        DescribeGroup.Response group, Map<TopicPartition, DescribeLag.Lag> lags, long nowMs) {
+        DescribeGroup.Response group,
+        Map<TopicPartition, DescribeLag.Lag> lags,
+        long nowMs,
+        Optional<ShareProgress> share) {
     public GroupLag {
         lags = Collections.unmodifiableMap(new HashMap<>(lags));
+    }
+
+    /** Creates the lag of a group that is not a share group. */
+    public GroupLag(
+            DescribeGroup.Response group, Map<TopicPartition, DescribeLag.Lag> lags, long nowMs) {
+        this(group, lags, nowMs, Optional.empty());
     }
 
     /** The total lag in records. */
@@ -56,6 +69,10 @@ public record GroupLag(
 
     /** The causes of the lag, one finding per cause, most severe first. */
     public List<Finding> findings() {
-        return new GroupFindings(this).all();
+        return share.map(progress ->
+                        ShareCause.of(this, progress).stream()
+                                .map(cause -> cause.finding(group.group()))
+                                .toList())
+                .orElseGet(() -> new GroupFindings(this).all());
     }
 }

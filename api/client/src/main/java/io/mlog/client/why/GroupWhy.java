@@ -41,9 +41,11 @@ final class GroupWhy {
         GroupWhy why = new GroupWhy(overview, nowMs);
         why.state();
         why.members();
-        why.lag();
+        if (!ShareProgress.appliesTo(why.group)) {
+            why.lag();
+        }
         why.transactions(holding);
-        why.events();
+        why.sentences.addAll(events(why.group, nowMs));
         return why.sentences;
     }
 
@@ -204,16 +206,16 @@ final class GroupWhy {
         }
     }
 
-    private void events() {
-        List<DescribeGroup.Event> events = group.events();
-        List<DescribeGroup.Event> last =
-                events.subList(Math.max(0, events.size() - MAX_EVENTS), events.size());
-        for (DescribeGroup.Event event : last) {
-            say("%s ago: %s".formatted(Phrases.span(nowMs - event.atMs()), event.what()));
-        }
+    /** The group's latest events, oldest first. */
+    static List<String> events(DescribeGroup.Response group, long nowMs) {
+        return group.events().stream()
+                .skip(Math.max(0, group.events().size() - MAX_EVENTS))
+                .map(event ->
+                        "%s ago: %s".formatted(Phrases.span(nowMs - event.atMs()), event.what()))
+                .toList();
     }
 
-    private static String name(DescribeGroup.Member member) {
+    static String name(DescribeGroup.Member member) {
         String client = member.clientId().isEmpty() ? "a client" : member.clientId();
         return "%s at %s (member %s)".formatted(client, member.host(), member.memberId());
     }

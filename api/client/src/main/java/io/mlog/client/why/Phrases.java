@@ -1,8 +1,11 @@
 package io.mlog.client.why;
 
+import io.mlog.model.Plural;
+import io.mlog.model.TopicPartition;
 import java.time.Instant;
 import java.util.List;
 import java.util.Locale;
+import java.util.stream.Stream;
 
 /** Writes numbers, times and lists as text. */
 final class Phrases {
@@ -34,6 +37,11 @@ final class Phrases {
                 + names.get(names.size() - 1);
     }
 
+    /** A clause as a sentence. The clause must not start with a name, whose case matters. */
+    static String sentence(String clause) {
+        return Character.toUpperCase(clause.charAt(0)) + clause.substring(1) + ".";
+    }
+
     /** A time of day in UTC, to the second. */
     static String time(long ms) {
         return Instant.ofEpochSecond(ms / SECOND_MS).toString();
@@ -42,6 +50,21 @@ final class Phrases {
     /** A name that others have chosen, for a command that is to be pasted. */
     static String shellWord(String name) {
         return name.matches("[\\w.:/@-]+") ? name : "'" + name.replace("'", "'\\''") + "'";
+    }
+
+    /** The first three partitions, and the number of the others. */
+    static String partitions(List<TopicPartition> partitions) {
+        return some(partitions.stream().map(Object::toString).toList(), 3);
+    }
+
+    /** A sentence such as {@code 2 more partitions have a problem.}; none for a count of 0. */
+    static Stream<String> morePartitions(int count, String what) {
+        return Stream.of(
+                        Plural.of(count, "more partition has", "more partitions have")
+                                + " "
+                                + what
+                                + ".")
+                .limit(count > 0 ? 1 : 0);
     }
 
     /** A list of which only the first few are named. */

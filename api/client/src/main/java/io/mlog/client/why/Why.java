@@ -133,6 +133,21 @@ public final class Why {
         return GroupWhy.sentences(group, holding, nowMs);
     }
 
+    /**
+     * Explains a share group, including the records that keep failing.
+     *
+     * @throws IllegalArgumentException if the group is not a share group
+     */
+    public static List<String> shareGroup(GroupLag lag) {
+        return ShareWhy.sentences(
+                lag,
+                lag.share()
+                        .orElseThrow(() ->
+                                new IllegalArgumentException(
+                                        "group '%s' is not a share group"
+                                                .formatted(lag.group().group()))));
+    }
+
     private static boolean isWaiting(DescribeTopic.Partition partition) {
         return partition
                 .log()

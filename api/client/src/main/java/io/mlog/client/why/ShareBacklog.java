@@ -1,0 +1,282 @@
+package io.mlog.client.why;
+
+import io.mlog.client.why.ShareProgress.Partition;
+import io.mlog.model.Plural;
+import io.mlog.model.TopicPartition;
+import io.mlog.protocol.DescribeDeliveries.Deliveries;
+import io.mlog.protocol.DescribeGroup;
+import io.mlog.protocol.DescribeLag;
+import io.mlog.protocol.Finding;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Optional;
+import java.util.Set;
+import java.util.function.Predicate;
+
+/** Finds out why a share group has a backlog, or has not received records. One use. */
+final class ShareBacklog {
+    /** A backlog that is younger is the normal state of a busy group. */
+    private static final long FRESH_MS = 10_000;
+
+    /** Records that wait for longer are a warning. */
+    private static final long LONG_WAIT_MS = 60_000;
+
+    /** A group that has had no member for longer may belong to a job that rarely runs. */
+    private static final long ABANDONED_MS = 24 * 3_600_000;
+
+    private static final int MAX_TOPICS = 3;
+
+    private final GroupLag lag;
+    private final DescribeGroup.Response group;
+    private final ShareProgress share;
+    private final List<ShareCause> causes = new ArrayList<>();
+
+    /** The partitions whose backlog already has a cause. */
+    private final Set<TopicPartition> explained;
+
+    private ShareBacklog(GroupLag lag, ShareProgress share) {
+        this.lag = lag;
+        this.group = lag.group();
+        this.share = share;
+        // ShareFailures reports these.
+        this.explained = new HashSet<>(share.where(each -> each.problem().isPresent()));
+    }
+
+    static List<ShareCause> causes(GroupLag lag, ShareProgress share) {
+        ShareBacklog all = new ShareBacklog(lag, share);
+        all.transactions();
+        all.withoutMember();
+        all.fullWindows();
+        all.behind();
+        all.unknown();
+        all.notStarted();
+        all.skipped();
+        return all.causes;
+    }
+
+    private void transactions() {
+        List<TopicPartition> held =
+                claim(
+                        each -> each.backlog() > 0,
+                        partition ->
+                                Optional.ofNullable(lag.lags().get(partition))
+                                        .filter(DescribeLag.Lag::heldBack)
+                                        .isPresent());
+        if (!held.isEmpty()) {
+            add(
+                    Finding.NOTE,
+                    "AT_TRANSACTION",
+                    held,
+                    "the group is blocked by an open transaction in %s and will continue when the transaction ends"
+                            .formatted(Phrases.partitions(held)),
+                    List.of("See mlog why partition %s.".formatted(held.get(0))));
+        }
+    }
+
+    /** Workers over HTTP need not be members, so a record in flight counts as a member. */
+    private void withoutMember() {
+        Set<TopicPartition> assigned = new HashSet<>();
+        group.members().forEach(member -> assigned.addAll(member.assigned()));
+        List<TopicPartition> unread =
+                claim(
+                        each -> each.backlog() > each.awaitingDeadLetter() && each.inFlight() == 0,
+                        partition -> !assigned.contains(partition));
+        if (unread.isEmpty()) {
+            return;
+        }
+        List<DescribeGroup.Event> events = group.events();
+        boolean abandoned =
+                group.members().isEmpty()
+                        && !events.isEmpty()
+                        && lag.nowMs() - events.get(events.size() - 1).atMs() > ABANDONED_MS;
+        add(
+                abandoned ? Finding.NOTE : levelOfWait(unread),
+                "NO_READER",
+                unread,
+                "%s, and %s"
+                        .formatted(
+                                backlog(unread),
+                                group.members().isEmpty()
+                                        ? "the group has no members"
+                                        : "no member is assigned there"),
+                List.of("Start a member that subscribes to %s.".formatted(topics(unread))));
+    }
+
+    private void fullWindows() {
+        List<TopicPartition> full = share.where(Deliveries::full);
+        List<UnfinishedRecord> first =
+                UnfinishedRecord.of(share)
+                        .filter(each -> each.deliveries().full())
+                        .filter(each -> each.record().offset() == each.deliveries().startOffset())
+                        .toList();
+        if (full.isEmpty()) {
+            return;
+        }
+        explained.addAll(full);
+        List<String> details = new ArrayList<>();
+        first.stream().limit(1).forEach(each -> details.add(each.printAdvice()));
+        Phrases.morePartitions(full.size() - 1, "a full window").forEach(details::add);
+        details.add(
+                "The window is limited by the group config share.partition.max.record.locks%s. Raise it, or finish slow records sooner."
+                        .formatted(
+                                Optional.ofNullable(
+                                                share.configs()
+                                                        .get("share.partition.max.record.locks"))
+                                        .map(", which is %s"::formatted)
+                                        .orElse("")));
+        add(
+                levelOfWait(full),
+                "WINDOW_FULL",
+                full,
+                "the delivery window is full, so no new record is delivered until "
+                        + (first.isEmpty()
+                                ? "the first unfinished record of %s is finished"
+                                        .formatted(full.get(0))
+                                : "%s is finished: %s"
+                                        .formatted(first.get(0).name(), first.get(0).state(group))),
+                details);
+    }
+
+    private void behind() {
+        List<TopicPartition> late =
+                claim(
+                        each -> each.backlog() > each.awaitingDeadLetter(),
+                        each -> lag.waitingMs(each) > FRESH_MS);
+        if (late.isEmpty()) {
+            return;
+        }
+        Set<TopicPartition> lateSet = Set.copyOf(late);
+        Optional<UnfinishedRecord> oldest =
+                UnfinishedRecord.of(share)
+                        .filter(each -> lateSet.contains(each.partition()))
+                        .max(
+                                Comparator.<UnfinishedRecord>comparingLong(
+                                                each -> lag.waitingMs(each.partition()))
+                                        .thenComparingLong(each -> -each.record().offset()));
+        add(
+                levelOfWait(late),
+                "BEHIND",
+                late,
+                "%s, and the oldest was written %s ago"
+                        .formatted(backlog(late), Phrases.span(waitingMs(late))),
+                List.of(
+                        oldest.map(each ->
+                                        "The group is still working on %s: %s."
+                                                .formatted(each.name(), each.state(group)))
+                                .orElse(
+                                        "None of these records is in flight now. Check that the members are polling.")));
+    }
+
+    /** For a partition, the topic or the broker has the warning. */
+    private void unknown() {
+        share.error()
+                .ifPresent(error ->
+                        add(
+                                Finding.WARNING,
+                                "SHARE_STATE_UNKNOWN",
+                                List.of(),
+                                "the group's start offsets cannot be read: " + error,
+                                List.of("See mlog why topic __share_group_state.")));
+        List<Partition> silent =
+                share.partitions().stream().filter(each -> each.error().isPresent()).toList();
+        if (!silent.isEmpty()) {
+            List<TopicPartition> affected = silent.stream().map(Partition::partition).toList();
+            add(
+                    Finding.NOTE,
+                    "LEADER_SILENT",
+                    affected,
+                    "the backlog in %s is unknown: %s"
+                            .formatted(
+                                    Phrases.partitions(affected),
+                                    silent.get(0).error().orElseThrow()),
+                    List.of("See mlog why partition %s.".formatted(affected.get(0))));
+        }
+    }
+
+    private void notStarted() {
+        List<TopicPartition> waiting =
+                share.partitions().stream()
+                        .filter(each -> each.startOffset() < 0)
+                        .map(Partition::partition)
+                        .toList();
+        if (waiting.isEmpty()) {
+            return;
+        }
+        String earliest =
+                ShareCommands.configure(group.group(), "share.auto.offset.reset=earliest");
+        add(
+                Finding.NOTE,
+                "NOT_STARTED",
+                waiting,
+                "no member has fetched from %s yet".formatted(Phrases.partitions(waiting)),
+                "latest".equalsIgnoreCase(share.configs().get("share.auto.offset.reset"))
+                        ? List.of(
+                                "The first fetch starts at the latest offset and skips the existing records. To receive them, first run: "
+                                        + earliest)
+                        : List.of());
+    }
+
+    private void skipped() {
+        List<TopicPartition> skipped = share.skipped().stream().sorted().toList();
+        if (!skipped.isEmpty()) {
+            add(
+                    Finding.NOTE,
+                    "STARTED_AT_LATEST",
+                    skipped,
+                    "the group started at the latest offset (share.auto.offset.reset=latest), so it does not receive the older records in %s"
+                            .formatted(Phrases.partitions(skipped)),
+                    List.of(
+                            "Changing that config does not move an existing start offset. To deliver all records, including finished ones, stop the members and run: "
+                                    + ShareCommands.rewind(group.group(), skipped.get(0).topic())));
+        }
+    }
+
+    /** The matching partitions that have no cause yet; they then have one. */
+    private List<TopicPartition> claim(
+            Predicate<Deliveries> condition, Predicate<TopicPartition> partition) {
+        List<TopicPartition> found =
+                share.where(condition).stream()
+                        .filter(partition.and(each -> !explained.contains(each)))
+                        .toList();
+        explained.addAll(found);
+        return found;
+    }
+
+    private String backlog(List<TopicPartition> partitions) {
+        Set<TopicPartition> wanted = Set.copyOf(partitions);
+        long records =
+                share.partitions().stream()
+                        .filter(each -> wanted.contains(each.partition()))
+                        .flatMap(each -> each.deliveries().stream())
+                        .mapToLong(Deliveries::backlog)
+                        .sum();
+        return "%s unfinished in %s"
+                .formatted(
+                        Plural.of(records, "record is", "records are"),
+                        Phrases.partitions(partitions));
+    }
+
+    private long waitingMs(List<TopicPartition> partitions) {
+        return partitions.stream().mapToLong(lag::waitingMs).max().orElse(0);
+    }
+
+    private String levelOfWait(List<TopicPartition> partitions) {
+        return waitingMs(partitions) > LONG_WAIT_MS ? Finding.WARNING : Finding.NOTE;
+    }
+
+    private static String topics(List<TopicPartition> partitions) {
+        return Phrases.some(
+                partitions.stream().map(TopicPartition::topic).distinct().toList(), MAX_TOPICS);
+    }
+
+    private void add(
+            String level,
+            String code,
+            List<TopicPartition> partitions,
+            String reason,
+            List<String> details) {
+        causes.add(new ShareCause(level, code, partitions.size(), reason, details));
+    }
+}

@@ -1,0 +1,31 @@
+package io.mlog.client.why;
+
+import io.mlog.protocol.Finding;
+import java.util.Comparator;
+import java.util.List;
+import java.util.stream.Stream;
+
+/**
+ * One cause of trouble in a share group, for all the partitions that it affects.
+ *
+ * @param reason a clause that does not start with a name and has no full stop
+ * @param details further sentences, such as the remedy
+ */
+record ShareCause(String level, String code, int partitions, String reason, List<String> details) {
+    private static final List<String> LEVELS =
+            List.of(Finding.PROBLEM, Finding.WARNING, Finding.NOTE);
+
+    /** The causes, most severe first. */
+    static List<ShareCause> of(GroupLag lag, ShareProgress share) {
+        return Stream.concat(
+                        ShareFailures.causes(lag.group(), share).stream(),
+                        ShareBacklog.causes(lag, share).stream())
+                .sorted(Comparator.comparingInt(cause -> LEVELS.indexOf(cause.level())))
+                .toList();
+    }
+
+    Finding finding(String group) {
+        return new Finding(
+                level, code, "group", group, partitions, "%s: %s.".formatted(group, reason));
+    }
+}

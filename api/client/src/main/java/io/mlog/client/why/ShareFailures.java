@@ -1,0 +1,179 @@
+package io.mlog.client.why;
+
+import io.mlog.model.Plural;
+import io.mlog.model.TopicPartition;
+import io.mlog.protocol.DescribeDeliveries.Deliveries;
+import io.mlog.protocol.DescribeGroup;
+import io.mlog.protocol.Finding;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.List;
+import java.util.stream.Stream;
+
+/** Finds the records that a share group fails to finish, and what becomes of them. One use. */
+final class ShareFailures {
+    /** A second delivery is routine, for example after a member has restarted. */
+    private static final int WARNING_DELIVERIES = 3;
+
+    private static final int MAX_PROBLEMS = 3;
+    private static final int MAX_RECORDS = 5;
+
+    private final DescribeGroup.Response group;
+    private final ShareProgress share;
+    private final List<ShareCause> causes = new ArrayList<>();
+
+    private ShareFailures(DescribeGroup.Response group, ShareProgress share) {
+        this.group = group;
+        this.share = share;
+    }
+
+    static List<ShareCause> causes(DescribeGroup.Response group, ShareProgress share) {
+        ShareFailures all = new ShareFailures(group, share);
+        all.deadLetterTopic();
+        all.problems();
+        all.failingRecords();
+        all.discarded();
+        return all.causes;
+    }
+
+    private void deadLetterTopic() {
+        String topic = share.deadLetterTopic().orElse("");
+        switch (share.deadLetters()) {
+            case MISSING ->
+                    unusable(
+                            "does not exist",
+                            "To create it, run: " + ShareCommands.createDeadLetterTopic(topic));
+            case NOT_ENABLED ->
+                    unusable(
+                            "does not have the config errors.deadletterqueue.group.enable=true",
+                            "To set it, run: " + ShareCommands.enableDeadLetterTopic(topic));
+            case WRONG_PREFIX ->
+                    unusable(
+                            "does not have the name prefix that the broker setting dead-letter-topic-prefix requires",
+                            "To use another topic, run: "
+                                    + ShareCommands.configure(
+                                            group.group(),
+                                            "errors.deadletterqueue.topic.name=TOPIC"));
+            case NONE, READY, UNKNOWN -> {}
+        }
+    }
+
+    private void unusable(String fault, String remedy) {
+        long waiting = share.total(Deliveries::awaitingDeadLetter);
+        List<TopicPartition> blocked = share.where(each -> each.awaitingDeadLetter() > 0);
+        add(
+                waiting > 0 ? Finding.PROBLEM : Finding.WARNING,
+                "DEAD_LETTER_TOPIC",
+                blocked,
+                "the dead-letter topic %s %s, so %s"
+                        .formatted(
+                                share.deadLetterTopic().orElse(""),
+                                fault,
+                                waiting > 0
+                                        ? Plural.of(waiting, "record") + " cannot be finished"
+                                        : "rejected and undeliverable records cannot be finished"),
+                List.of(remedy));
+    }
+
+    private void problems() {
+        List<TopicPartition> affected = share.where(each -> each.problem().isPresent());
+        List<String> reports =
+                share.partitions().stream()
+                        .flatMap(each ->
+                                each.deliveries().flatMap(Deliveries::problem).stream()
+                                        .map(problem ->
+                                                "the leader of %s reports: %s"
+                                                        .formatted(each.partition(), problem)))
+                        .limit(MAX_PROBLEMS)
+                        .toList();
+        if (!reports.isEmpty()) {
+            add(
+                    Finding.WARNING,
+                    "DELIVERY_PROBLEM",
+                    affected,
+                    reports.get(0),
+                    Stream.concat(
+                                    reports.stream().skip(1).map(Phrases::sentence),
+                                    Phrases.morePartitions(
+                                            affected.size() - reports.size(), "a problem"))
+                            .toList());
+        }
+    }
+
+    private void failingRecords() {
+        List<UnfinishedRecord> failing =
+                UnfinishedRecord.of(share)
+                        .filter(each -> each.count() > 1 && !each.awaitsDeadLetter())
+                        .sorted(Comparator.comparingInt(UnfinishedRecord::count).reversed())
+                        .toList();
+        if (failing.isEmpty()) {
+            return;
+        }
+        UnfinishedRecord worst = failing.get(0);
+        List<String> details = new ArrayList<>(List.of(worst.printAdvice()));
+        details.addAll(atTheLimit(worst.deliveries().deliveryLimit()));
+        failing.stream()
+                .limit(MAX_RECORDS)
+                .skip(1)
+                .forEach(each -> details.add(Phrases.sentence(failure(each))));
+        add(
+                worst.count() >= WARNING_DELIVERIES || worst.isLastDelivery()
+                        ? Finding.WARNING
+                        : Finding.NOTE,
+                "RECORD_FAILING",
+                failing.stream().map(UnfinishedRecord::partition).distinct().toList(),
+                failure(worst),
+                details);
+    }
+
+    private String failure(UnfinishedRecord record) {
+        return "%s keeps failing: %s".formatted(record.name(), record.state(group));
+    }
+
+    private List<String> atTheLimit(int limit) {
+        String condition = "If delivery %d also fails, the record is ".formatted(limit);
+        if (share.deadLetters() == ShareProgress.DeadLetters.NONE) {
+            return List.of(
+                    condition + "discarded, because the group has no dead-letter topic.",
+                    keepAdvice());
+        }
+        return List.of(
+                condition
+                        + share.deadLetterTopic()
+                                .map("written to the dead-letter topic %s."::formatted)
+                                .orElse(
+                                        "written to the group's dead-letter topic, or discarded if there is none."));
+    }
+
+    private String keepAdvice() {
+        return "To keep such records, run: " + ShareCommands.addDeadLetterTopic(group.group());
+    }
+
+    /** A note, because the total remains long after the cause has gone. */
+    private void discarded() {
+        long count = share.total(Deliveries::discarded);
+        if (count > 0) {
+            List<TopicPartition> affected = share.where(each -> each.discarded() > 0);
+            add(
+                    Finding.NOTE,
+                    "RECORDS_DISCARDED",
+                    affected,
+                    "%s discarded in %s after a rejection or the last delivery, without a dead letter"
+                            .formatted(
+                                    Plural.of(count, "record was", "records were"),
+                                    Phrases.partitions(affected)),
+                    share.deadLetters() == ShareProgress.DeadLetters.NONE
+                            ? List.of(keepAdvice())
+                            : List.of());
+        }
+    }
+
+    private void add(
+            String level,
+            String code,
+            List<TopicPartition> partitions,
+            String reason,
+            List<String> details) {
+        causes.add(new ShareCause(level, code, partitions.size(), reason, details));
+    }
+}

@@ -1,0 +1,61 @@
+package io.mlog.client.why;
+
+import io.mlog.model.Plural;
+import io.mlog.protocol.DescribeDeliveries.Deliveries;
+import io.mlog.protocol.DescribeGroup;
+import java.util.ArrayList;
+import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.Set;
+
+/** Explains the state of a share group: its totals, what is wrong, and its latest events. */
+final class ShareWhy {
+    private ShareWhy() {}
+
+    static List<String> sentences(GroupLag lag, ShareProgress share) {
+        DescribeGroup.Response group = lag.group();
+        // Two causes can have the same remedy.
+        Set<String> lines = new LinkedHashSet<>();
+        lines.add(
+                "Group %s is a share group with %s and is %s in epoch %d. Its coordinator is %s."
+                        .formatted(
+                                group.group(),
+                                Plural.of(group.members().size(), "member"),
+                                group.state(),
+                                group.epoch(),
+                                group.coordinatorNodeId()));
+        if (share.partitions().stream().anyMatch(each -> each.deliveries().isPresent())) {
+            lines.add(totals(share));
+        } else if (share.partitions().isEmpty() && share.isComplete()) {
+            lines.add(
+                    "The group has no partitions: no member has subscribed to a topic that exists and that you may describe.");
+        }
+        List<ShareCause> causes = ShareCause.of(lag, share);
+        if (causes.isEmpty() && !share.partitions().isEmpty()) {
+            lines.add("Nothing is wrong.");
+        }
+        for (ShareCause cause : causes) {
+            lines.add(Phrases.sentence(cause.reason()));
+            lines.addAll(cause.details());
+        }
+        List<String> sentences = new ArrayList<>(lines);
+        sentences.addAll(GroupWhy.events(group, lag.nowMs()));
+        return sentences;
+    }
+
+    private static String totals(ShareProgress share) {
+        long deadLettered = share.total(Deliveries::deadLettered);
+        return "%s is %s, with %d in flight and %d awaiting redelivery. The leaders have counted %s and %s."
+                .formatted(
+                        share.isComplete() ? "The backlog" : "The known backlog",
+                        Plural.of(share.total(Deliveries::backlog), "record"),
+                        share.total(Deliveries::inFlight),
+                        share.total(Deliveries::awaitingRedelivery),
+                        Plural.of(
+                                share.total(Deliveries::redeliveries),
+                                "redelivery",
+                                "redeliveries"),
+                        Plural.of(deadLettered, "dead letter")
+                                + share.deadLetterTopic().map(" in %s"::formatted).orElse(""));
+    }
+}
