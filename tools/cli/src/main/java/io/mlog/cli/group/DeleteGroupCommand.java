@@ -16,7 +16,8 @@ import picocli.CommandLine.Option;
         name = "delete",
         description = {
             "Delete a consumer group and its committed offsets.",
-            "The group must have no active members."
+            "The group must have no active members. A share group is deleted with its start"
+                    + " offsets and delivery counts."
         },
         mixinStandardHelpOptions = true,
         footerHeading = "%nExamples:%n",

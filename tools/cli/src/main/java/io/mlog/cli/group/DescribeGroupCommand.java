@@ -3,7 +3,9 @@ package io.mlog.cli.group;
 import io.mlog.cli.terminal.ConnectOptions;
 import io.mlog.cli.terminal.Output;
 import io.mlog.client.AdminClient;
+import io.mlog.client.why.GroupLag;
 import io.mlog.client.why.GroupOverview;
+import io.mlog.client.why.ShareProgress;
 import java.io.PrintWriter;
 import java.util.concurrent.Callable;
 import picocli.CommandLine.Command;
@@ -12,10 +14,15 @@ import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Spec;
 
-/** Describes a consumer group. */
+/** Describes a consumer group or a share group. */
 @Command(
         name = "describe",
-        description = "Show the committed offsets, lag, members and recent events of a group.",
+        description = {
+            "Show the committed offsets, lag, members and recent events of a group.",
+            "For a share group, the output shows the backlog, the records in flight, the"
+                    + " redeliveries, the dead letters and some unfinished records instead of"
+                    + " committed offsets."
+        },
         mixinStandardHelpOptions = true,
         footerHeading = "%nExamples:%n",
         footer = {"  mlog group describe billing", "  mlog group describe billing --output json"})
@@ -33,16 +40,33 @@ final class DescribeGroupCommand implements Callable<Integer> {
     @Override
     public Integer call() {
         String name = group.name();
-        GroupOverview description;
-        try (AdminClient admin = AdminClient.connect(connect.connection())) {
-            description = admin.describeGroup(name);
-        }
         PrintWriter out = spec.commandLine().getOut();
-        switch (output) {
-            case PLAIN -> out.print(GroupText.describe(description));
-            case JSON -> out.println(GroupJson.of(description));
+        try (AdminClient admin = AdminClient.connect(connect.connection())) {
+            GroupOverview overview = admin.describeGroup(name);
+            if (ShareProgress.appliesTo(overview.group())) {
+                GroupLag lag = admin.inspect().lag(name);
+                lag.share()
+                        .ifPresentOrElse(
+                                share -> print(out, lag, share), () -> print(out, overview));
+            } else {
+                print(out, overview);
+            }
         }
         out.flush();
         return 0;
+    }
+
+    private void print(PrintWriter out, GroupOverview overview) {
+        switch (output) {
+            case PLAIN -> out.print(GroupText.describe(overview));
+            case JSON -> out.println(GroupJson.of(overview));
+        }
+    }
+
+    private void print(PrintWriter out, GroupLag lag, ShareProgress share) {
+        switch (output) {
+            case PLAIN -> out.print(GroupText.describe(lag.group(), ShareText.deliveries(share)));
+            case JSON -> out.println(GroupJson.of(lag, share));
+        }
     }
 }

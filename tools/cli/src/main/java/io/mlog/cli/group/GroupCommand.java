@@ -6,7 +6,7 @@ import picocli.CommandLine.Command;
 /** The group of commands about consumer groups. */
 @Command(
         name = "group",
-        description = "Manage consumer groups and their committed offsets.",
+        description = "Manage consumer groups, their committed offsets, and share groups.",
         mixinStandardHelpOptions = true)
 public final class GroupCommand {
     private GroupCommand() {}

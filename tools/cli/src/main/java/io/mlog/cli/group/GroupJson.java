@@ -1,27 +1,44 @@
 package io.mlog.cli.group;
 
+import io.mlog.client.why.GroupLag;
 import io.mlog.client.why.GroupOverview;
+import io.mlog.client.why.ShareProgress;
 import io.mlog.protocol.DescribeGroup;
 import io.mlog.protocol.ListGroups;
 import io.mlog.services.text.JsonText;
 import java.util.LinkedHashMap;
+import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 
 /** The description of consumer groups for scripts. */
 final class GroupJson {
     private GroupJson() {}
 
-    static String of(ListGroups.Group group) {
+    static String of(ListGroups.Group group, Optional<ShareProgress> share) {
         Map<String, Object> object = new LinkedHashMap<>();
         object.put("group", group.group());
         object.put("groupType", group.groupType());
         object.put("state", group.state());
         object.put("protocolType", group.protocolType());
+        share.ifPresent(progress -> object.putAll(ShareJson.totals(progress)));
         return JsonText.of(object);
     }
 
     static String of(GroupOverview overview) {
-        DescribeGroup.Response group = overview.group();
+        return JsonText.of(
+                group(overview.group(), overview.places().stream().map(GroupJson::place).toList()));
+    }
+
+    static String of(GroupLag lag, ShareProgress share) {
+        Map<String, Object> object = group(lag.group(), ShareJson.partitions(lag, share));
+        object.putAll(ShareJson.totals(share));
+        object.put("error", share.error());
+        return JsonText.of(object);
+    }
+
+    private static Map<String, Object> group(
+            DescribeGroup.Response group, List<Map<String, Object>> partitions) {
         Map<String, Object> object = new LinkedHashMap<>();
         object.put("group", group.group());
         object.put("groupType", group.groupType());
@@ -30,10 +47,10 @@ final class GroupJson {
         object.put("epoch", group.epoch());
         object.put("assignor", group.assignor());
         object.put("coordinator", group.coordinatorNodeId());
-        object.put("partitions", overview.places().stream().map(GroupJson::place).toList());
+        object.put("partitions", partitions);
         object.put("members", group.members().stream().map(GroupJson::member).toList());
         object.put("events", group.events().stream().map(GroupJson::event).toList());
-        return JsonText.of(object);
+        return object;
     }
 
     private static Map<String, Object> place(GroupOverview.Place place) {

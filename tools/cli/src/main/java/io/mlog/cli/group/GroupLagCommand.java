@@ -24,7 +24,7 @@ import picocli.CommandLine.Spec;
         description = {
             "Show the lag of consumer groups in seconds and records.",
             "The group that is furthest behind in time comes first. REASON explains the"
-                    + " lag, if the cause is known."
+                    + " lag, if the cause is known. The lag of a share group is its backlog."
         },
         mixinStandardHelpOptions = true,
         footerHeading = "%nExamples:%n",

@@ -3,11 +3,15 @@ package io.mlog.cli.group;
 import io.mlog.cli.terminal.Printable;
 import io.mlog.cli.terminal.Table;
 import io.mlog.client.why.GroupOverview;
+import io.mlog.client.why.ShareProgress;
 import io.mlog.protocol.DescribeGroup;
 import io.mlog.protocol.ListGroups;
 import java.time.Instant;
 import java.time.temporal.ChronoUnit;
+import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
+import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.stream.Collectors;
 
@@ -17,20 +21,42 @@ final class GroupText {
 
     private GroupText() {}
 
-    static String list(List<ListGroups.Group> groups) {
+    /** The columns of share groups appear only if there is one. */
+    static String list(List<ListGroups.Group> groups, Map<String, ShareProgress> shares) {
         if (groups.isEmpty()) {
             return "no groups\n";
         }
-        Table table = new Table("GROUP", "TYPE", "STATE", "PROTOCOL TYPE");
-        for (ListGroups.Group group : groups) {
-            table.row(
-                    group.group(), group.groupType(), group.state(), orNone(group.protocolType()));
+        boolean anyShare = !shares.isEmpty();
+        List<String> headings = new ArrayList<>(List.of("GROUP", "TYPE", "STATE", "PROTOCOL TYPE"));
+        if (anyShare) {
+            headings.addAll(ShareText.TOTALS);
         }
-        return table.text();
+        Table table = new Table(headings.toArray(String[]::new));
+        for (ListGroups.Group group : groups) {
+            List<String> cells =
+                    new ArrayList<>(
+                            List.of(
+                                    group.group(),
+                                    group.groupType(),
+                                    group.state(),
+                                    orNone(group.protocolType())));
+            if (anyShare) {
+                cells.addAll(ShareText.totals(Optional.ofNullable(shares.get(group.group()))));
+            }
+            table.row(cells.toArray());
+        }
+        return table.text()
+                + (shares.values().stream().allMatch(ShareProgress::isComplete)
+                        ? ""
+                        : "+ marks a total that lacks some partitions: see mlog why group\n");
     }
 
     static String describe(GroupOverview overview) {
-        DescribeGroup.Response group = overview.group();
+        return describe(overview.group(), places(overview));
+    }
+
+    /** The description, with {@code partitions} between the heading and the members. */
+    static String describe(DescribeGroup.Response group, String partitions) {
         StringBuilder text =
                 new StringBuilder(
                         "group %s   %s   %s   %s %d   assignor %s   coordinator %s\n"
@@ -44,7 +70,7 @@ final class GroupText {
                                         group.epoch(),
                                         Printable.of(orNone(group.assignor())),
                                         group.coordinatorNodeId()));
-        text.append('\n').append(places(overview));
+        text.append('\n').append(partitions);
         text.append('\n').append(members(group));
         if (!group.events().isEmpty()) {
             text.append('\n').append(events(group));

@@ -33,7 +33,8 @@ import picocli.CommandLine.Spec;
             "Reset the committed offsets of a consumer group.",
             "The group must have no active members. The command prints the old and the"
                     + " new offset of each partition. It changes the offsets immediately unless"
-                    + " --dry-run is given."
+                    + " --dry-run is given.",
+            "For a share group, use kafka-share-groups --reset-offsets instead."
         },
         mixinStandardHelpOptions = true,
         footerHeading = "%nExamples:%n",

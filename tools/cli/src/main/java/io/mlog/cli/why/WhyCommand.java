@@ -24,9 +24,10 @@ import picocli.CommandLine.Spec;
 @Command(
         name = "why",
         description = {
-            "Diagnose the cluster, a topic, a partition or a consumer group.",
+            "Diagnose the cluster, a topic, a partition or a group.",
             "The output covers leaders, the ISR, anything that blocks consumers,"
-                    + " rejected requests, and the group members that joined or left."
+                    + " rejected requests, and the group members that joined or left. For a share"
+                    + " group, it names the records that keep failing and the members that hold them."
         },
         mixinStandardHelpOptions = true,
         footerHeading = "%nExamples:%n",

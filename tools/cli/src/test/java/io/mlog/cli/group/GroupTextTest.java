@@ -82,8 +82,11 @@ class GroupTextTest {
 
     @Test
     void groupsAreListedAndNoneIsSaid() {
-        assertThat(GroupText.list(List.of())).isEqualTo("no groups\n");
-        assertThat(GroupText.list(List.of(new ListGroups.Group("billing", "classic", "Empty", ""))))
+        assertThat(GroupText.list(List.of(), Map.of())).isEqualTo("no groups\n");
+        assertThat(
+                        GroupText.list(
+                                List.of(new ListGroups.Group("billing", "classic", "Empty", "")),
+                                Map.of()))
                 .isEqualTo(
                         """
                         GROUP    TYPE     STATE  PROTOCOL TYPE

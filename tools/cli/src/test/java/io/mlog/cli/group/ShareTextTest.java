@@ -1,0 +1,103 @@
+package io.mlog.cli.group;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.mlog.client.why.GroupLag;
+import io.mlog.client.why.ShareProgress;
+import io.mlog.client.why.ShareProgress.Partition;
+import io.mlog.model.TopicPartition;
+import io.mlog.protocol.DescribeDeliveries.Deliveries;
+import io.mlog.protocol.DescribeDeliveries.Unfinished;
+import io.mlog.protocol.DescribeGroup;
+import io.mlog.protocol.ListGroups;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import org.junit.jupiter.api.Test;
+
+class ShareTextTest {
+    private static final Deliveries DELIVERIES =
+            new Deliveries(
+                    17,
+                    40,
+                    3,
+                    1,
+                    2,
+                    false,
+                    5,
+                    6,
+                    7,
+                    8,
+                    Optional.empty(),
+                    List.of(
+                            new Unfinished(17, 4, Optional.of("m\033"), 11_200),
+                            new Unfinished(19, 2, Optional.empty(), 0)));
+    private static final ShareProgress SHARE =
+            new ShareProgress(
+                    List.of(
+                            new Partition(jobs(0), 17, Optional.of(DELIVERIES), Optional.empty()),
+                            new Partition(jobs(1), -1, Optional.empty(), Optional.empty()),
+                            new Partition(jobs(2), 9, Optional.empty(), Optional.of("no leader"))),
+                    Optional.empty(),
+                    Map.of("errors.deadletterqueue.topic.name", "dlq.\n"),
+                    ShareProgress.DeadLetters.MISSING,
+                    Set.of());
+
+    @Test
+    void aDescriptionShowsCountsTheDeadLetterTopicAndUnfinishedRecords() {
+        assertThat(ShareText.deliveries(SHARE))
+                .isEqualTo(
+                        """
+                        TOPIC  PARTITION  START OFFSET  BACKLOG  IN FLIGHT  REDELIVERIES  DEAD LETTERS  DISCARDED
+                        jobs   0          17            40       3          6             7             8
+                        jobs   1          -             -        -          -             -             -
+                        jobs   2          9             -        -          -             -             -
+                        jobs-2: no leader
+
+                        dead-letter topic: dlq.\\u000a (does not exist); 2 records not written yet
+
+                        TOPIC  PARTITION  UNFINISHED OFFSET  DELIVERY  HELD BY  LOCK EXPIRES IN
+                        jobs   0          17                 4 of 5    m\\u001b  12 s
+                        jobs   0          19                 2 of 5    -        -
+                        """);
+    }
+
+    @Test
+    void aListAppendsItsColumnsAndMarksIncompleteTotals() {
+        List<ListGroups.Group> groups =
+                List.of(
+                        new ListGroups.Group("billing", "classic", "Empty", ""),
+                        new ListGroups.Group("workers", "share", "Stable", "share"));
+
+        assertThat(GroupText.list(groups, Map.of("workers", SHARE)))
+                .isEqualTo(
+                        """
+                        GROUP    TYPE     STATE   PROTOCOL TYPE  BACKLOG  IN FLIGHT  REDELIVERIES  DEAD-LETTER TOPIC  DEAD LETTERS  DISCARDED
+                        billing  classic  Empty   -              -        -          -             -                  -             -
+                        workers  share    Stable  share          40+      3+         6+            dlq.\\u000a         7+            8+
+                        + marks a total that lacks some partitions: see mlog why group
+                        """);
+    }
+
+    @Test
+    void jsonKeepsTheFieldsOfConsumerGroupsAndAddsTheDeliveries() {
+        DescribeGroup.Response group =
+                new DescribeGroup.Response(
+                        "workers", "node-1", "share", "Empty", "share", 3, "simple", List.of(),
+                        List.of(), List.of());
+
+        assertThat(GroupJson.of(new GroupLag(group, Map.of(), 0, Optional.of(SHARE)), SHARE))
+                .startsWith("{\"group\":\"workers\",\"groupType\":\"share\",\"state\":\"Empty\",")
+                .contains(
+                        "{\"topic\":\"jobs\",\"partition\":0,\"offset\":17,\"end\":null,\"lag\":40,\"committedAtMs\":-1,\"memberId\":null,\"backlog\":40,\"inFlight\":3,",
+                        "{\"offset\":19,\"deliveryCount\":2,\"memberId\":null,\"lockRemainingMs\":0}",
+                        "\"partition\":1,\"offset\":null,",
+                        "\"error\":\"no leader\"",
+                        "\"redeliveries\":6,\"deadLettered\":7,\"discarded\":8,\"complete\":false,\"deadLetterTopic\":\"dlq.\\n\",\"deadLetterTopicState\":\"MISSING\"");
+    }
+
+    private static TopicPartition jobs(int partition) {
+        return new TopicPartition("jobs", partition);
+    }
+}
