@@ -35,9 +35,9 @@ export async function caret(page, label, index) {
   }, Number(index));
 }
 
-/** Saves the command that the dialog shows. */
+/** Saves the command that the open dialog shows, or else the page. */
 export async function saveCommand(page, file) {
-  await writeFile(file, await page.locator('dialog .shell').textContent());
+  await writeFile(file, await (await top(page)).locator('.shell').textContent());
 }
 
 export async function download(page, text, file) {

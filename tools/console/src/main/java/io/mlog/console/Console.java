@@ -55,6 +55,7 @@ public final class Console implements Pages {
                     route("groups", Kind.READ, GroupViews::list),
                     route("group", Kind.READ, GroupViews::one),
                     route("plan", Kind.READ, GroupViews::plan),
+                    route("registry", Kind.READ, (visit, _) -> SchemaViews.status(visit)),
                     route("schemas", Kind.READ, SchemaViews::list),
                     route("subject", Kind.READ, SchemaViews::subject),
                     route("schema", Kind.READ, SchemaViews::byId),

@@ -5,6 +5,8 @@ import io.mlog.console.registry.NumberOrLatest;
 import io.mlog.console.registry.Registry;
 import io.mlog.console.registry.Schema;
 import io.mlog.console.registry.SubjectVersion;
+import io.mlog.console.registry.Unavailable;
+import io.mlog.model.MlogException;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
@@ -16,6 +18,18 @@ final class SchemaViews {
     private static final int SHOWN_LINES = 5000;
 
     private SchemaViews() {}
+
+    record Status(boolean enabled) {}
+
+    /** Makes the check that {@code mlog search --decode} makes before it searches. */
+    static Status status(Visit visit) {
+        try {
+            new Registry(visit.admin().schemas()).requireEnabled();
+            return new Status(true);
+        } catch (MlogException e) {
+            return new Status(!Unavailable.isCauseOf(e));
+        }
+    }
 
     /** A schema; {@code cut} if only the beginning of its text is included. */
     record Shown(int id, String type, List<Schema.Reference> references, String text, boolean cut) {

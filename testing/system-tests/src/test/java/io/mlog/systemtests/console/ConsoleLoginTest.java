@@ -39,7 +39,13 @@ final class ConsoleLoginTest {
 
     /** They name nothing, and leave out what the user may not see. */
     private static final Set<String> LISTS =
-            Set.of("/api/visitor", "/api/overview", "/api/topics", "/api/groups", "/api/schemas");
+            Set.of(
+                    "/api/visitor",
+                    "/api/overview",
+                    "/api/topics",
+                    "/api/groups",
+                    "/api/schemas",
+                    "/api/registry");
 
     @Test
     void theConsoleActsAsTheBrowsersUser(@TempDir Path folder) throws Exception {

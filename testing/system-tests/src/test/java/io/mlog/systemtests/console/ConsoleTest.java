@@ -11,6 +11,7 @@ import io.mlog.console.registry.Schema;
 import io.mlog.fixtures.Await;
 import io.mlog.model.InternalTopics;
 import io.mlog.model.TopicPartition;
+import io.mlog.protocol.AlterConfigs;
 import io.mlog.protocol.Bytes;
 import io.mlog.protocol.FetchedRecord;
 import io.mlog.protocol.Finding;
@@ -37,6 +38,7 @@ import java.util.Deque;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.OptionalInt;
 import java.util.Set;
 import java.util.stream.IntStream;
@@ -510,6 +512,19 @@ class ConsoleTest {
     }
 
     @Test
+    void theSearchCommandDecodesOnlyWhileTheRegistryIsOn() throws Exception {
+        visit("/topics/payments?text=paid").unfold("More filters").see("--contains paid --decode");
+        setRegistry(Optional.of("off"));
+        try {
+            visit("/topics/payments?text=paid").unfold("More filters");
+            assertThat(shownCommand()).content().endsWith("--contains paid");
+            runShownCommand();
+        } finally {
+            setRegistry(Optional.empty());
+        }
+    }
+
+    @Test
     void aReadOnlyConsoleOffersAndTakesNoCommand() throws Exception {
         try (BrokerProcess guarded =
                 BrokerProcess.in(folder.resolve("guarded")).flag("--console", "read")) {
@@ -638,6 +653,12 @@ class ConsoleTest {
                 .play("choose", "Reset to", "end")
                 .press("Preview")
                 .see("100,000 records will be skipped");
+    }
+
+    private void setRegistry(Optional<String> mode) {
+        admin.alterConfigs(
+                new AlterConfigs.Request(
+                        Optional.empty(), Optional.empty(), Map.of("schema-registry", mode)));
     }
 
     private Path shownCommand() throws Exception {

@@ -1,6 +1,7 @@
 // The records of a topic, the newest first: the form of a search, its progress and what it has found.
 import { html, useEffect, useLayoutEffect, useRef, useState } from './ui.js';
 import { go, here, parameters } from './address.js';
+import { useAnswer } from './api.js';
 import { fromField, iso, number, plural, second, time, toField, zone } from './format.js';
 import { Field, Problem, Shell } from './parts.js';
 import { Preview, Record } from './record.js';
@@ -49,13 +50,19 @@ function progress(query, { records, passed, left, skipped, atMs, late, missed, b
   return `${found} so far in ${number(passed)} of ${plural(passed + left, 'offset')}${reach || ''}`;
 }
 
-function searchCommand({ topic, key, hex, raw, text: contains, field, header, partition, since, before }) {
+/** With the registry off, the console searches the stored bytes, and `--decode` would fail. */
+function SearchCommand({ query: { topic, key, hex, raw, text: contains, field, header, partition, since, before } }) {
+  const { data: registry, problem } = useAnswer('registry', {}, { once: true });
   const byKey = hex ? { 'key-hex': key?.replaceAll(' ', '') } : { key };
-  return mlog('search', { topic, ...byKey, contains, field, header, partition, since: iso(since), before: iso(before), decode: !raw });
+  const decode = !raw && registry?.enabled !== false;
+  return (registry || problem) && html`
+    <${Shell}>${mlog('search', { topic, ...byKey, contains, field, header, partition, since: iso(since), before: iso(before), decode })}<//>`;
 }
 
 function SearchForm({ query, onAgain }) {
   const form = useRef();
+  // Showing the command starts the broker's schema registry, so it waits until it is visible.
+  const [unfolded, setUnfolded] = useState(false);
   useLayoutEffect(() => {
     const fields = form.current.elements;
     for (const name of TEXTS) fields[name].value = query[name] ?? '';
@@ -88,7 +95,7 @@ function SearchForm({ query, onAgain }) {
           <button type="button" onClick=${() => show(!query.follow)}>${query.follow ? 'Stop following' : 'Follow'}</button>
         </div>
       </div>
-      <details>
+      <details onToggle=${event => setUnfolded(event.target.open)}>
         <summary>More filters: header, time, partition, binary key, raw bytes</summary>
         <div class="fields">
           <${Field} label="Header" name="header" placeholder="name=value" />
@@ -98,7 +105,7 @@ function SearchForm({ query, onAgain }) {
         </div>
         <label class="check"><input type="checkbox" name="hex" /> Hexadecimal key</label>
         <label class="check"><input type="checkbox" name="raw" /> Match and show raw bytes, without decoding</label>
-        <${Shell}>${searchCommand(query)}<//>
+        ${unfolded && html`<${SearchCommand} query=${query} />`}
       </details>
     </form>`;
 }
