@@ -20,14 +20,21 @@ final class GroupViews {
     private GroupViews() {}
 
     /** {@code known} is false when no partition's lag is. */
-    record Summary(String name, int members, boolean known, long records, long waitingMs) {
+    record Summary(
+            String name,
+            int members,
+            boolean known,
+            long records,
+            long waitingMs,
+            Optional<ShareViews.Totals> share) {
         static Summary of(GroupLag lag) {
             return new Summary(
                     lag.group().group(),
                     lag.group().members().size(),
                     !lag.lags().isEmpty(),
                     lag.records(),
-                    lag.waitingMs());
+                    lag.waitingMs(),
+                    lag.share().map(ShareViews.Totals::of));
         }
     }
 
@@ -49,7 +56,8 @@ final class GroupViews {
             List<String> topics,
             Rows<Place> places,
             List<Member> members,
-            List<DescribeGroup.Event> events) {}
+            List<DescribeGroup.Event> events,
+            Optional<ShareViews.Details> share) {}
 
     static Rows<Listed> list(Visit visit, Query query) {
         return Rows.of(
@@ -66,6 +74,7 @@ final class GroupViews {
         // By minutes, so that rows which keep up do not change places at every look.
         List<GroupOverview.Place> places =
                 lag.places().stream()
+                        .filter(_ -> lag.share().isEmpty())
                         .sorted(
                                 Comparator.comparingLong(
                                         place -> -lag.waitingMs(place.partition()) / 60_000))
@@ -89,7 +98,8 @@ final class GroupViews {
                                         member.host(),
                                         member.assigned().size()))
                         .toList(),
-                group.events().reversed().stream().limit(MAX_EVENTS).toList());
+                group.events().reversed().stream().limit(MAX_EVENTS).toList(),
+                lag.share().map(share -> ShareViews.details(lag, share, query)));
     }
 
     private static Place place(GroupOverview.Place place, GroupLag lag) {

@@ -119,7 +119,11 @@ final class TopicViews {
     private static GroupLag within(String topic, GroupLag group) {
         Map<TopicPartition, DescribeLag.Lag> lags = new HashMap<>(group.lags());
         lags.keySet().removeIf(partition -> !partition.topic().equals(topic));
-        return new GroupLag(group.group(), lags, group.nowMs());
+        return new GroupLag(
+                group.group(),
+                lags,
+                group.nowMs(),
+                group.share().map(share -> ShareViews.within(topic, share)));
     }
 
     private static Partition partition(

@@ -4,7 +4,7 @@ import { html } from './ui.js';
 import { useAnswer } from './api.js';
 import { bytes, number, plural } from './format.js';
 import { Answered, Findings, Shell, Table, Title } from './parts.js';
-import { GROUP_COLUMNS, NoGroups } from './groups.js';
+import { groupColumns, NoGroups } from './groups.js';
 import { mlog } from './shell.js';
 import { NewTopic, NoTopics, TOPIC_COLUMNS } from './topics.js';
 
@@ -35,7 +35,7 @@ export function Overview() {
       ${all.findings.all > all.findings.rows.length && html`
         <p>Only the most severe issues are shown. To list all of them, run:</p><${Shell}>${mlog('why cluster')}<//>`}
       <div class="halves">
-        <${Top} title="Consumer groups by time lag" of=${all.groups} columns=${GROUP_COLUMNS}
+        <${Top} title="Consumer groups by time lag" of=${all.groups} columns=${groupColumns(all.groups.rows, { detailed: false })}
           more="groups" empty=${html`<${NoGroups} />`} />
         <${Top} title="Topics by throughput" of=${all.topics} columns=${TOPIC_COLUMNS}
           more="topics" empty=${html`<${NoTopics} />`} />

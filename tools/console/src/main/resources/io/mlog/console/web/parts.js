@@ -29,6 +29,9 @@ export const Table = ({ label, columns, rows, id }) => html`
     </tbody>
   </table>`;
 
+/** A table with a heading; nothing if it has no rows. */
+export const Section = ({ label, ...table }) => table.rows.length > 0 && html`<h2>${label}</h2><${Table} label=${label} ...${table} />`;
+
 export function Paging({ of: { all, rows } }) {
   const skip = Number(parameters().skip ?? 0);
   return rows.length < all && html`

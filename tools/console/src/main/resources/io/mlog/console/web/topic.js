@@ -5,7 +5,7 @@ import { useAnswer } from './api.js';
 import { Action } from './dialog.js';
 import { bytes, number, plural } from './format.js';
 import { Answered, Findings, Paging, Table, Title, Track } from './parts.js';
-import { GROUP_COLUMNS } from './groups.js';
+import { groupColumns } from './groups.js';
 import { RecordPage } from './record.js';
 import { Records } from './records.js';
 import { AddPartitions, ChangeConfig, DeleteTopic } from './topic-dialogs.js';
@@ -58,7 +58,7 @@ function Partitions({ topic }) {
     <${Answered} answer=${useAnswer('partitions', { ...parameters(), topic })}>${({ partitions, readers }) => html`
       <h2>Consumer groups</h2>
       ${readers.all
-        ? html`<${Table} label="Consumer groups" columns=${GROUP_COLUMNS} rows=${readers.rows} id=${row => row.name} />`
+        ? html`<${Table} label="Consumer groups" columns=${groupColumns(readers.rows)} rows=${readers.rows} id=${row => row.name} />`
         : html`<p>No consumer group has committed an offset for this topic.</p>`}
       ${readers.all > readers.rows.length && html`<p class="quiet">Showing the ${readers.rows.length} of ${number(readers.all)} groups with the highest time lag.</p>`}
       <h2>Partitions</h2>

@@ -1,0 +1,82 @@
+// What the pages show of a share group: its totals, its partitions and its unfinished records.
+import { html } from './ui.js';
+import { recordUrl, topicUrl } from './address.js';
+import { duration, number, plural } from './format.js';
+import { Behind, Paging, Section, Shell } from './parts.js';
+import { mlog } from './shell.js';
+
+const ENABLE = 'errors.deadletterqueue.group.enable=true';
+
+const total = name => ({ known, share }) => (known && share ? number(share[name]) : '–');
+
+/** For a list in which other groups have no `share`. */
+export const SHARE_COLUMNS = [
+  ['In flight', total('inFlight'), 'number wide'],
+  ['Redeliveries', total('redeliveries'), 'number wide'],
+  ['Dead letters', total('deadLettered'), 'number wide'],
+  ['Discarded', total('discarded'), 'number wide'],
+];
+
+export function shareVerdict({ known, records, waitingMs, share }) {
+  if (!known) return `Share group · ${share.complete ? 'Nothing fetched yet' : 'Backlog unknown'}`;
+  const age = waitingMs ? ` (${duration(waitingMs)})` : '';
+  const backlog = `Backlog: ${share.complete ? '' : 'at least '}${plural(records, 'record')}${age}`;
+  return `Share group · ${backlog} · ${number(share.inFlight)} in flight · ${plural(share.redeliveries, 'redelivery', 'redeliveries')}`;
+}
+
+const nameOf = ({ topic, partition }) => `${topic}-${partition}`;
+const partitionLink = partition => html`<a href=${topicUrl(partition.topic)}>${nameOf(partition)}</a>`;
+const count = name => ({ progress: { deliveries } }) => (deliveries ? number(deliveries[name]) : '–');
+
+const PARTITION_COLUMNS = [
+  ['Partition', ({ progress }) => partitionLink(progress.partition)],
+  ['Start offset', ({ progress }) => (progress.startOffset < 0 ? '–' : number(progress.startOffset)), 'number wide'],
+  ['Backlog', count('backlog'), 'number'],
+  ['Time lag', ({ progress: { deliveries }, waitingMs }) => html`
+    <${Behind} known=${!!deliveries} records=${deliveries?.backlog} waitingMs=${waitingMs} />`, 'number wide'],
+  ['In flight', count('inFlight'), 'number'],
+  ['Redeliveries', count('redeliveries'), 'number'],
+  ['Dead letters', count('deadLettered'), 'number wide'],
+  ['Discarded', count('discarded'), 'number wide'],
+];
+
+function holder({ record: { memberId }, member }) {
+  if (memberId === null) return html`<span class="quiet">none</span>`;
+  if (!member) return html`${memberId} <span class="quiet">(not a member)</span>`;
+  return html`${member.id || 'a client'} at ${member.host} <span class="quiet">(${memberId})</span>`;
+}
+
+const RECORD_COLUMNS = [
+  ['Partition', ({ partition }) => partitionLink(partition)],
+  ['Offset', ({ partition, record: { offset } }) => html`
+    <a href=${recordUrl(partition.topic, { ...partition, offset })} aria-label="View the record at offset ${offset} of ${nameOf(partition)}">${number(offset)}</a>`, 'number'],
+  ['Delivery', ({ record, limit }) => html`<span class=${record.deliveryCount > 1 ? 'late' : ''}>${record.deliveryCount} of ${limit}</span>`, 'number'],
+  ['Held by', holder],
+  ['Lock expires in', ({ record }) => (record.memberId === null ? '–' : duration(record.lockRemainingMs)), 'number wide'],
+];
+
+/** What happens to a failed record, and the commands that make it reach a dead-letter topic. */
+function DeadLetters({ group, totals: { deadLetters: state, deadLetterTopic: name, deadLettered, awaitingDeadLetter, discarded } }) {
+  const topic = name ?? `dlq.${group.replace(/[^\w.-]/g, '_')}`.slice(0, 249);
+  const create = mlog('topic create', { topic, config: ENABLE });
+  const remedy = {
+    NONE: `${create}\n${mlog('config', { group, set: `errors.deadletterqueue.topic.name=${topic}` })}`,
+    MISSING: create,
+    NOT_ENABLED: mlog('topic alter', { topic, config: ENABLE }),
+  }[state];
+  const fate = name === null
+    ? (state === 'NONE' ? 'are discarded, because the group has no dead-letter topic' : 'go to the group\'s dead-letter topic, if it has one. Its configs cannot be read')
+    : html`go to the dead-letter topic ${state === 'MISSING' ? name : html`<a href=${topicUrl(name)}>${name}</a>`}`;
+  return html`
+    <h2>Dead letters</h2>
+    <p>Records that are rejected or reach the delivery limit ${fate}.</p>
+    <p class="quiet">${number(deadLettered)} written · ${number(awaitingDeadLetter)} waiting to be written · ${number(discarded)} discarded</p>
+    ${remedy && html`<p>${state === 'NONE' ? 'To keep them' : 'To make the topic usable'}, run:</p><${Shell}>${remedy}<//>`}`;
+}
+
+export const Deliveries = ({ group, totals, partitions, unfinished }) => html`
+  <${Section} label="Partitions" columns=${PARTITION_COLUMNS} rows=${partitions.rows} id=${row => nameOf(row.progress.partition)} />
+  <${Paging} of=${partitions} />
+  <p class="quiet">To change the start offsets, stop the members and use <code>kafka-share-groups --reset-offsets</code>.</p>
+  <${Section} label="Unfinished records" columns=${RECORD_COLUMNS} rows=${unfinished} />
+  <${DeadLetters} group=${group} totals=${totals} />`;
