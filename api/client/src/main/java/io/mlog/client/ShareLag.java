@@ -23,7 +23,7 @@ record ShareLag(DescribeGroup.Response group, ShareProgress progress) {
     /** For this long after its creation, a group is checked for records that it has skipped. */
     private static final long NEW_MS = 24 * 3_600_000;
 
-    /** The group epoch after the first member has joined. */
+    /** The epoch of a group's first assignment. */
     private static final int FIRST_EPOCH = 2;
 
     /** The offsets about which {@link #complete} needs a response to DescribeLag. */
@@ -82,17 +82,25 @@ record ShareLag(DescribeGroup.Response group, ShareProgress progress) {
      * start offset is not stored, so it is inferred from the config and the group's events.
      */
     private OptionalLong startedAtLatestMs(long nowMs) {
-        List<DescribeGroup.Event> events = group.events();
+        List<DescribeGroup.Event> events = eventsSinceCreation();
         if (!hasConfig("share.auto.offset.reset", "latest")
                 || events.stream().anyMatch(event -> event.kind().equals("OFFSETS_RESET"))) {
             return OptionalLong.empty();
         }
         return events.stream()
-                .filter(event -> event.kind().equals("JOINED"))
+                .filter(event -> event.kind().equals("REBALANCED"))
                 .limit(1)
                 .filter(event -> event.epoch() <= FIRST_EPOCH && nowMs - event.atMs() < NEW_MS)
                 .mapToLong(DescribeGroup.Event::atMs)
                 .findFirst();
+    }
+
+    /** Omits the events of a deleted group that had the same name. */
+    private List<DescribeGroup.Event> eventsSinceCreation() {
+        List<DescribeGroup.Event> events = group.events();
+        int deleted =
+                events.stream().map(DescribeGroup.Event::kind).toList().lastIndexOf("DELETED");
+        return events.subList(deleted + 1, events.size());
     }
 
     private boolean hasConfig(String name, String value) {

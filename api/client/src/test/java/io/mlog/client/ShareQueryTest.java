@@ -52,6 +52,7 @@ class ShareQueryTest {
             new ConcurrentHashMap<>(Map.of("dead-letter-topic-prefix", "dlq."));
     private final Set<Class<?>> denied = ConcurrentHashMap.newKeySet();
     private volatile long recordsWrittenMs = createdMs + 1;
+    private volatile List<DescribeGroup.Event> events = List.of(event("REBALANCED", 2));
 
     ShareQueryTest() throws IOException {
         broker.script(request -> new FakeBroker.Verdict.Answer(respond(request)));
@@ -126,11 +127,27 @@ class ShareQueryTest {
     }
 
     @Test
+    void nothingCountsAsSkippedInAnOldGroupOrAfterAReset() {
+        recordsWrittenMs = createdMs - 1;
+
+        events = List.of(event("JOINED", 0), event("REBALANCED", 40));
+        assertThat(share().skipped()).isEmpty();
+        events = List.of(event("REBALANCED", 2), event("OFFSETS_RESET", 3));
+        assertThat(share().skipped()).isEmpty();
+        events = List.of(event("OFFSETS_RESET", 3), event("DELETED", 3), event("REBALANCED", 2));
+        assertThat(share().skipped()).containsExactly(FIRST);
+    }
+
+    @Test
     void aResetOfOffsetsNamesTheToolToUse() {
         assertThatThrownBy(() ->
                         SeekPlan.of(
                                 admin, "workers", Optional.of("jobs"), Set.of(), new StartAt.End()))
                 .hasMessageContaining("kafka-share-groups --reset-offsets");
+    }
+
+    private DescribeGroup.Event event(String kind, int epoch) {
+        return new DescribeGroup.Event(createdMs, kind, epoch, "");
     }
 
     private DeadLetters stateOf(String topic) {
@@ -154,16 +171,8 @@ class ShareQueryTest {
                             new DescribeCluster.Raft(Optional.of("node-1"), 1, List.of("node-1")));
             case DescribeGroup.Request _ ->
                     new DescribeGroup.Response(
-                            "workers",
-                            "node-1",
-                            "share",
-                            "Empty",
-                            "share",
-                            3,
-                            "simple",
-                            List.of(),
-                            List.of(),
-                            List.of(new DescribeGroup.Event(createdMs, "JOINED", 2, "m1 joined")));
+                            "workers", "node-1", "share", "Empty", "share", 3, "simple", List.of(),
+                            List.of(), events);
             case DescribeShareOffsets.Request _ ->
                     new DescribeShareOffsets.Response(
                             List.of(

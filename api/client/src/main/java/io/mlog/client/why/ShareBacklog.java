@@ -225,7 +225,7 @@ final class ShareBacklog {
                     Finding.NOTE,
                     "STARTED_AT_LATEST",
                     skipped,
-                    "the group started at the latest offset (share.auto.offset.reset=latest), so it does not receive the older records in %s"
+                    "the group started at the latest offset (share.auto.offset.reset=latest), so it skipped the older records in %s"
                             .formatted(Phrases.partitions(skipped)),
                     List.of(
                             "Changing that config does not move an existing start offset. To deliver all records, including finished ones, stop the members and run: "

@@ -236,7 +236,7 @@ class ShareWhyTest {
 
         assertThat(why())
                 .contains(
-                        "does not receive the older records in jobs-0",
+                        "skipped the older records in jobs-0",
                         "--reset-offsets --group workers --topic jobs --to-earliest --execute")
                 .doesNotContain("Nothing is wrong");
     }
