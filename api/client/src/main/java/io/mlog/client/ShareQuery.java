@@ -248,7 +248,7 @@ final class ShareQuery {
     }
 
     private CompletableFuture<DescribeTopic.Response> topic(String name) {
-        return topics.computeIfAbsent(name, unused -> caller.topic(name, false, deadline()));
+        return topics.computeIfAbsent(name, topic -> caller.topic(topic, false, deadline()));
     }
 
     private Deadline deadline() {

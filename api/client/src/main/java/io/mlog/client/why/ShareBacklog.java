@@ -105,10 +105,10 @@ final class ShareBacklog {
     }
 
     private void fullWindows() {
-        List<TopicPartition> full = share.where(Deliveries::full);
+        List<TopicPartition> full = share.where(ShareBacklog::isAtLockLimit);
         List<UnfinishedRecord> first =
                 UnfinishedRecord.of(share)
-                        .filter(each -> each.deliveries().full())
+                        .filter(each -> isAtLockLimit(each.deliveries()))
                         .filter(each -> each.record().offset() == each.deliveries().startOffset())
                         .toList();
         if (full.isEmpty()) {
@@ -137,6 +137,12 @@ final class ShareBacklog {
                                 : "%s is finished: %s"
                                         .formatted(first.get(0).name(), first.get(0).state(group))),
                 details);
+    }
+
+    /** A leader that lacks memory also reports a full window, which more locks would not help. */
+    private static boolean isAtLockLimit(Deliveries deliveries) {
+        return deliveries.full()
+                && (deliveries.problem().isEmpty() || deliveries.awaitingDeadLetter() > 0);
     }
 
     private void behind() {

@@ -192,6 +192,7 @@ class ShareWhyTest {
     @Test
     void theLeadersProblemIsQuotedAndExplainsTheBacklog() {
         problem = Optional.of("the state cannot be written");
+        full = true;
         backlog = 3;
         waitingMs = 120_000;
 

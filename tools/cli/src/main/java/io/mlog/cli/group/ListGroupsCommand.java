@@ -12,7 +12,6 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.Callable;
-import java.util.function.Predicate;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Model.CommandSpec;
@@ -31,9 +30,6 @@ import picocli.CommandLine.Spec;
         footerHeading = "%nExamples:%n",
         footer = {"  mlog group list", "  mlog group list --output json"})
 final class ListGroupsCommand implements Callable<Integer> {
-    private static final Predicate<ListGroups.Group> SHARE =
-            group -> group.groupType().equals("share");
-
     @Spec private CommandSpec spec = CommandSpec.create();
     @Mixin private ConnectOptions connect = new ConnectOptions();
 
@@ -49,7 +45,10 @@ final class ListGroupsCommand implements Callable<Integer> {
         Map<String, ShareProgress> shares;
         try (AdminClient admin = AdminClient.connect(connect.connection())) {
             groups = admin.listGroups();
-            shares = groups.stream().anyMatch(SHARE) ? shares(admin) : Map.of();
+            shares =
+                    groups.stream().anyMatch(ListGroupsCommand::isShareGroup)
+                            ? shares(admin)
+                            : Map.of();
         }
         PrintWriter out = spec.commandLine().getOut();
         switch (output) {
@@ -65,9 +64,13 @@ final class ListGroupsCommand implements Callable<Integer> {
         return 0;
     }
 
+    private static boolean isShareGroup(ListGroups.Group group) {
+        return group.groupType().equals("share");
+    }
+
     private static Map<String, ShareProgress> shares(AdminClient admin) {
         Map<String, ShareProgress> shares = new HashMap<>();
-        for (GroupLag lag : admin.inspect().lags(SHARE)) {
+        for (GroupLag lag : admin.inspect().lags(ListGroupsCommand::isShareGroup)) {
             lag.share().ifPresent(share -> shares.put(lag.group().group(), share));
         }
         return shares;
