@@ -34,14 +34,12 @@ final class ShareBacklog {
     private final List<ShareCause> causes = new ArrayList<>();
 
     /** The partitions whose backlog already has a cause. */
-    private final Set<TopicPartition> explained;
+    private final Set<TopicPartition> explained = new HashSet<>();
 
     private ShareBacklog(GroupLag lag, ShareProgress share) {
         this.lag = lag;
         this.group = lag.group();
         this.share = share;
-        // ShareFailures reports these.
-        this.explained = new HashSet<>(share.where(each -> each.problem().isPresent()));
     }
 
     static List<ShareCause> causes(GroupLag lag, ShareProgress share) {
@@ -105,10 +103,10 @@ final class ShareBacklog {
     }
 
     private void fullWindows() {
-        List<TopicPartition> full = share.where(ShareBacklog::isAtLockLimit);
+        List<TopicPartition> full = share.where(Deliveries::full);
         List<UnfinishedRecord> first =
                 UnfinishedRecord.of(share)
-                        .filter(each -> isAtLockLimit(each.deliveries()))
+                        .filter(each -> each.deliveries().full())
                         .filter(each -> each.record().offset() == each.deliveries().startOffset())
                         .toList();
         if (full.isEmpty()) {
@@ -118,14 +116,10 @@ final class ShareBacklog {
         List<String> details = new ArrayList<>();
         first.stream().limit(1).forEach(each -> details.add(each.printAdvice()));
         Phrases.morePartitions(full.size() - 1, "a full window").forEach(details::add);
-        details.add(
-                "The window is limited by the group config share.partition.max.record.locks%s. Raise it, or finish slow records sooner."
-                        .formatted(
-                                Optional.ofNullable(
-                                                share.configs()
-                                                        .get("share.partition.max.record.locks"))
-                                        .map(", which is %s"::formatted)
-                                        .orElse("")));
+        // A leader that lacks memory also reports a full window, which more locks would not help.
+        if (share.where(each -> each.full() && each.problem().isPresent()).isEmpty()) {
+            details.add(lockAdvice());
+        }
         add(
                 levelOfWait(full),
                 "WINDOW_FULL",
@@ -139,16 +133,22 @@ final class ShareBacklog {
                 details);
     }
 
-    /** A leader that lacks memory also reports a full window, which more locks would not help. */
-    private static boolean isAtLockLimit(Deliveries deliveries) {
-        return deliveries.full()
-                && (deliveries.problem().isEmpty() || deliveries.awaitingDeadLetter() > 0);
+    private String lockAdvice() {
+        String config = "share.partition.max.record.locks";
+        return "The window is limited by the group config %s%s. Raise it, or finish slow records sooner."
+                .formatted(
+                        config,
+                        share.configs().containsKey(config)
+                                ? ", which is " + share.configs().get(config)
+                                : "");
     }
 
     private void behind() {
         List<TopicPartition> late =
                 claim(
-                        each -> each.backlog() > each.awaitingDeadLetter(),
+                        each ->
+                                each.backlog() > each.awaitingDeadLetter()
+                                        && each.problem().isEmpty(),
                         each -> lag.waitingMs(each) > FRESH_MS);
         if (late.isEmpty()) {
             return;

@@ -59,19 +59,13 @@ final class ShareFailures {
     }
 
     private void unusable(String fault, String remedy) {
-        long waiting = share.total(Deliveries::awaitingDeadLetter);
-        List<TopicPartition> blocked = share.where(each -> each.awaitingDeadLetter() > 0);
+        List<TopicPartition> losing = share.where(each -> each.discarded() > 0);
         add(
-                waiting > 0 ? Finding.PROBLEM : Finding.WARNING,
+                losing.isEmpty() ? Finding.WARNING : Finding.PROBLEM,
                 "DEAD_LETTER_TOPIC",
-                blocked,
-                "the dead-letter topic %s %s, so %s"
-                        .formatted(
-                                share.deadLetterTopic().orElse(""),
-                                fault,
-                                waiting > 0
-                                        ? Plural.of(waiting, "record") + " cannot be finished"
-                                        : "rejected and undeliverable records cannot be finished"),
+                losing,
+                "the dead-letter topic %s %s, so rejected and undeliverable records are discarded"
+                        .formatted(share.deadLetterTopic().orElse(""), fault),
                 List.of(remedy));
     }
 
@@ -103,7 +97,7 @@ final class ShareFailures {
     private void failingRecords() {
         List<UnfinishedRecord> failing =
                 UnfinishedRecord.of(share)
-                        .filter(each -> each.count() > 1 && !each.awaitsDeadLetter())
+                        .filter(each -> each.count() > 1)
                         .sorted(Comparator.comparingInt(UnfinishedRecord::count).reversed())
                         .toList();
         if (failing.isEmpty()) {
@@ -132,17 +126,21 @@ final class ShareFailures {
 
     private List<String> atTheLimit(int limit) {
         String condition = "If delivery %d also fails, the record is ".formatted(limit);
-        if (share.deadLetters() == ShareProgress.DeadLetters.NONE) {
-            return List.of(
-                    condition + "discarded, because the group has no dead-letter topic.",
-                    keepAdvice());
-        }
-        return List.of(
-                condition
-                        + share.deadLetterTopic()
-                                .map("written to the dead-letter topic %s."::formatted)
-                                .orElse(
-                                        "written to the group's dead-letter topic, or discarded if there is none."));
+        return switch (share.deadLetters()) {
+            case NONE ->
+                    List.of(
+                            condition + "discarded, because the group has no dead-letter topic.",
+                            keepAdvice());
+            case MISSING, NOT_ENABLED, WRONG_PREFIX ->
+                    List.of(condition + "discarded, because the dead-letter topic cannot be used.");
+            case READY, UNKNOWN ->
+                    List.of(
+                            condition
+                                    + share.deadLetterTopic()
+                                            .map("written to the dead-letter topic %s."::formatted)
+                                            .orElse(
+                                                    "written to the group's dead-letter topic, or discarded if there is none."));
+        };
     }
 
     private String keepAdvice() {

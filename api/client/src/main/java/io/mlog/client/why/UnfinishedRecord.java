@@ -32,13 +32,6 @@ record UnfinishedRecord(TopicPartition partition, Deliveries deliveries, Unfinis
         return count() >= deliveries.deliveryLimit();
     }
 
-    /** The leader reports only the number of such records, so a rejected one may be missed. */
-    boolean awaitsDeadLetter() {
-        return record.memberId().isEmpty()
-                && deliveries.awaitingDeadLetter() > 0
-                && (deliveries.awaitingRedelivery() == 0 || isLastDelivery());
-    }
-
     String name() {
         return "the record at offset %d of %s".formatted(record.offset(), partition);
     }
@@ -46,9 +39,6 @@ record UnfinishedRecord(TopicPartition partition, Deliveries deliveries, Unfinis
     /** The delivery count and the holder, as a clause. */
     String state(DescribeGroup.Response group) {
         String delivery = "delivery %d of %d".formatted(count(), deliveries.deliveryLimit());
-        if (awaitsDeadLetter()) {
-            return "it is waiting to be written to the dead-letter topic";
-        }
         return record.memberId()
                 .map(id ->
                         "%s is held by %s, and the lock expires in %s"

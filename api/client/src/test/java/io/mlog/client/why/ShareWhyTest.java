@@ -192,12 +192,14 @@ class ShareWhyTest {
     @Test
     void theLeadersProblemIsQuotedAndExplainsTheBacklog() {
         problem = Optional.of("the state cannot be written");
-        full = true;
         backlog = 3;
         waitingMs = 120_000;
 
         assertThat(why()).contains("The leader of jobs-0 reports: the state cannot be written.");
         assertThat(findings()).containsExactly("warning DELIVERY_PROBLEM");
+
+        full = true;
+        assertThat(why()).contains("The delivery window is full").doesNotContain("Raise it");
     }
 
     @Test
@@ -211,7 +213,7 @@ class ShareWhyTest {
     }
 
     @Test
-    void anUnusableDeadLetterTopicIsAProblemOnceRecordsWaitForIt() {
+    void anUnusableDeadLetterTopicIsAProblemOnceRecordsAreDiscarded() {
         deadLetterTopic(DeadLetters.MISSING);
         assertThat(why())
                 .contains(
@@ -220,15 +222,22 @@ class ShareWhyTest {
         assertThat(findings()).containsExactly("warning DEAD_LETTER_TOPIC");
 
         deadLetterTopic(DeadLetters.NOT_ENABLED);
-        backlog = 1;
-        waitingMs = 120_000;
-        awaitingDeadLetter = 1;
-        unfinished = List.of(free(START, 5));
+        discarded = 1;
+        unfinished = List.of(held(START, 2, "m1"));
         assertThat(why())
                 .contains(
-                        "so 1 record cannot be finished",
+                        "the record is discarded, because the dead-letter topic cannot be used",
                         "mlog topic alter dlq.failed --config errors.deadletterqueue.group.enable=true");
-        assertThat(findings()).containsExactly("problem DEAD_LETTER_TOPIC");
+        assertThat(findings()).startsWith("problem DEAD_LETTER_TOPIC");
+    }
+
+    @Test
+    void recordsThatAwaitTheirDeadLetterNeedNoMember() {
+        members = List.of();
+        backlog = 2;
+        awaitingDeadLetter = 2;
+
+        assertThat(findings()).isEmpty();
     }
 
     @Test

@@ -55,6 +55,13 @@ const RECORD_COLUMNS = [
   ['Lock expires in', ({ record }) => (record.memberId === null ? '–' : duration(record.lockRemainingMs)), 'number wide'],
 ];
 
+function fate(state, topic) {
+  if (state === 'NONE') return 'are discarded, because the group has no dead-letter topic';
+  if (topic === null) return 'go to the dead-letter topic, if the group has one. Its configs cannot be read';
+  if (state === 'READY' || state === 'UNKNOWN') return html`go to the dead-letter topic <a href=${topicUrl(topic)}>${topic}</a>`;
+  return `are discarded, because the dead-letter topic ${topic} cannot be used`;
+}
+
 /** What happens to a failed record, and the commands that make it reach a dead-letter topic. */
 function DeadLetters({ group, totals: { deadLetters: state, deadLetterTopic: name, deadLettered, awaitingDeadLetter, discarded } }) {
   const topic = name ?? `dlq.${group.replace(/[^\w.-]/g, '_')}`.slice(0, 249);
@@ -64,12 +71,9 @@ function DeadLetters({ group, totals: { deadLetters: state, deadLetterTopic: nam
     MISSING: create,
     NOT_ENABLED: mlog('topic alter', { topic, config: ENABLE }),
   }[state];
-  const fate = name === null
-    ? (state === 'NONE' ? 'are discarded, because the group has no dead-letter topic' : 'go to the group\'s dead-letter topic, if it has one. Its configs cannot be read')
-    : html`go to the dead-letter topic ${state === 'MISSING' ? name : html`<a href=${topicUrl(name)}>${name}</a>`}`;
   return html`
     <h2>Dead letters</h2>
-    <p>Records that are rejected or reach the delivery limit ${fate}.</p>
+    <p>Records that are rejected or reach the delivery limit ${fate(state, name)}.</p>
     <p class="quiet">${number(deadLettered)} written · ${number(awaitingDeadLetter)} waiting to be written · ${number(discarded)} discarded</p>
     ${remedy && html`<p>${state === 'NONE' ? 'To keep them' : 'To make the topic usable'}, run:</p><${Shell}>${remedy}<//>`}`;
 }
