@@ -161,8 +161,12 @@ final class ShareBacklog {
                                 Comparator.<UnfinishedRecord>comparingLong(
                                                 each -> lag.waitingMs(each.partition()))
                                         .thenComparingLong(each -> -each.record().offset()));
+        // Long jobs are normal as long as no other record waits for a member.
+        boolean allInFlight =
+                share.where(each -> each.backlog() > each.inFlight()).stream()
+                        .noneMatch(lateSet::contains);
         add(
-                levelOfWait(late),
+                allInFlight ? Finding.NOTE : levelOfWait(late),
                 "BEHIND",
                 late,
                 "%s, and the oldest was written %s ago"

@@ -59,6 +59,10 @@ record UnfinishedRecord(TopicPartition partition, Deliveries deliveries, Unfinis
                 .filter(member -> member.memberId().equals(id))
                 .findFirst()
                 .map(GroupWhy::name)
-                .orElse(id + " (a worker over HTTP, or a member that has left)");
+                .orElse(
+                        id
+                                + (id.startsWith("http:")
+                                        ? " (a worker over HTTP)"
+                                        : " (not a member of the group)"));
     }
 }

@@ -88,12 +88,12 @@ class ShareWhyTest {
     void aHolderThatIsNoMemberIsNamedByItsIdAndCountsAsAWorker() {
         members = List.of();
         backlog = 1;
-        unfinished = List.of(held(START, 3, "curl-7"));
+        unfinished = List.of(held(START, 3, "http:host-7:5f"));
         deadLetterTopic(DeadLetters.READY);
 
         assertThat(why())
                 .contains(
-                        "delivery 3 of 5 is held by curl-7 (a worker over HTTP, or a member that has left)",
+                        "delivery 3 of 5 is held by http:host-7:5f (a worker over HTTP)",
                         "If delivery 5 also fails, the record is written to the dead-letter topic dlq.failed.")
                 .doesNotContain("To keep");
         assertThat(findings()).containsExactly("warning RECORD_FAILING");
@@ -178,6 +178,9 @@ class ShareWhyTest {
         unfinished = List.of(held(START, 1, "m1"));
         assertThat(why()).contains("still working on the record at offset 17 of jobs-0");
         assertThat(findings()).containsExactly("warning BEHIND");
+
+        backlog = 1;
+        assertThat(findings()).as("only a long job").containsExactly("note BEHIND");
     }
 
     @Test
