@@ -3,6 +3,7 @@ package kafka.server.share;
 import java.lang.invoke.MethodHandle;
 import java.lang.invoke.MethodHandles;
 import java.lang.invoke.MethodType;
+import java.lang.invoke.VarHandle;
 import java.util.List;
 import java.util.NavigableMap;
 import java.util.concurrent.CompletableFuture;
@@ -11,16 +12,20 @@ import org.apache.kafka.common.utils.Time;
 import org.apache.kafka.coordinator.group.modern.share.ShareGroupConfigProvider;
 import org.apache.kafka.server.share.dlq.ShareGroupDLQManager;
 import org.apache.kafka.server.share.fetch.InFlightBatch;
+import org.apache.kafka.server.share.fetch.InFlightState;
+import org.apache.kafka.server.share.fetch.RecordState;
 import org.apache.kafka.server.share.metrics.SharePartitionMetrics;
 import org.apache.kafka.server.share.persister.Persister;
 import org.apache.kafka.server.util.timer.Timer;
 
 /**
  * Kafka's {@link SharePartition}, with public access to the members that Kafka's own broker uses
- * from inside this package. It changes no behavior.
+ * from inside this package. It also corrects the state where Kafka would stall or fail: after gaps
+ * in the stored state, and after the log start offset has passed records in flight.
  */
 public final class OpenSharePartition extends SharePartition {
     private static final MethodHandle ADVANCE = advanceMethod();
+    private static final VarHandle BATCHES = batchesField();
 
     /**
      * Creates the state of one group in one partition.
@@ -34,6 +39,7 @@ public final class OpenSharePartition extends SharePartition {
             TopicIdPartition partition,
             int leaderEpoch,
             Timer timer,
+            Time time,
             Persister persister,
             ShareGroupConfigProvider configs,
             SharePartitionMetrics metrics,
@@ -47,7 +53,7 @@ public final class OpenSharePartition extends SharePartition {
                 0,
                 0,
                 timer,
-                Time.SYSTEM,
+                time,
                 persister,
                 null,
                 _ -> changed.run(),
@@ -66,6 +72,15 @@ public final class OpenSharePartition extends SharePartition {
                             SharePartition.class,
                             "maybeUpdateCachedStateAndOffsets",
                             MethodType.methodType(boolean.class));
+        } catch (ReflectiveOperationException e) {
+            throw new LinkageError("Kafka's SharePartition has changed", e);
+        }
+    }
+
+    private static VarHandle batchesField() {
+        try {
+            return MethodHandles.privateLookupIn(SharePartition.class, MethodHandles.lookup())
+                    .findVarHandle(SharePartition.class, "cachedState", NavigableMap.class);
         } catch (ReflectiveOperationException e) {
             throw new LinkageError("Kafka's SharePartition has changed", e);
         }
@@ -90,9 +105,63 @@ public final class OpenSharePartition extends SharePartition {
         return writeShareGroupState(List.of());
     }
 
-    @Override
-    public void updateCacheAndOffsets(long logStartOffset) {
-        super.updateCacheAndOffsets(logStartOffset);
+    /**
+     * Forgets the records before the log start offset. Kafka keeps some of them, and then fails or
+     * fetches a deleted offset forever.
+     */
+    public void skipTo(long logStartOffset) {
+        if (logStartOffset > startOffset()) {
+            updateCacheAndOffsets(logStartOffset);
+        }
+        long start = startOffset();
+        NavigableMap<Long, InFlightBatch> earlier = cachedState().headMap(start, false);
+        earlier.values().forEach(batch -> archiveBefore(start, batch));
+        earlier.values().removeIf(batch -> batch.lastOffset() < start);
+        findFirstGap();
+    }
+
+    private static void archiveBefore(long offset, InFlightBatch batch) {
+        if (batch.offsetState() == null) {
+            if (batch.lastOffset() < offset) {
+                batch.cancelAndClearAcquisitionLockTimeoutTask();
+                return;
+            }
+            // A batch that is being released is fetched later, which leads here again.
+            if (!isDeliverable(batch.batchState()) || batch.batchHasOngoingStateTransition()) {
+                return;
+            }
+            batch.maybeInitializeOffsetStateUpdate();
+        }
+        for (InFlightState each : batch.offsetState().headMap(offset).values()) {
+            each.cancelAndClearAcquisitionLockTimeoutTask();
+            if (isDeliverable(each.state())) {
+                each.archive();
+            }
+        }
+    }
+
+    private static boolean isDeliverable(RecordState state) {
+        return state == RecordState.AVAILABLE || state == RecordState.ACQUIRED;
+    }
+
+    /**
+     * Records that were in flight at the previous leader are gaps in the stored state. Kafka
+     * assumes the next gap right after the last acquired record, and never moves the start offset
+     * past that point. If the records after it are finished and fill the window, the group stalls.
+     */
+    public void findFirstGap() {
+        GapWindow window = persisterReadResultGapWindow();
+        if (window == null) {
+            return;
+        }
+        long gap = startOffset();
+        for (InFlightBatch batch : cachedState().values()) {
+            if (batch.firstOffset() > gap) {
+                break;
+            }
+            gap = Math.max(gap, batch.lastOffset() + 1);
+        }
+        window.gapStartOffset(gap);
     }
 
     @Override
@@ -110,8 +179,10 @@ public final class OpenSharePartition extends SharePartition {
         return super.endOffset();
     }
 
+    /** The batches themselves; Kafka's method returns a copy. */
     @Override
+    @SuppressWarnings("unchecked") // The field has this type.
     public NavigableMap<Long, InFlightBatch> cachedState() {
-        return super.cachedState();
+        return (NavigableMap<Long, InFlightBatch>) BATCHES.get(this);
     }
 }

@@ -29,6 +29,7 @@ final class DeadLetterQueue implements ShareGroupDLQManager {
     private final GroupSettings settings;
     private final ArrayDeque<Waiting> waiting = new ArrayDeque<>(1);
     private boolean busy;
+    private boolean finishing;
     private boolean closed;
     private long written;
     private long discarded;
@@ -154,10 +155,17 @@ final class DeadLetterQueue implements ShareGroupDLQManager {
             if (range.lastOffset() > lastOffset) {
                 waiting.getFirst().rest = range.from(lastOffset + 1);
             } else {
+                finishing = true;
                 waiting.removeFirst().done.complete(null);
+                finishing = false;
             }
         }
         return records;
+    }
+
+    /** Whether the records that are being archived now have been counted here already. */
+    boolean isFinishing() {
+        return finishing;
     }
 
     /** Counts records that were given up without a dead letter. */

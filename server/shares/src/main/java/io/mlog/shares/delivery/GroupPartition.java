@@ -171,8 +171,8 @@ final class GroupPartition {
             return null;
         }
         reading = true;
-        long wanted =
-                Math.max(states.bytesFor(offset, records), Math.max(minBytes, MIN_READ_BYTES));
+        // A read returns whole batches, so reading only minBytes would rarely reach them.
+        long wanted = Math.max(states.bytesFor(offset, records), (long) minBytes + MIN_READ_BYTES);
         CompletableFuture<Read> read = new CompletableFuture<>();
         fetch(
                 offset,

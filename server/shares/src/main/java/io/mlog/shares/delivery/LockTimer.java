@@ -3,16 +3,19 @@ package io.mlog.shares.delivery;
 import java.util.ArrayList;
 import java.util.IdentityHashMap;
 import java.util.List;
+import java.util.concurrent.TimeUnit;
 import java.util.function.LongSupplier;
+import org.apache.kafka.common.utils.Time;
 import org.apache.kafka.server.util.timer.Timer;
 import org.apache.kafka.server.util.timer.TimerTask;
 import org.apache.kafka.server.util.timer.TimerTaskEntry;
 
 /**
  * The lock timeouts of one group in one partition. Kafka's timer would run them on its own thread;
- * here they run on the thread that owns the partition, which calls {@link #expire} regularly.
+ * here they run on the thread that owns the partition, which calls {@link #expire} regularly. It is
+ * also the clock with which Kafka computes the rest of a lock when it splits a batch.
  */
-final class LockTimer implements Timer {
+final class LockTimer implements Timer, Time {
     private static final int FIRST_SWEEP_SIZE = 64;
 
     private final LongSupplier nowMs;
@@ -60,6 +63,21 @@ final class LockTimer implements Timer {
         entries.forEach(
                 entry -> remaining.put(entry.timerTask, Math.max(0, entry.expirationMs - now)));
         return remaining;
+    }
+
+    @Override
+    public long milliseconds() {
+        return nowMs.getAsLong();
+    }
+
+    @Override
+    public long nanoseconds() {
+        return TimeUnit.MILLISECONDS.toNanos(nowMs.getAsLong());
+    }
+
+    @Override
+    public void sleep(long ms) {
+        throw new UnsupportedOperationException("the owner must not block");
     }
 
     @Override

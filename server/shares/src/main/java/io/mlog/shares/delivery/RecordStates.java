@@ -95,6 +95,7 @@ final class RecordStates implements StateWrites.Listener {
                                 lead.partition().topic()),
                         lead.leaderEpoch(),
                         locks,
+                        locks,
                         writes,
                         settings,
                         SilentPartitionMetrics.INSTANCE,
@@ -110,7 +111,9 @@ final class RecordStates implements StateWrites.Listener {
 
     /** An upper bound of the offsets in flight. */
     private long span() {
-        return partition.endOffset() - partition.startOffset() + 1;
+        return partition.cachedState().isEmpty()
+                ? 0
+                : partition.endOffset() - partition.startOffset() + 1;
     }
 
     // ---- fetching
@@ -146,7 +149,7 @@ final class RecordStates implements StateWrites.Listener {
 
     /** The records before that offset have been deleted. */
     void skipTo(long logStartOffset) {
-        partition.updateCacheAndOffsets(logStartOffset);
+        partition.skipTo(logStartOffset);
         partition.advanceStartOffset();
         memory.atMost(span());
     }
@@ -160,7 +163,7 @@ final class RecordStates implements StateWrites.Listener {
             ShareFetchCommand fetch, int maxRecords, long fetchOffset, PartitionFetched read)
             throws IOException {
         memory.heldBy(fetch.memberId());
-        long newOffset = Math.max(fetchOffset, partition.endOffset() + (span() > 1 ? 1 : 0));
+        long newOffset = Math.max(fetchOffset, partition.endOffset() + (span() > 0 ? 1 : 0));
         long allowed = Math.min(memory.room(), MAX_NEW_RECORDS);
         if (allowed == 0 && fetchOffset <= partition.endOffset()) {
             newOffset = partition.endOffset() + 1;
@@ -177,6 +180,7 @@ final class RecordStates implements StateWrites.Listener {
         }
         bytesPerRecord = batches.bytesPerOffset();
         List<AcquiredRecords.Range> ranges = acquire(fetch, maxRecords, fetchOffset, batches, read);
+        partition.findFirstGap();
         memory.add(
                 Math.max(
                         0, partition.endOffset() - Math.max(newOffset, batches.firstOffset()) + 1));
@@ -300,7 +304,8 @@ final class RecordStates implements StateWrites.Listener {
     @Override
     public void changed(PersisterStateBatch batch) {
         if (batch.deliveryState() == RecordState.ARCHIVED.id()
-                && settings.deadLetterTopic().isEmpty()) {
+                && settings.deadLetterTopic().isEmpty()
+                && !deadLetters.isFinishing()) {
             long offsets = batch.lastOffset() - batch.firstOffset() + 1;
             long gaps = Math.min(offsets, gapsBeingAcknowledged);
             gapsBeingAcknowledged -= gaps;

@@ -43,6 +43,7 @@ public final class StateCoordinator {
 
     private final ShareContext broker;
     private final Executor executor;
+    private final int pruneIntervalMs;
     private final StateLedger ledger;
     private final LoadEpochs loads = new LoadEpochs();
     private final AtomicBoolean updatePending = new AtomicBoolean();
@@ -61,6 +62,11 @@ public final class StateCoordinator {
             Metrics metrics) {}
 
     public StateCoordinator(ShareContext broker, Executor executor) {
+        this(broker, executor, PRUNE_INTERVAL_MS);
+    }
+
+    StateCoordinator(ShareContext broker, Executor executor, int pruneIntervalMs) {
+        this.pruneIntervalMs = pruneIntervalMs;
         this.broker = broker;
         this.executor = executor;
         this.ledger = new StateLedger(broker.memory(), () -> broker.image().brokers().size());
@@ -162,8 +168,8 @@ public final class StateCoordinator {
     private Running start() {
         Map<String, Integer> settings =
                 Map.of(
-                        "share.coordinator.state.topic.prune.interval.ms", PRUNE_INTERVAL_MS,
-                        "share.coordinator.cold.partition.snapshot.interval.ms", PRUNE_INTERVAL_MS);
+                        "share.coordinator.state.topic.prune.interval.ms", pruneIntervalMs,
+                        "share.coordinator.cold.partition.snapshot.interval.ms", pruneIntervalMs);
         ShareCoordinatorConfig config =
                 new ShareCoordinatorConfig(
                         new AbstractConfig(ShareCoordinatorConfig.CONFIG_DEF, settings, false));

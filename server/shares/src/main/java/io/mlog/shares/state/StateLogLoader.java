@@ -69,6 +69,7 @@ final class StateLogLoader implements CoordinatorLoader<CoordinatorRecord> {
                 LoadSummary summary = new Replay(log, load, playback).run();
                 load.unlessSuperseded(() -> done.complete(summary));
             } catch (RuntimeException e) {
+                ledger.unload(number);
                 load.unlessSuperseded(() -> done.completeExceptionally(e));
                 failed.accept(number);
             }
