@@ -1,0 +1,144 @@
+package io.mlog.shares;
+
+import io.mlog.core.access.AccessImage;
+import io.mlog.core.metadata.image.BrokerImage;
+import io.mlog.core.metadata.image.ConfigOwner;
+import io.mlog.core.metadata.image.MetadataImage;
+import io.mlog.core.metadata.image.PartitionImage;
+import io.mlog.core.metadata.image.TopicImage;
+import io.mlog.fixtures.FakeTopics;
+import io.mlog.fixtures.Unused;
+import io.mlog.model.HostPort;
+import io.mlog.model.InternalTopics;
+import io.mlog.model.TopicId;
+import io.mlog.services.MemoryBudget;
+import io.mlog.services.MemoryKind;
+import io.mlog.services.NewTopic;
+import io.mlog.services.RecordService;
+import io.mlog.services.Timer;
+import io.mlog.shares.cluster.DeadLetterRules;
+import io.mlog.shares.cluster.Peers;
+import io.mlog.shares.cluster.ShareContext;
+import io.mlog.shares.cluster.StateLogs;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.CompletableFuture;
+import java.util.stream.IntStream;
+
+/** One broker's view of the metadata, which a test changes directly, and its other parts. */
+public final class TestBroker {
+    public final int id;
+    public MemoryBudget memory = new MemoryBudget(1L << 30);
+    public DeadLetterRules rules = new DeadLetterRules("dlq.", false, 1 << 20);
+    public Peers peers = Unused.service(Peers.class);
+    public StateLogs stateLogs = Unused.service(StateLogs.class);
+
+    private final Map<String, TopicImage> topics = new HashMap<>();
+    private final Map<ConfigOwner, Map<String, String>> configs = new HashMap<>();
+    private final Map<Integer, BrokerImage> brokers = new HashMap<>();
+    private volatile MetadataImage image = MetadataImage.EMPTY;
+
+    public TestBroker(int id) {
+        this.id = id;
+        brokers(1);
+    }
+
+    /** The ID of the topic with that name. */
+    public static TopicId idOf(String topic) {
+        return new TopicId(7, topic.hashCode());
+    }
+
+    /** Registers the brokers from 1 to that number, and no others. */
+    public void brokers(int count) {
+        brokers.clear();
+        for (int each = 1; each <= count; each++) {
+            HostPort at = new HostPort("broker" + each + ".invalid", 1);
+            brokers.put(
+                    each,
+                    new BrokerImage(each, "n" + each, "d", 1, at, at, at, null, "1", false, false));
+        }
+        publish();
+    }
+
+    /** Creates or replaces a topic. */
+    public TopicImage topic(
+            String name, int partitions, int leader, int epoch, Map<String, String> set) {
+        List<Integer> replicas = List.of(leader);
+        List<PartitionImage> all =
+                IntStream.range(0, partitions)
+                        .mapToObj(
+                                at -> new PartitionImage(at, replicas, replicas, leader, epoch, 0))
+                        .toList();
+        TopicImage topic = new TopicImage(name, idOf(name), all, set);
+        topics.put(name, topic);
+        publish();
+        return topic;
+    }
+
+    public void deleteTopic(String name) {
+        topics.remove(name);
+        publish();
+    }
+
+    public void configure(String group, String name, Object value) {
+        Map<String, String> set = new HashMap<>(image.configs(ConfigOwner.group(group)));
+        set.put(name, value.toString());
+        configs.put(ConfigOwner.group(group), set);
+        publish();
+    }
+
+    private void publish() {
+        Map<TopicId, String> names = new HashMap<>();
+        topics.values().forEach(topic -> names.put(topic.id(), topic.name()));
+        long index = image.appliedIndex() + 1;
+        image =
+                new MetadataImage(
+                        index,
+                        index,
+                        1,
+                        "c",
+                        topics,
+                        names,
+                        brokers,
+                        9,
+                        0,
+                        configs,
+                        AccessImage.EMPTY);
+    }
+
+    public long usedBytes() {
+        return memory.usedBytes(MemoryKind.SHARE_GROUPS)
+                + memory.usedBytes(MemoryKind.WAITING_REQUESTS)
+                + memory.usedBytes(MemoryKind.WORK);
+    }
+
+    public ShareContext context(RecordService records, Timer timer) {
+        FakeTopics service =
+                new FakeTopics() {
+                    @Override
+                    public MetadataImage metadata() {
+                        return image;
+                    }
+
+                    @Override
+                    public CompletableFuture<TopicImage> create(NewTopic topic, boolean validate) {
+                        return CompletableFuture.completedFuture(
+                                TestBroker.this.topic(topic.name(), 1, id, 0, topic.configs()));
+                    }
+                };
+        return new ShareContext(
+                id,
+                service,
+                () -> CompletableFuture.completedFuture(image),
+                records,
+                stateLogs,
+                () ->
+                        CompletableFuture.completedFuture(
+                                image.topic(InternalTopics.SHARE_GROUP_STATE).orElseThrow()),
+                (broker, lane, frame) -> peers.exchange(broker, lane, frame),
+                () -> rules,
+                timer,
+                memory);
+    }
+}

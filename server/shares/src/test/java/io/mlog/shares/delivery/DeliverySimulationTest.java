@@ -1,0 +1,46 @@
+package io.mlog.shares.delivery;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.mlog.shares.delivery.Simulation.Planted;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.stream.LongStream;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.EnumSource;
+
+/** Repeat a failure with {@code -Dshares.seed=N -Dshares.runs=1}, or search with more runs. */
+class DeliverySimulationTest {
+    private static final long FIRST_SEED = Long.getLong("shares.seed", 0);
+    private static final long RUNS = Long.getLong("shares.runs", 50);
+
+    @Test
+    void everyRecordIsFinishedAndNoneIsDeliveredAfterItsConfirmation() {
+        List<String> failures = new ArrayList<>();
+        for (long seed = FIRST_SEED; seed < FIRST_SEED + RUNS; seed++) {
+            for (String violation : run(seed, Planted.NOTHING)) {
+                failures.add("seed " + seed + ": " + violation);
+            }
+        }
+        assertThat(String.join("\n", failures)).isEmpty();
+    }
+
+    @ParameterizedTest
+    @EnumSource(names = "NOTHING", mode = EnumSource.Mode.EXCLUDE)
+    void aMissingSafeguardIsNoticed(Planted planted) {
+        assertThat(
+                        LongStream.range(0, 500)
+                                .mapToObj(seed -> run(seed, planted).toString())
+                                .anyMatch(each -> each.contains("after its confirmation")))
+                .isTrue();
+    }
+
+    private static List<String> run(long seed, Planted planted) {
+        try {
+            return new Simulation(seed, planted).run();
+        } catch (RuntimeException | AssertionError e) {
+            throw new AssertionError("seed " + seed, e);
+        }
+    }
+}

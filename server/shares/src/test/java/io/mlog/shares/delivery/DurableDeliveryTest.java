@@ -1,0 +1,294 @@
+package io.mlog.shares.delivery;
+
+import static io.mlog.services.Acknowledgement.ACCEPT;
+import static io.mlog.services.Acknowledgement.REJECT;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.mlog.model.ErrorCode;
+import io.mlog.services.Acknowledgement;
+import io.mlog.shares.delivery.FakeStore.Fault;
+import java.util.List;
+import java.util.concurrent.CompletableFuture;
+import java.util.stream.LongStream;
+import org.apache.kafka.common.protocol.Errors;
+import org.apache.kafka.server.share.fetch.RecordState;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.ValueSource;
+
+class DurableDeliveryTest extends DeliveryScene {
+    @Test
+    void anAcknowledgementIsConfirmedOnlyAfterItsWrite() {
+        log.append(5);
+        fetch("a");
+        store.delayMs = () -> 50;
+
+        var response = acknowledge("a", 0, 4, ACCEPT);
+        steps.pass(99);
+        assertThat(response).isNotDone();
+        steps.pass(1);
+
+        assertThat(response).isCompleted();
+        assertThat(stored.batches).containsExactly(batch(0, 4, RecordState.ACKNOWLEDGED));
+    }
+
+    @Test
+    void acknowledgementsDuringAWriteBecomeOneWrite() {
+        log.append(10);
+        fetch("a");
+        store.delayMs = () -> 10;
+
+        var responses =
+                LongStream.range(0, 10).mapToObj(at -> acknowledge("a", at, at, ACCEPT)).toList();
+        steps.pass(40);
+
+        assertThat(responses).allMatch(CompletableFuture::isDone);
+        assertThat(store.writes).hasSize(2);
+        assertThat(store.writes.getLast().stateBatches()).hasSize(1);
+    }
+
+    @Test
+    void aWriteIsRetriedAfterItsAcknowledgementHasTimedOut() {
+        log.append(5);
+        fetch("a");
+        store.writeFault = () -> Fault.REQUEST_LOST;
+
+        var response = acknowledge("a", 0, 4, ACCEPT);
+        steps.pass(2 * LOCK_MS);
+        assertThat(errorOf(response)).isEqualTo(ErrorCode.REQUEST_TIMED_OUT);
+        assertThat(status().problem()).contains("cannot be stored");
+        assertThat(fetch("b")).isEmpty();
+        assertThat(store.writes).hasSizeBetween(10, 200);
+
+        store.writeFault = () -> Fault.NONE;
+        steps.pass(2_000);
+        assertThat(stored.startOffset).isEqualTo(5);
+        assertThat(status().problem()).isEmpty();
+    }
+
+    @Test
+    void aLostResponseDoesNotUndoAnAcknowledgement() {
+        log.append(5);
+        fetch("a");
+        store.writeFault = () -> store.writes.size() == 1 ? Fault.RESPONSE_LOST : Fault.NONE;
+
+        var response = acknowledge("a", 0, 4, ACCEPT);
+        steps.pass(2 * LOCK_MS);
+
+        assertThat(response).isCompleted();
+        assertThat(fetch("b")).isEmpty();
+    }
+
+    @Test
+    void acknowledgementsApplyAllOrNone() {
+        log.append(2, 2);
+        exactly(2).start("a");
+        fetch("b");
+
+        var both =
+                acknowledge(
+                        "a",
+                        true,
+                        Acknowledgement.of(0, 1, ACCEPT),
+                        Acknowledgement.of(2, 3, ACCEPT));
+
+        assertThat(errorOf(both)).isEqualTo(ErrorCode.INVALID_RECORD_STATE);
+        assertThat(store.writes).isEmpty();
+        acknowledged("a", 0, 1, ACCEPT);
+    }
+
+    @ParameterizedTest
+    @CsvSource({"3,2,1", "-1,0,1", "0,0,5", "0,0,-1"})
+    void anInvalidAcknowledgementIsRejected(long first, long last, byte type) {
+        assertThat(errorOf(acknowledge("a", first, last, type)))
+                .isEqualTo(ErrorCode.INVALID_REQUEST);
+    }
+
+    @Test
+    void aFinishedOffsetIsIgnoredOrRejectedAsTheCallerWishes() {
+        log.append(2);
+        fetch("a");
+        acknowledged("a", 0, 0, ACCEPT);
+
+        assertThat(errorOf(acknowledge("a", false, Acknowledgement.of(0, 1, ACCEPT))))
+                .isEqualTo(ErrorCode.INVALID_RECORD_STATE);
+        acknowledged("a", 0, 1, ACCEPT);
+    }
+
+    @Test
+    void theFirstStartOffsetIsStoredBeforeAnyDelivery() {
+        stored.startOffset = -1;
+        log.append(3);
+        store.writeFault = () -> Fault.REQUEST_LOST;
+        Fetch fetch = waiting().start("a");
+        log.append(2);
+        steps.pass(5_000);
+        assertThat(fetch.result).isNull();
+
+        store.writeFault = () -> Fault.NONE;
+        steps.pass(500);
+
+        assertThat(stored.startOffset).isEqualTo(3);
+        assertThat(fetch.result).isEqualTo("3-4");
+    }
+
+    @ParameterizedTest
+    @CsvSource({"earliest,-1,1", "latest,-1,5", "by_duration:PT1H,3,3", "by_duration:PT1H,-1,5"})
+    void aNewGroupStartsWhereItsConfigSays(String reset, long atTime, long expected) {
+        stored.startOffset = -1;
+        log.append(5);
+        log.deleteBefore(1);
+        records.offsetAtTime = atTime;
+        configure("share.auto.offset.reset", reset);
+
+        fetch("a");
+
+        assertThat(stored.startOffset).isEqualTo(expected);
+    }
+
+    @Test
+    void aReplacedLeaderStopsDeliveringWhenItsLeaseEnds() {
+        broker.brokers(3);
+        log.appendSingly(3);
+        assertThat(exactly(1).start("a").result).isEqualTo("0-0");
+        stored.leaderEpoch = 1;
+
+        steps.pass(Confirmations.LEASE_MS - 1);
+        assertThat(exactly(1).start("a").result).isEqualTo("1-1");
+        steps.pass(1);
+        assertThat(fetch("a")).isEqualTo("NOT_LEADER");
+    }
+
+    @Test
+    void aNewLeaderConfirmsNothingWhileTheOldLeaseMayLast() {
+        broker.brokers(3);
+        lead(1, 1);
+        log.append(1);
+        fetch("a");
+
+        var response = acknowledge("a", 0, 0, ACCEPT);
+        steps.pass(Confirmations.LEASE_MS);
+        assertThat(response).isNotDone();
+        steps.pass(2 * Deliveries.TICK_MS);
+        assertThat(response).isCompleted();
+    }
+
+    @Test
+    void aLeaderChangeEndsWaitingRequests() {
+        log.append(1);
+        fetch("a");
+        store.delayMs = () -> 10;
+        var response = acknowledge("a", 0, 0, ACCEPT);
+        Fetch fetch = waiting().start("b");
+
+        lead(2, 1);
+
+        assertThat(errorOf(response)).isEqualTo(ErrorCode.NOT_LEADER);
+        assertThat(fetch.result).isEqualTo("NOT_LEADER");
+    }
+
+    @Test
+    void aGapBeforeAFullWindowOfFinishedRecordsDoesNotStallTheGroup() {
+        configure("share.partition.max.record.locks", 100);
+        log.append(5, 150, 5);
+        stored.batches = List.of(batch(5, 154, RecordState.ACKNOWLEDGED));
+        assertThat(fetch("a")).isEqualTo("0-4");
+
+        acknowledged("a", 0, 4, ACCEPT);
+
+        assertThat(fetch("a")).isEqualTo("155-159");
+    }
+
+    @Test
+    void aGapThatWasDeletedFromTheLogIsSkipped() {
+        log.append(5, 5, 5);
+        stored.batches = List.of(batch(10, 14, RecordState.ACKNOWLEDGED));
+        log.deleteBefore(5);
+
+        assertThat(fetch("a")).isEqualTo("5-9");
+    }
+
+    @Test
+    void recordsInFlightMayBeDeletedFromTheLog() {
+        log.append(5, 5, 5);
+        exactly(2).start("a");
+        log.deleteBefore(10);
+
+        assertThat(fetch("b")).isEqualTo("10-14");
+        acknowledged("a", 0, 1, ACCEPT);
+        acknowledged("b", 10, 14, ACCEPT);
+        assertThat(status().startOffset()).isEqualTo(15);
+    }
+
+    @Test
+    void aResetIsNoticedByTheFirstFetchOfAMember() {
+        log.append(5);
+        fetch("a");
+        acknowledged("a", 0, 4, ACCEPT);
+        store.initialize(KEY, 2);
+
+        Fetch fetch = new Fetch();
+        fetch.opening = true;
+
+        assertThat(fetch.start("b").result).isEqualTo("2-4");
+    }
+
+    @Test
+    void deletedOffsetsAreNoticedByAWrite() {
+        log.append(5);
+        fetch("a");
+        store.states.clear();
+
+        assertThat(errorOf(acknowledge("a", 0, 4, ACCEPT))).isEqualTo(ErrorCode.NOT_LEADER);
+        Fetch fetch = waiting().start("a");
+        steps.pass(1_000);
+        assertThat(fetch.result).isEqualTo("UNKNOWN_TOPIC_OR_PARTITION");
+    }
+
+    @Test
+    void aWriteThatDoesNotFitIntoMemoryFailsItsAcknowledgement() {
+        log.append(1);
+        fetch("a");
+        store.writeError = Errors.POLICY_VIOLATION;
+
+        assertThat(errorOf(acknowledge("a", 0, 0, ACCEPT))).isEqualTo(ErrorCode.POLICY_VIOLATION);
+    }
+
+    @Test
+    void aDeadLetterIsRetriedAndResumedByTheNextLeader() {
+        configure("errors.deadletterqueue.topic.name", "dlq.jobs");
+        deadLetters.error = () -> ErrorCode.NOT_LEADER;
+        log.append(5);
+        fetch("a");
+        acknowledged("a", 0, 4, REJECT);
+        steps.pass(10_000);
+        assertThat(status().awaitingDeadLetter()).isEqualTo(5);
+        assertThat(status().problem()).contains("cannot be written yet");
+
+        lead(1, 1);
+        deadLetters.error = () -> ErrorCode.NONE;
+
+        assertThat(fetch("a")).isEmpty();
+        assertThat(deadLetters.written).containsExactly(0L, 1L, 2L, 3L, 4L);
+        assertThat(status().deadLettered()).isEqualTo(5);
+        assertThat(status().startOffset()).isEqualTo(5);
+    }
+
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void recordsWithoutAUsableDeadLetterTopicAreCountedOnce(boolean removed) {
+        configure("errors.deadletterqueue.topic.name", "dlq.jobs");
+        deadLetters.error = () -> ErrorCode.NOT_LEADER;
+        log.append(5);
+        fetch("a");
+        acknowledged("a", 0, 4, REJECT);
+
+        configure("errors.deadletterqueue.topic.name", removed ? "" : "dlq.other");
+        deadLetters.error = () -> ErrorCode.INVALID_CONFIG;
+        steps.pass(1_000);
+
+        assertThat(status().discarded()).isEqualTo(5);
+        assertThat(status().startOffset()).isEqualTo(5);
+    }
+}
