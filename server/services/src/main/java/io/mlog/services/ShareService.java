@@ -48,8 +48,8 @@ public interface ShareService {
     CompletableFuture<Void> release(String group, String memberId, TopicPartition partition);
 
     /**
-     * The group's progress in a partition. Ask only about a partition that has a start offset, see
-     * {@link GroupService#shareOffsets}: this call would otherwise fix it as a first fetch does.
+     * The group's progress in a partition. Fails with UNKNOWN_TOPIC_OR_PARTITION until a fetch or a
+     * reset has given the group a start offset there.
      */
     CompletableFuture<DeliveryStatus> status(String group, TopicPartition partition);
 

@@ -48,15 +48,22 @@ final class Acknowledgements {
         return gaps;
     }
 
-    /** Throws INVALID_REQUEST unless the ranges ascend and have valid types. */
+    /** Throws {@link MlogException} unless the ranges ascend and have valid types. */
     static void check(List<Acknowledgement> all) {
-        long previous = -1;
+        long previous = Long.MIN_VALUE;
         for (Acknowledgement each : all) {
             int types = each.types().size();
-            if (each.firstOffset() > each.lastOffset() || each.firstOffset() <= previous) {
+            if (each.firstOffset() > each.lastOffset() || each.firstOffset() < previous) {
                 throw invalid(each, "the ranges must ascend and must not overlap");
             }
-            if (types != 1 && types - 1L != each.lastOffset() - each.firstOffset()) {
+            if (each.firstOffset() == previous) {
+                // Kafka's error: its check lets this pass, and the second change of the record
+                // fails.
+                throw new MlogException(
+                        ErrorCode.INVALID_RECORD_STATE,
+                        "offset " + previous + " is acknowledged twice");
+            }
+            if (types == 0 || (types > 1 && types - 1L != each.lastOffset() - each.firstOffset())) {
                 throw invalid(each, "there must be one type, or one for each offset");
             }
             if (each.types().stream()

@@ -24,6 +24,9 @@ final class DeadLetterQueue implements ShareGroupDLQManager {
     private static final Logger LOG = LoggerFactory.getLogger(DeadLetterQueue.class);
     private static final long RETRY_MS = 250;
 
+    /** Only the next dead letter would show that the cause of a discard was corrected. */
+    private static final long REPORT_DISCARD_MS = 60_000;
+
     private final DeliveryContext context;
     private final Lead lead;
     private final GroupSettings settings;
@@ -34,6 +37,7 @@ final class DeadLetterQueue implements ShareGroupDLQManager {
     private long written;
     private long discarded;
     private String problem = "";
+    private long discardedAtMs;
 
     /** Offsets of which the first ones may have been written already. */
     private static final class Waiting {
@@ -136,10 +140,11 @@ final class DeadLetterQueue implements ShareGroupDLQManager {
 
     private void discard(List<DeadLetters.Range> ranges, String reason) {
         String message = "records are discarded instead of dead-lettered, because " + reason;
-        if (!message.equals(problem)) {
+        if (!message.equals(problem) || isOutdated()) {
             LOG.warn("{}, from offset {} on: {}", lead, ranges.getFirst().firstOffset(), message);
         }
         problem = message;
+        discardedAtMs = context.nowMs();
         countDiscarded(finish(ranges, Long.MAX_VALUE));
         context.owner().execute(this::writeNext);
     }
@@ -183,7 +188,11 @@ final class DeadLetterQueue implements ShareGroupDLQManager {
     }
 
     String problem() {
-        return problem;
+        return isIdle() && isOutdated() ? "" : problem;
+    }
+
+    private boolean isOutdated() {
+        return context.nowMs() - discardedAtMs >= REPORT_DISCARD_MS;
     }
 
     boolean isIdle() {

@@ -25,6 +25,8 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /**
  * All partitions that this broker has loaded for share groups. A partition is loaded by its first
@@ -40,10 +42,14 @@ public final class Deliveries {
     /** How long a member's first fetch waits for the check that the offsets were not reset. */
     private static final long CHECK_MS = 1_000;
 
+    private static final long WARN_EVERY_MS = 60_000;
+    private static final Logger LOG = LoggerFactory.getLogger(Deliveries.class);
+
     private final DeliveryContext context;
     private final Map<StateKey, GroupPartition> loaded = new HashMap<>();
     private boolean ticking;
     private long lastEvictionMs = Long.MIN_VALUE;
+    private long lastWarningMs = Long.MIN_VALUE;
     private boolean closed;
 
     /**
@@ -186,8 +192,8 @@ public final class Deliveries {
 
     /** See {@link ShareService#status}. */
     public CompletableFuture<DeliveryStatus> status(String group, TopicPartition name) {
-        return this.<GroupPartition>onOwner(response -> response.complete(open(lead(group, name))))
-                .thenComposeAsync(partition -> within(dropIfOutdated(partition)), context.owner())
+        return this.<Lead>onOwner(response -> response.complete(lead(group, name)))
+                .thenComposeAsync(this::requireStartOffset, context.owner())
                 .thenComposeAsync(_ -> open(lead(group, name)).loaded(), context.owner())
                 .thenApplyAsync(
                         states ->
@@ -197,6 +203,21 @@ public final class Deliveries {
                                                 .summary(name)
                                                 .map(LogSummary::highWatermark)
                                                 .orElse(0L)),
+                        context.owner());
+    }
+
+    /** Loading a partition would choose its start offset, which only a fetch may do. */
+    private CompletableFuture<?> requireStartOffset(Lead lead) {
+        GroupPartition partition = find(lead);
+        if (partition == null) {
+            return StateLoad.requireStartOffset(context, lead);
+        }
+        return within(dropIfOutdated(partition))
+                .thenComposeAsync(
+                        _ ->
+                                partition.closed() == null
+                                        ? CompletableFuture.completedFuture(null)
+                                        : StateLoad.requireStartOffset(context, lead),
                         context.owner());
     }
 
@@ -259,8 +280,13 @@ public final class Deliveries {
             memory = context.memory().open(lead.key().group());
         }
         if (memory == null) {
-            throw new MlogException(
-                    ErrorCode.POLICY_VIOLATION, context.memory().rejection(lead.toString()));
+            String reason = context.memory().rejection(lead.toString());
+            // Kafka's client shows only the error code.
+            if (context.nowMs() > lastWarningMs + WARN_EVERY_MS) {
+                lastWarningMs = context.nowMs();
+                LOG.warn("{}", reason);
+            }
+            throw new MlogException(ErrorCode.POLICY_VIOLATION, reason);
         }
         return memory;
     }

@@ -79,12 +79,31 @@ final class StateLoad {
                             lead
                                     + " has no state yet: a member must subscribe to the topic first"));
         } else {
-            // Kafka's clients retry after this error, but report COORDINATOR_NOT_AVAILABLE.
-            result.completeExceptionally(
-                    new MlogException(
-                            ErrorCode.NOT_LEADER,
-                            "the state of " + lead + " cannot be read: " + failure.reason()));
+            result.completeExceptionally(unreadable(lead, failure));
         }
+    }
+
+    /** Kafka's clients retry after this error, but report COORDINATOR_NOT_AVAILABLE. */
+    private static MlogException unreadable(Lead lead, StateException failure) {
+        return new MlogException(
+                ErrorCode.NOT_LEADER,
+                "the state of " + lead + " cannot be read: " + failure.reason());
+    }
+
+    /** Fails with {@link MlogException} unless the store has a start offset. */
+    static CompletableFuture<Void> requireStartOffset(DeliveryContext context, Lead lead) {
+        return context.store()
+                .summary(lead.key())
+                .exceptionally(failure -> {
+                    throw unreadable(lead, StateException.of(failure));
+                })
+                .thenAccept(stored -> {
+                    if (stored.startOffset() < 0) {
+                        throw new MlogException(
+                                ErrorCode.UNKNOWN_TOPIC_OR_PARTITION,
+                                lead + " has no start offset yet: a member must fetch first");
+                    }
+                });
     }
 
     private CompletableFuture<Loaded> withStartOffset(PartitionResult state) {

@@ -62,18 +62,9 @@ public final class StateClient implements StateStore {
     @Override
     public CompletableFuture<ReadShareGroupStateSummaryResponseData.PartitionResult> summary(
             StateKey key) {
-        var partition =
-                new ReadShareGroupStateSummaryRequestData.PartitionData()
-                        .setPartition(key.partition());
-        var topic =
-                new ReadShareGroupStateSummaryRequestData.ReadStateSummaryData()
-                        .setTopicId(key.topicId())
-                        .setPartitions(List.of(partition));
         return call(
                 key,
-                new ReadShareGroupStateSummaryRequestData()
-                        .setGroupId(key.group())
-                        .setTopics(List.of(topic)),
+                key.summaryRequest(),
                 ReadShareGroupStateSummaryResponseData::new,
                 response -> {
                     var result = response.results().getFirst().partitions().getFirst();

@@ -198,8 +198,9 @@ public final class StateCoordinator {
             Running current = running;
             running = null;
             if (current != null) {
-                Set.copyOf(leaderEpochs.keySet()).forEach(each -> resign(current, each));
+                // Kafka would log an error for each resignation that the shutdown overtakes.
                 current.service.shutdown();
+                partitions().forEach(ledger::unload);
                 Utils.closeQuietly(current.timer, "the share coordinator's timer");
                 current.metrics.close();
             }

@@ -4,7 +4,9 @@ import io.mlog.model.InternalTopics;
 import io.mlog.model.TopicId;
 import io.mlog.model.TopicPartition;
 import java.util.Comparator;
+import java.util.List;
 import org.apache.kafka.common.Uuid;
+import org.apache.kafka.common.message.ReadShareGroupStateSummaryRequestData;
 import org.apache.kafka.server.share.SharePartitionKey;
 
 /**
@@ -32,6 +34,18 @@ public record StateKey(String group, Uuid topicId, int partition) implements Com
         return new TopicPartition(
                 InternalTopics.SHARE_GROUP_STATE,
                 (hash == Integer.MIN_VALUE ? 0 : Math.abs(hash)) % StateTopic.PARTITIONS);
+    }
+
+    ReadShareGroupStateSummaryRequestData summaryRequest() {
+        var wanted =
+                new ReadShareGroupStateSummaryRequestData.PartitionData().setPartition(partition);
+        var topic =
+                new ReadShareGroupStateSummaryRequestData.ReadStateSummaryData()
+                        .setTopicId(topicId)
+                        .setPartitions(List.of(wanted));
+        return new ReadShareGroupStateSummaryRequestData()
+                .setGroupId(group)
+                .setTopics(List.of(topic));
     }
 
     @Override

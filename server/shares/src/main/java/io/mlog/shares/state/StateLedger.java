@@ -146,6 +146,10 @@ final class StateLedger {
                 .forEach(this::remove);
     }
 
+    synchronized boolean contains(StateKey key) {
+        return accounts.containsKey(key);
+    }
+
     /** Whether a leader has stored a start offset for the key. */
     synchronized boolean isInUse(StateKey key) {
         Account account = accounts.get(key);

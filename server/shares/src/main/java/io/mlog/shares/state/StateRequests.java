@@ -11,6 +11,7 @@ import org.apache.kafka.common.message.DeleteShareGroupStateRequestData;
 import org.apache.kafka.common.message.InitializeShareGroupStateRequestData;
 import org.apache.kafka.common.message.InitializeShareGroupStateResponseData;
 import org.apache.kafka.common.message.ReadShareGroupStateRequestData;
+import org.apache.kafka.common.message.ReadShareGroupStateResponseData;
 import org.apache.kafka.common.message.ReadShareGroupStateSummaryRequestData;
 import org.apache.kafka.common.message.WriteShareGroupStateRequestData;
 import org.apache.kafka.common.protocol.ApiKeys;
@@ -70,12 +71,41 @@ public final class StateRequests {
         }
         return switch (request) {
             case WriteShareGroupStateRequestData write -> service.writeState(null, admit(write));
-            case ReadShareGroupStateRequestData read -> service.readState(null, read);
+            case ReadShareGroupStateRequestData read -> read(service, read);
             case ReadShareGroupStateSummaryRequestData read -> service.readStateSummary(null, read);
             case DeleteShareGroupStateRequestData delete -> service.deleteState(null, delete);
             case InitializeShareGroupStateRequestData first -> initialize(service, first);
             default -> throw new IllegalArgumentException("API " + request.apiKey());
         };
+    }
+
+    /**
+     * Kafka logs an error for a read of a missing key, which any fetch can cause. A summary shows
+     * silently whether this broker has loaded the key's partition.
+     */
+    private CompletableFuture<ReadShareGroupStateResponseData> read(
+            ShareCoordinator service, ReadShareGroupStateRequestData request) {
+        if (request.topics().size() != 1 || request.topics().getFirst().partitions().size() != 1) {
+            return service.readState(null, request);
+        }
+        var topic = request.topics().getFirst();
+        StateKey key =
+                new StateKey(
+                        request.groupId(),
+                        topic.topicId(),
+                        topic.partitions().getFirst().partition());
+        if (key.group().isEmpty() || coordinator.ledger().contains(key)) {
+            return service.readState(null, request);
+        }
+        return service.readStateSummary(null, key.summaryRequest())
+                .thenCompose(summary -> {
+                    short error = summary.results().getFirst().partitions().getFirst().errorCode();
+                    if (error == Errors.NONE.code() && !coordinator.ledger().contains(key)) {
+                        throw new MlogException(
+                                ErrorCode.INVALID_REQUEST, "the state is not initialized");
+                    }
+                    return service.readState(null, request);
+                });
     }
 
     private WriteShareGroupStateRequestData admit(WriteShareGroupStateRequestData write) {

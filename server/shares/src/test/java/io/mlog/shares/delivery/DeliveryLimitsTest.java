@@ -6,6 +6,7 @@ import static io.mlog.services.Acknowledgement.REJECT;
 import static io.mlog.services.Acknowledgement.RELEASE;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.mlog.fixtures.LogLines;
 import io.mlog.services.DeliveryStatus;
 import io.mlog.services.DeliveryStatus.Unfinished;
 import io.mlog.services.MemoryKind;
@@ -90,7 +91,12 @@ class DeliveryLimitsTest extends DeliveryScene {
         Fetch admitted = new Fetch();
         rejected.group = admitted.group = "h";
 
-        assertThat(rejected.start("b").result).isEqualTo("POLICY_VIOLATION");
+        try (LogLines lines = LogLines.of(Deliveries.class)) {
+            assertThat(rejected.start("b").result).isEqualTo("POLICY_VIOLATION");
+            rejected.result = null;
+            rejected.start("b");
+            assertThat(lines.lines()).singleElement().asString().contains("'h'", "memory limit");
+        }
         acknowledged("a", 0, 0, ACCEPT);
         steps.pass(1_000);
         assertThat(admitted.start("b").result).isEqualTo("0-0");

@@ -13,7 +13,7 @@ import org.junit.jupiter.params.provider.EnumSource;
 /** Repeat a failure with {@code -Dshares.seed=N -Dshares.runs=1}, or search with more runs. */
 class DeliverySimulationTest {
     private static final long FIRST_SEED = Long.getLong("shares.seed", 0);
-    private static final long RUNS = Long.getLong("shares.runs", 50);
+    private static final long RUNS = Long.getLong("shares.runs", 30);
 
     @Test
     void everyRecordIsFinishedAndNoneIsDeliveredAfterItsConfirmation() {

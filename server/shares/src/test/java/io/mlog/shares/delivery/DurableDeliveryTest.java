@@ -99,10 +99,39 @@ class DurableDeliveryTest extends DeliveryScene {
     }
 
     @ParameterizedTest
-    @CsvSource({"3,2,1", "-1,0,1", "0,0,5", "0,0,-1"})
+    @CsvSource({"3,2,1", "0,0,5", "0,0,-1"})
     void anInvalidAcknowledgementIsRejected(long first, long last, byte type) {
         assertThat(errorOf(acknowledge("a", first, last, type)))
                 .isEqualTo(ErrorCode.INVALID_REQUEST);
+    }
+
+    @Test
+    void negativeAndRepeatedOffsetsGetKafkasErrors() {
+        log.append(5);
+        fetch("a");
+
+        acknowledged("a", -1, -1, ACCEPT);
+        Acknowledgement first = Acknowledgement.of(0, 2, ACCEPT);
+        assertThat(errorOf(acknowledge("a", true, first, Acknowledgement.of(2, 4, ACCEPT))))
+                .isEqualTo(ErrorCode.INVALID_RECORD_STATE);
+        assertThat(errorOf(acknowledge("a", true, first, Acknowledgement.of(1, 4, ACCEPT))))
+                .isEqualTo(ErrorCode.INVALID_REQUEST);
+        assertThat(status().inFlight()).isEqualTo(5);
+    }
+
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void aStatusNeverChoosesTheStartOffset(boolean wasLoaded) {
+        if (wasLoaded) {
+            fetch("a");
+        }
+        FakeStore.Stored fresh = store.initialize(KEY, -1);
+
+        var status = deliveries.status("g", JOBS);
+        steps.run();
+
+        assertThat(errorOf(status)).isEqualTo(ErrorCode.UNKNOWN_TOPIC_OR_PARTITION);
+        assertThat(fresh.startOffset).isEqualTo(-1);
     }
 
     @Test
@@ -288,6 +317,11 @@ class DurableDeliveryTest extends DeliveryScene {
         deadLetters.error = () -> ErrorCode.INVALID_CONFIG;
         steps.pass(1_000);
 
+        assertThat(status().problem()).contains("discarded");
+        steps.pass(30_000);
+        assertThat(status().problem()).contains("discarded");
+        steps.pass(30_000);
+        assertThat(status().problem()).isEmpty();
         assertThat(status().discarded()).isEqualTo(5);
         assertThat(status().startOffset()).isEqualTo(5);
     }

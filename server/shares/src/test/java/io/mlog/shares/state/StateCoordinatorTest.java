@@ -3,6 +3,7 @@ package io.mlog.shares.state;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.mlog.fixtures.Await;
+import io.mlog.fixtures.LogLines;
 import io.mlog.fixtures.ManualTimer;
 import io.mlog.fixtures.Unused;
 import io.mlog.model.ErrorCode;
@@ -205,6 +206,18 @@ class StateCoordinatorTest implements StateLogs {
         timer.pass(5_000);
 
         assertThat(stored(KEY)).startsWith("0: 1 4 6");
+    }
+
+    @Test
+    void readingAMissingKeyAndClosingLogNoError() {
+        start();
+
+        try (LogLines lines = LogLines.warningsOf("org.apache.kafka.coordinator")) {
+            assertThat(errorOf(client.read(neighbour(), 0))).isEqualTo(Errors.INVALID_REQUEST);
+            coordinator.close();
+            CompletableFuture.runAsync(() -> {}, executor).join();
+            assertThat(lines.lines()).isEmpty();
+        }
     }
 
     @Test
