@@ -57,6 +57,7 @@ public final class StateCoordinator {
 
     private record Running(
             ShareCoordinatorService service,
+            StateLogLoader loader,
             KafkaMetadataView view,
             Timer timer,
             Metrics metrics) {}
@@ -116,7 +117,7 @@ public final class StateCoordinator {
     private void elect(Running current, int partition) {
         int epoch = epochOf(partition);
         if (epoch >= 0 && leaderEpochs.putIfAbsent(partition, epoch) == null) {
-            current.service.onElection(partition, epoch);
+            current.loader.elect(() -> current.service.onElection(partition, epoch));
         }
     }
 
@@ -175,19 +176,19 @@ public final class StateCoordinator {
                         new AbstractConfig(ShareCoordinatorConfig.CONFIG_DEF, settings, false));
         Timer timer = new SystemTimerReaper("share-state-timer", new SystemTimer("share-state"));
         Metrics metrics = new Metrics();
+        StateLogLoader loader =
+                new StateLogLoader(broker, loads, ledger, executor, this::loadFailed);
         ShareCoordinatorService service =
                 new ShareCoordinatorService.Builder(broker.brokerId(), config)
                         .withWriter(new StateLogWriter(broker.stateLogs(), loads, ledger))
-                        .withLoader(
-                                new StateLogLoader(
-                                        broker, loads, ledger, executor, this::loadFailed))
+                        .withLoader(loader)
                         .withTime(Time.SYSTEM)
                         .withTimer(timer)
                         .withCoordinatorMetrics(new ShareCoordinatorMetrics(metrics))
                         .withCoordinatorRuntimeMetrics(new SilentRuntimeMetrics())
                         .build();
         service.startup(() -> StateTopic.PARTITIONS);
-        return new Running(service, KafkaMetadataView.withShareGroups(), timer, metrics);
+        return new Running(service, loader, KafkaMetadataView.withShareGroups(), timer, metrics);
     }
 
     /** Ends a running load, and then stops the coordinator on the executor. Any thread. */

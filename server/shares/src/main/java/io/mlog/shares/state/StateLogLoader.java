@@ -8,6 +8,9 @@ import io.mlog.shares.cluster.ShareContext;
 import java.nio.ByteBuffer;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
+import java.util.concurrent.Semaphore;
+import java.util.concurrent.TimeUnit;
+import java.util.function.BiConsumer;
 import java.util.function.IntConsumer;
 import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.record.internal.MemoryRecords;
@@ -25,12 +28,14 @@ import org.apache.kafka.coordinator.share.ShareCoordinatorRecordSerde;
  */
 final class StateLogLoader implements CoordinatorLoader<CoordinatorRecord> {
     private static final int READ_BYTES = 1 << 20;
+    private static final int BEGIN_WAIT_SECONDS = 10;
 
     private final ShareContext broker;
     private final LoadEpochs loads;
     private final StateLedger ledger;
     private final Executor executor;
     private final IntConsumer failed;
+    private final Semaphore begun = new Semaphore(0);
 
     /**
      * Starts no load yet.
@@ -54,15 +59,49 @@ final class StateLogLoader implements CoordinatorLoader<CoordinatorRecord> {
     @Override
     public CompletableFuture<LoadSummary> load(
             TopicPartition partition, CoordinatorPlayback<CoordinatorRecord> playback) {
+        return new CompletableFuture<>() {
+            /** A load that ended before the coordinator listens would be reported out of order. */
+            @Override
+            public CompletableFuture<LoadSummary> whenComplete(
+                    BiConsumer<? super LoadSummary, ? super Throwable> action) {
+                CompletableFuture<LoadSummary> result = super.whenComplete(action);
+                try {
+                    begin(partition, playback, this);
+                } finally {
+                    begun.release();
+                }
+                return result;
+            }
+        };
+    }
+
+    /**
+     * Runs the election, and waits until its load has begun, so that a resignation supersedes that
+     * load. The coordinator would apply the result of an older load to the newer state.
+     */
+    void elect(Runnable election) {
+        begun.drainPermits();
+        election.run();
+        try {
+            var _ = begun.tryAcquire(BEGIN_WAIT_SECONDS, TimeUnit.SECONDS);
+        } catch (InterruptedException e) {
+            Thread.currentThread().interrupt();
+        }
+    }
+
+    private void begin(
+            TopicPartition partition,
+            CoordinatorPlayback<CoordinatorRecord> playback,
+            CompletableFuture<LoadSummary> done) {
         int number = partition.partition();
         CoordinatorLog log = broker.stateLogs().log(number).orElse(null);
         int epoch = log == null ? -1 : log.leaderEpoch();
         if (log == null || epoch < 0) {
-            return CompletableFuture.failedFuture(
+            done.completeExceptionally(
                     KafkaErrors.notLeader("this broker does not lead " + partition));
+            return;
         }
         LoadEpochs.Tenure load = loads.begin(number, epoch);
-        CompletableFuture<LoadSummary> done = new CompletableFuture<>();
         executor.execute(() -> {
             try {
                 ledger.unload(number);
@@ -74,7 +113,6 @@ final class StateLogLoader implements CoordinatorLoader<CoordinatorRecord> {
                 failed.accept(number);
             }
         });
-        return done;
     }
 
     @Override

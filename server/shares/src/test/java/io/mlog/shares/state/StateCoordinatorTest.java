@@ -185,6 +185,21 @@ class StateCoordinatorTest implements StateLogs {
     }
 
     @Test
+    void quickChangesOfLeadershipNeverServeAnIncompleteState() {
+        start();
+        write(KEY, 1, 4).join();
+
+        for (int epoch = 1; epoch <= 300; epoch++) {
+            log.lead(epoch);
+            coordinator.update();
+            CompletableFuture.runAsync(() -> {}, executor).join();
+            if (epoch % 3 == 0) {
+                assertThat(eventually(() -> client.summary(KEY)).startOffset()).isEqualTo(1);
+            }
+        }
+    }
+
+    @Test
     void aFailedLoadKeepsNoMemoryAndIsRepeated() {
         start();
         write(KEY, 0, everyOther(100)).join();
