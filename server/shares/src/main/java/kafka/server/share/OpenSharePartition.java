@@ -34,6 +34,7 @@ public final class OpenSharePartition extends SharePartition {
      * @param configs must have a value for every config, because there are no defaults
      * @param changed called when records may have become available
      */
+    @SuppressWarnings("NullAway") // Kafka's class is not annotated, but is in this package.
     public OpenSharePartition(
             String group,
             TopicIdPartition partition,

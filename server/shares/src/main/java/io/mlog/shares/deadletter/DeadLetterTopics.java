@@ -16,6 +16,7 @@ import io.mlog.shares.cluster.ShareContext;
 import java.nio.ByteBuffer;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
@@ -191,7 +192,8 @@ public final class DeadLetterTopics implements DeadLetterWriter {
         try {
             return future.get(WAIT_MS, TimeUnit.MILLISECONDS);
         } catch (ExecutionException e) {
-            throw MlogException.causeOf(e.getCause()) instanceof MlogException known
+            throw MlogException.causeOf(Objects.requireNonNullElse(e.getCause(), e))
+                            instanceof MlogException known
                     ? known
                     : new MlogException(
                             ErrorCode.UNKNOWN_SERVER_ERROR, String.valueOf(e.getCause()));

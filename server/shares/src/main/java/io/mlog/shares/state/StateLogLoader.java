@@ -60,7 +60,7 @@ final class StateLogLoader implements CoordinatorLoader<CoordinatorRecord> {
     public CompletableFuture<LoadSummary> load(
             TopicPartition partition, CoordinatorPlayback<CoordinatorRecord> playback) {
         return new CompletableFuture<>() {
-            /** A load that ended before the coordinator listens would be reported out of order. */
+            // A load that ended before the coordinator listens would be reported out of order.
             @Override
             public CompletableFuture<LoadSummary> whenComplete(
                     BiConsumer<? super LoadSummary, ? super Throwable> action) {

@@ -37,7 +37,7 @@ class DeliveryLimitsTest extends DeliveryScene {
         log.compact(0, 0);
 
         Fetch first = new Fetch().start("a");
-        long last = status().inFlight() - 1;
+        long last = status().inFlight() - 1L;
         assertThat(last).isBetween(500L, 19_999L);
         assertThat(first.result).isEqualTo("0-" + last);
         acknowledged("a", 0, last, GAP);

@@ -26,6 +26,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Random;
 import java.util.Set;
+import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.TreeSet;
 import org.apache.kafka.common.record.internal.MemoryRecords;
@@ -58,6 +59,7 @@ final class Simulation {
     private final TestRecords records = new TestRecords(steps);
     private final TestLog log = records.log(PARTITION);
     private final FakeStore store = new FakeStore(steps);
+    private final FakeStore.Stored stored = store.initialize(KEY, -1);
     private final FakeDeadLetters deadLetters = new FakeDeadLetters(steps);
     private final List<Leader> leaders = new ArrayList<>();
     private final List<String> violations = new ArrayList<>();
@@ -95,12 +97,12 @@ final class Simulation {
         }
         return planted == Planted.CONFIRMATION_WITHOUT_WRITE
                 ? Fault.FORGOTTEN
-                : Fault.values()[oneOf(1, 2, 3)];
+                : List.of(Fault.REQUEST_LOST, Fault.RESPONSE_LOST, Fault.APPLIED_LATE)
+                        .get(random.nextInt(3));
     }
 
     /** Returns the violated invariants. */
     List<String> run() {
-        store.initialize(KEY, -1);
         changeLeader();
         for (int member = oneOf(1, 3, 6); member > 0; member--) {
             new Member("m" + member).fetch();
@@ -123,11 +125,10 @@ final class Simulation {
     }
 
     private boolean isFinished() {
-        return store.states.get(KEY).startOffset == log.endOffset();
+        return stored.startOffset == log.endOffset();
     }
 
     private void checkNothingIsLost() {
-        FakeStore.Stored stored = store.states.get(KEY);
         require(
                 isFinished(),
                 "stalled at %d of %d with %s"
@@ -139,13 +140,13 @@ final class Simulation {
     }
 
     private void disturb() {
-        if (log.endOffset() - store.states.get(KEY).startOffset < 200 && log.endOffset() < 800) {
+        if (log.endOffset() - stored.startOffset < 200 && log.endOffset() < 800) {
             produce();
         }
         if (oneIn(30)) {
             changeLeader();
         }
-        long offset = store.states.get(KEY).startOffset + 1 + random.nextInt(120);
+        long offset = stored.startOffset + 1 + random.nextInt(120);
         if (deletes && oneIn(25) && offset < log.endOffset()) {
             if (transactions || oneIn(2)) {
                 log.deleteBefore(offset);
@@ -281,7 +282,7 @@ final class Simulation {
         }
 
         /** Acknowledges in parts and out of order, and forgets some, which leaves gaps. */
-        private void work(Leader from, TreeMap<Long, Byte> types) {
+        private void work(Leader from, SortedMap<Long, Byte> types) {
             List<TreeMap<Long, Byte>> parts = new ArrayList<>();
             for (int count = oneOf(1, 1, 2, 4); count > 0; count--) {
                 parts.add(new TreeMap<>());
@@ -298,7 +299,7 @@ final class Simulation {
             }
         }
 
-        private void acknowledge(Leader from, TreeMap<Long, Byte> types, long expiryMs) {
+        private void acknowledge(Leader from, SortedMap<Long, Byte> types, long expiryMs) {
             types.forEach((offset, type) -> {
                 if (type == ACCEPT) {
                     possiblyAccepted.add(offset);
@@ -329,7 +330,7 @@ final class Simulation {
         }
     }
 
-    private static List<Acknowledgement> ranges(TreeMap<Long, Byte> types) {
+    private static List<Acknowledgement> ranges(SortedMap<Long, Byte> types) {
         List<Acknowledgement> all = new ArrayList<>();
         List<Byte> run = new ArrayList<>();
         types.forEach((offset, type) -> {

@@ -21,6 +21,7 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutorService;
@@ -306,7 +307,7 @@ class StateCoordinatorTest implements StateLogs {
             var kafkas = SharePartitionKey.getInstance(key.group(), key.topicId(), partition);
             assertThat(key.storedIn().partition())
                     .as("Kafka's partitionFor has changed, so stored state would not be found")
-                    .isEqualTo(coordinator.service().partitionFor(kafkas));
+                    .isEqualTo(Objects.requireNonNull(coordinator.service()).partitionFor(kafkas));
         }
     }
 
