@@ -88,7 +88,7 @@ final class ShareShapes {
                 shape("topics", ApiKeys.DELETE_SHARE_GROUP_OFFSETS, 0, "0261", "0262 00", "00"));
     }
 
-    /** The last shape has one more enclosing array, whose element counts too. */
+    /** The types are nested in three arrays, whose elements count against the limit too. */
     private static List<Shape> ofDelivery(ApiKeys api, String head, String tail) {
         String topic = head + "02" + TOPIC_ID;
         String partition = topic + "02 00000000";

@@ -32,7 +32,7 @@ final class CurrentLeaders {
      * The leader to name for a partition that has this error. That is never this broker: Kafka's
      * consumer would keep sending to it, even after its metadata names a newer leader.
      */
-    Leader after(short errorCode, ShareRequest.Key key) {
+    Leader after(short errorCode, ShareRequest.PartitionKey key) {
         if (errorCode != ErrorCode.NOT_LEADER.kafkaCode()) {
             return UNKNOWN;
         }

@@ -6,7 +6,7 @@ import io.mlog.kafka.api.Call;
 import io.mlog.kafka.api.Refusal;
 import io.mlog.kafka.api.ServiceFutures;
 import io.mlog.kafka.api.TopicIds;
-import io.mlog.kafka.shares.ShareRequest.Key;
+import io.mlog.kafka.shares.ShareRequest.PartitionKey;
 import io.mlog.kafka.shares.ShareSessions.Member;
 import io.mlog.model.ErrorCode;
 import io.mlog.model.MlogException;
@@ -37,7 +37,7 @@ final class ShareCall {
     private final Map<String, Boolean> readable = new HashMap<>();
 
     /** The result of a partition's acknowledgements; empty if they are stored. */
-    record Outcome(Key key, Optional<Refusal> refusal) {}
+    record Outcome(PartitionKey key, Optional<Refusal> refusal) {}
 
     /** Checks the request as a whole; throws Kafka's {@code ApiException} if it is rejected. */
     ShareCall(ShareRequest request, Call call, Services services) {
@@ -84,7 +84,7 @@ final class ShareCall {
      * The name of a partition that the client may read; otherwise throws {@link MlogException}. The
      * messages name nothing, because a response may repeat them for each of its entries.
      */
-    TopicPartition resolve(Key key) {
+    TopicPartition resolve(PartitionKey key) {
         TopicImage topic =
                 image.topic(TopicIds.of(key.topicId()))
                         .orElseThrow(() ->

@@ -5,7 +5,7 @@ import io.mlog.kafka.api.HashedByIdentity;
 import io.mlog.kafka.api.KafkaReply;
 import io.mlog.kafka.api.Refusal;
 import io.mlog.kafka.api.SliceRecords;
-import io.mlog.kafka.shares.ShareRequest.Key;
+import io.mlog.kafka.shares.ShareRequest.PartitionKey;
 import io.mlog.model.ErrorCode;
 import io.mlog.model.MlogException;
 import io.mlog.model.QuotaKey;
@@ -32,8 +32,8 @@ final class ShareFetchAnswer {
     private final ShareCall share;
     private final Call call;
     private final Services services;
-    private final Map<Key, PartitionData> entries = new LinkedHashMap<>();
-    private final Map<TopicPartition, Key> keys = new LinkedHashMap<>();
+    private final Map<PartitionKey, PartitionData> entries = new LinkedHashMap<>();
+    private final Map<TopicPartition, PartitionKey> keys = new LinkedHashMap<>();
 
     ShareFetchAnswer(ShareCall share, Call call, Services services) {
         this.share = share;
@@ -42,8 +42,8 @@ final class ShareFetchAnswer {
     }
 
     /** Returns the partitions that can be read; the response reports the others. */
-    List<TopicPartition> resolve(List<Key> wanted) {
-        for (Key key : wanted) {
+    List<TopicPartition> resolve(List<PartitionKey> wanted) {
+        for (PartitionKey key : wanted) {
             try {
                 keys.put(share.resolve(key), key);
             } catch (MlogException e) {
@@ -76,7 +76,7 @@ final class ShareFetchAnswer {
         call.deliver(reply);
     }
 
-    private PartitionData entry(Key key) {
+    private PartitionData entry(PartitionKey key) {
         return entries.computeIfAbsent(
                 key,
                 _ ->

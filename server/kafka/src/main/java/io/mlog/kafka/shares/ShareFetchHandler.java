@@ -4,8 +4,8 @@ import io.mlog.kafka.api.ApiHandler;
 import io.mlog.kafka.api.ApiVersionRange;
 import io.mlog.kafka.api.Call;
 import io.mlog.kafka.api.KafkaLimits;
-import io.mlog.kafka.shares.ShareRequest.Key;
 import io.mlog.kafka.shares.ShareRequest.Limits;
+import io.mlog.kafka.shares.ShareRequest.PartitionKey;
 import io.mlog.model.ErrorCode;
 import io.mlog.model.TopicPartition;
 import io.mlog.services.AcquiredRecords;
@@ -128,7 +128,8 @@ final class ShareFetchHandler implements ApiHandler<ShareRequest> {
 
     private void fetch(ShareRequest request, ShareCall share, Call call) {
         Interruption interruption = new Interruption();
-        List<Key> keys = sessions.fetch(share.member(), request, call.connection(), interruption);
+        List<PartitionKey> keys =
+                sessions.fetch(share.member(), request, call.connection(), interruption);
         call.waitsFor(interruption::run);
         ShareFetchAnswer answer = new ShareFetchAnswer(share, call, services);
         List<TopicPartition> partitions = request.renews() ? List.of() : answer.resolve(keys);

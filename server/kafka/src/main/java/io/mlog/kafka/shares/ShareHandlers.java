@@ -52,7 +52,7 @@ public final class ShareHandlers {
         }
         MetadataImage image = services.topics().metadata();
         List<CompletableFuture<Void>> released = new ArrayList<>();
-        for (ShareRequest.Key key : session.partitions()) {
+        for (ShareRequest.PartitionKey key : session.partitions()) {
             image.topic(TopicIds.of(key.topicId()))
                     .filter(key::isIn)
                     .map(topic -> new TopicPartition(topic.name(), key.partition()))

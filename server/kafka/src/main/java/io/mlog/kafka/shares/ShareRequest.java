@@ -33,8 +33,8 @@ record ShareRequest(
         int epoch,
         Limits limits,
         boolean renews,
-        Map<Key, List<Acknowledgement>> partitions,
-        List<Key> forgotten) {
+        Map<PartitionKey, List<Acknowledgement>> partitions,
+        List<PartitionKey> forgotten) {
 
     /** The session epoch that opens a session. */
     static final int OPEN = 0;
@@ -61,9 +61,10 @@ record ShareRequest(
     }
 
     /** A partition as the client names it. Being comparable keeps hash tables fast. */
-    record Key(Uuid topicId, int partition) implements Comparable<Key> {
-        private static final Comparator<Key> ORDER =
-                Comparator.comparing(Key::topicId).thenComparingInt(Key::partition);
+    record PartitionKey(Uuid topicId, int partition) implements Comparable<PartitionKey> {
+        private static final Comparator<PartitionKey> ORDER =
+                Comparator.comparing(PartitionKey::topicId)
+                        .thenComparingInt(PartitionKey::partition);
 
         /** Whether the topic has a partition of this number. */
         boolean isIn(TopicImage topic) {
@@ -71,7 +72,7 @@ record ShareRequest(
         }
 
         @Override
-        public int compareTo(Key other) {
+        public int compareTo(PartitionKey other) {
             return ORDER.compare(this, other);
         }
     }
@@ -84,9 +85,9 @@ record ShareRequest(
         int epoch = fields.int32();
         Limits limits = fetch ? limits(fields, version) : Limits.NONE;
         boolean renews = version >= FIRST_WITH_RENEWALS && fields.bool();
-        Map<Key, List<Acknowledgement>> partitions = new LinkedHashMap<>();
+        Map<PartitionKey, List<Acknowledgement>> partitions = new LinkedHashMap<>();
         fields.list(() -> topic(fields, partitions));
-        List<Key> forgotten =
+        List<PartitionKey> forgotten =
                 fetch
                         ? fields.list(() -> forgotten(fields)).stream()
                                 .flatMap(List::stream)
@@ -106,10 +107,11 @@ record ShareRequest(
                 version >= FIRST_WITH_RENEWALS ? fields.int8() : 0);
     }
 
-    private static Uuid topic(FieldReader fields, Map<Key, List<Acknowledgement>> partitions) {
+    private static Uuid topic(
+            FieldReader fields, Map<PartitionKey, List<Acknowledgement>> partitions) {
         Uuid topicId = new Uuid(fields.int64(), fields.int64());
         fields.list(() -> {
-            Key key = new Key(topicId, fields.int32());
+            PartitionKey key = new PartitionKey(topicId, fields.int32());
             partitions
                     .computeIfAbsent(key, _ -> new ArrayList<>())
                     .addAll(fields.list(() -> acknowledgement(fields)));
@@ -127,9 +129,9 @@ record ShareRequest(
         return read;
     }
 
-    private static List<Key> forgotten(FieldReader fields) {
+    private static List<PartitionKey> forgotten(FieldReader fields) {
         Uuid topicId = new Uuid(fields.int64(), fields.int64());
-        List<Key> keys = fields.list(() -> new Key(topicId, fields.int32()));
+        List<PartitionKey> keys = fields.list(() -> new PartitionKey(topicId, fields.int32()));
         fields.end();
         return keys;
     }

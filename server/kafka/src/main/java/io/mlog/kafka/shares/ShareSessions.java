@@ -1,7 +1,7 @@
 package io.mlog.kafka.shares;
 
 import io.mlog.kafka.api.KafkaConnection;
-import io.mlog.kafka.shares.ShareRequest.Key;
+import io.mlog.kafka.shares.ShareRequest.PartitionKey;
 import io.mlog.services.MemoryBudget;
 import io.mlog.services.MemoryKind;
 import java.util.ArrayList;
@@ -43,12 +43,12 @@ final class ShareSessions {
     record Member(String group, String id) {}
 
     /** A session that has ended, and whose records are to be released. */
-    record Ended(Member member, List<Key> partitions) {}
+    record Ended(Member member, List<PartitionKey> partitions) {}
 
     private static final class Session {
         final Member member;
         final KafkaConnection connection;
-        final Set<Key> partitions = new LinkedHashSet<>();
+        final Set<PartitionKey> partitions = new LinkedHashSet<>();
         int nextEpoch = 1;
         long bytes;
         Runnable endFetch = () -> {};
@@ -79,7 +79,7 @@ final class ShareSessions {
      *     the member's next fetch arrives
      * @return the partitions to read, beginning with another one in each request
      */
-    synchronized List<Key> fetch(
+    synchronized List<PartitionKey> fetch(
             Member member, ShareRequest request, KafkaConnection connection, Runnable endFetch) {
         Session session =
                 request.epoch() == ShareRequest.OPEN
@@ -98,7 +98,7 @@ final class ShareSessions {
         }
         session.endFetch.run();
         session.endFetch = endFetch;
-        List<Key> partitions = new ArrayList<>(session.partitions);
+        List<PartitionKey> partitions = new ArrayList<>(session.partitions);
         Collections.rotate(partitions, -request.epoch());
         return partitions;
     }
