@@ -45,19 +45,16 @@ final class ShareOffsets {
     private final GroupCoordinator coordinator;
     private final GroupAdmission admission;
     private final ShareAdmission growth;
-    private final ShareStates states;
     private final GroupJournal journal;
 
     ShareOffsets(
             GroupCoordinator coordinator,
             GroupAdmission admission,
             ShareAdmission growth,
-            ShareStates states,
             GroupJournal journal) {
         this.coordinator = coordinator;
         this.admission = admission;
         this.growth = growth;
-        this.states = states;
         this.journal = journal;
     }
 
@@ -148,7 +145,7 @@ final class ShareOffsets {
                 valid.topics().add(topic);
             }
         });
-        return states.resetting(request.groupId(), () -> growth.alter(valid, caller))
+        return growth.alter(valid, caller)
                 .thenApply(altered -> {
                     if (altered.errorCode() != Errors.NONE.code()) {
                         return AlterShareGroupOffsetsRequest.getErrorResponseData(
@@ -180,7 +177,13 @@ final class ShareOffsets {
         for (AlterShareGroupOffsetsRequestPartition partition : partitions) {
             ApiError error = allowed ? check(name, partition, topics) : new ApiError(TOPIC_DENIED);
             if (error.isSuccess()) {
-                topic.partitions().add(partition);
+                topic.partitions()
+                        .add(
+                                partition
+                                        .duplicate()
+                                        .setStartOffset(
+                                                ShareStates.markedAsReset(
+                                                        partition.startOffset())));
             } else {
                 response.addPartition(name, partition.partitionIndex(), id, error);
             }

@@ -14,7 +14,6 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Function;
 import java.util.function.Supplier;
 import java.util.stream.IntStream;
@@ -52,13 +51,13 @@ final class ShareStates implements Persister {
     /** The first fetch then applies the group's {@code share.auto.offset.reset}. */
     static final long NO_START_OFFSET = -1;
 
+    /** Subtracting a start offset from this gives a value below every start offset. */
+    private static final long RESET_BASE = -3;
+
     private final Supplier<CompletableFuture<Persister>> stored;
     private final GroupMemory memory;
     private final Supplier<TopicDirectory> topics;
     private final GroupQueues changes = new GroupQueues();
-
-    /** The number of running offset resets, by group. */
-    private final Map<String, Integer> resets = new ConcurrentHashMap<>();
 
     ShareStates(
             Supplier<CompletableFuture<Persister>> stored,
@@ -69,12 +68,24 @@ final class ShareStates implements Persister {
         this.topics = topics;
     }
 
-    /** Runs a request to the coordinator whose initializations overwrite the group's state. */
-    <R> CompletableFuture<R> resetting(String group, Supplier<CompletableFuture<R>> request) {
-        resets.merge(group, 1, Integer::sum);
-        return GroupAdmission.holding(
-                () -> resets.computeIfPresent(group, (_, count) -> count == 1 ? null : count - 1),
-                request);
+    /**
+     * Marks the start offset of a reset. The coordinator passes it on unchanged once it has
+     * accepted the reset, and its own initializations use only -1 and 0. Nothing else tells the two
+     * apart.
+     */
+    static long markedAsReset(long startOffset) {
+        return RESET_BASE - Math.min(startOffset, Long.MAX_VALUE + RESET_BASE);
+    }
+
+    private static boolean isReset(List<TopicData<PartitionStateData>> wanted) {
+        return wanted.stream()
+                .flatMap(topic -> topic.partitions().stream())
+                .anyMatch(state -> state.startOffset() < NO_START_OFFSET);
+    }
+
+    private static PartitionStateData unmarked(PartitionStateData state) {
+        return PartitionFactory.newPartitionStateData(
+                state.partition(), state.stateEpoch(), RESET_BASE - state.startOffset());
     }
 
     @Override
@@ -82,10 +93,13 @@ final class ShareStates implements Persister {
             InitializeShareGroupStateParameters request) {
         String group = request.groupTopicPartitionData().groupId();
         List<TopicData<PartitionStateData>> wanted = request.groupTopicPartitionData().topicsData();
-        boolean reset = resets.containsKey(group);
         return changes.run(
                         group,
-                        () -> reset ? initialize(group, wanted) : initializeAbsent(group, wanted))
+                        () ->
+                                isReset(wanted)
+                                        ? initialize(
+                                                group, map(wanted, (_, state) -> unmarked(state)))
+                                        : initializeAbsent(group, wanted))
                 .thenApply(results ->
                         new InitializeShareGroupStateResult.Builder()
                                 .setTopicsData(outcomes(wanted, results))

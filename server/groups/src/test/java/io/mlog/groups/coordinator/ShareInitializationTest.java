@@ -138,6 +138,28 @@ final class ShareInitializationTest {
         assertThat(shares.startOffsets("work")).isEqualTo(Map.of(0, 42L));
     }
 
+    @Test
+    void repeatedInitializationDuringAResetIsNotTakenForAReset() {
+        shares.responding = new CompletableFuture<>();
+        CompletableFuture<?> reset =
+                broker.groups.handle(
+                        GroupsBroker.request(
+                                ApiKeys.ALTER_SHARE_GROUP_OFFSETS,
+                                0,
+                                ShareAdmin.alterRequest("work", "jobs", 0, 0)));
+        until(() -> shares.initializations.get() == 1);
+        broker.time.advance(RETRY_MS);
+        member.heartbeat();
+        shares.consumeTo(42);
+
+        shares.responding.complete(null);
+        await(reset);
+        member.awaitPartitions(1);
+
+        assertThat(shares.initializations).hasValue(1);
+        assertThat(shares.startOffsets("work")).isEqualTo(Map.of(0, 42L));
+    }
+
     /** The coordinator records a reset as done only after its response. */
     @Test
     void resetSurvivesAMoveOfTheCoordinatorBeforeItIsRecorded() {
