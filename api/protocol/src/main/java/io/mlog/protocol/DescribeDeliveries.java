@@ -11,10 +11,15 @@ import java.util.Optional;
 public final class DescribeDeliveries {
     private DescribeDeliveries() {}
 
-    /** The request. */
+    /**
+     * The request.
+     *
+     * @param partitions at most 10,000, each of them once
+     */
     public record Request(String group, List<TopicPartition> partitions)
             implements RpcRequest<Response> {
         public Request {
+            Range.checkPartitions(partitions);
             partitions = List.copyOf(partitions);
         }
 

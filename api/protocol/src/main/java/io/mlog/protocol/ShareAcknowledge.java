@@ -1,6 +1,7 @@
 package io.mlog.protocol;
 
 import io.mlog.model.TopicId;
+import io.mlog.model.TopicPartition;
 import java.io.IOException;
 import java.util.List;
 import java.util.Locale;
@@ -46,11 +47,16 @@ public final class ShareAcknowledge {
      * The request.
      *
      * @param memberId the one with which the records were acquired
+     * @param partitions at most 10,000, each of them once
      */
     public record Request(String group, String memberId, List<Partition> partitions)
             implements RpcRequest<Response> {
         public Request {
             ShareFetch.checkMember(group, memberId);
+            Range.checkPartitions(
+                    partitions.stream()
+                            .map(each -> new TopicPartition(each.topic(), each.partition()))
+                            .toList());
             partitions = List.copyOf(partitions);
         }
 
@@ -64,7 +70,7 @@ public final class ShareAcknowledge {
      * The acknowledgements for a partition, which are applied together or not at all.
      *
      * @param topicId from the fetch; guards against a topic that was deleted and recreated
-     * @param offsets ascending and not overlapping
+     * @param offsets at most 10,000, ascending and not overlapping
      */
     public record Partition(
             String topic, int partition, Optional<TopicId> topicId, List<Offsets> offsets) {
@@ -72,6 +78,7 @@ public final class ShareAcknowledge {
             Range.check("partition", partition, 0, Integer.MAX_VALUE);
             offsets = List.copyOf(offsets);
             Range.check(!offsets.isEmpty(), "field 'offsets' is empty");
+            Range.checkSize("offsets", offsets);
             for (int i = 1; i < offsets.size(); i++) {
                 Range.check(
                         offsets.get(i - 1).last() < offsets.get(i).first(),

@@ -143,8 +143,11 @@ final class AcquiredSlice {
         }
     }
 
-    /** Gaps for the offsets that were read and have no record, and releases for the unread ones. */
-    List<Acknowledgement> notReturned() {
+    /**
+     * Gaps for the offsets that were read and have no record, and optionally releases for the
+     * unread ones.
+     */
+    List<Acknowledgement> notReturned(boolean releaseUnread) {
         List<Acknowledgement> rest = new ArrayList<>();
         int next = 0;
         for (AcquiredRecords.Range each : acquired.ranges()) {
@@ -154,7 +157,9 @@ final class AcquiredSlice {
                 first = offsetOf(next) + 1;
             }
             add(rest, first, Math.min(each.lastOffset(), readOffset - 1), Acknowledgement.GAP);
-            add(rest, Math.max(first, readOffset), each.lastOffset(), Acknowledgement.RELEASE);
+            if (releaseUnread) {
+                add(rest, Math.max(first, readOffset), each.lastOffset(), Acknowledgement.RELEASE);
+            }
         }
         return rest;
     }

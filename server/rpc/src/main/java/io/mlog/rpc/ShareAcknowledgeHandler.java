@@ -15,6 +15,9 @@ import java.util.concurrent.CompletionException;
 
 /** ShareAcknowledge. */
 final class ShareAcknowledgeHandler {
+    /** Kafka's share partition reports this with the error code of a lost lock. */
+    private static final String NO_RENEWALS = "Renewing acquisition locks is not enabled";
+
     private final ShareService shares;
     private final TopicService topics;
 
@@ -90,6 +93,11 @@ final class ShareAcknowledgeHandler {
      */
     private static Refusal refusal(Throwable failure) {
         if (MlogException.causeOf(failure) instanceof MlogException error) {
+            if (error.reason().contains(NO_RENEWALS)) {
+                return new Refusal(
+                        ErrorCode.INVALID_CONFIG,
+                        "locks cannot be renewed, because the group's config share.renew.acknowledge.enable is false; they remain valid until they expire");
+            }
             return new Refusal(
                     error.code() == ErrorCode.INVALID_REQUEST
                             ? ErrorCode.INVALID_RECORD_STATE

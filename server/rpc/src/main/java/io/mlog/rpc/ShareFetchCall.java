@@ -31,8 +31,9 @@ import org.slf4j.LoggerFactory;
 
 /**
  * One ShareFetch until its response. Runs on the connection's event loop, except that a worker
- * opens compressed batches. Every acquired offset is returned, acknowledged as a gap or released. A
- * release counts as a delivery, so acquired records wait for memory and for a worker instead.
+ * opens compressed batches. A release counts as a delivery, so acquired records wait for memory and
+ * for a worker, and those that cannot be read stay locked: a client that retries at once would
+ * otherwise use up their deliveries.
  */
 final class ShareFetchCall {
     private static final Logger LOG = LoggerFactory.getLogger(ShareFetchCall.class);
@@ -119,7 +120,11 @@ final class ShareFetchCall {
             park(acquired);
         } else if (!respond(acquired, false)) {
             try {
-                context.workers.execute(() -> respond(acquired, true));
+                context.workers.execute(() -> {
+                    if (!respond(acquired, true)) {
+                        park(acquired);
+                    }
+                });
             } catch (RejectedExecutionException full) {
                 park(acquired);
             }
@@ -128,12 +133,16 @@ final class ShareFetchCall {
 
     private void park(List<AcquiredRecords> acquired) {
         parked.set(acquired);
-        call.executeAfterPause(() -> deliver(parked.getAndSet(List.of())));
+        if (abandoned) {
+            giveBack(parked.getAndSet(List.of()));
+        } else {
+            call.executeAfterPause(() -> deliver(parked.getAndSet(List.of())));
+        }
     }
 
     /**
-     * Responds and releases the slices. On the event loop it returns false instead, and keeps the
-     * slices, if it would have to decompress or wait for memory.
+     * Responds and releases the slices. Returns false instead, and keeps the slices, if it gets no
+     * memory or would have to decompress on the event loop.
      */
     private boolean respond(List<AcquiredRecords> acquired, boolean onWorker) {
         try (WorkMemory room =
@@ -163,13 +172,13 @@ final class ShareFetchCall {
                             || storedBytes(acquired) > BatchIterator.PIECE_BYTES);
             acquired.forEach(each -> each.records().release());
         } catch (RuntimeException e) {
-            giveBack(acquired);
+            acquired.forEach(each -> each.records().release());
             call.fail(e);
         }
         return true;
     }
 
-    /** Empty if a worker must do it. */
+    /** Empty if it needs a worker, or memory that other work holds. */
     private static Optional<Extracted> extract(
             AcquiredRecords acquired,
             AcquiredSlice.Space space,
@@ -196,7 +205,7 @@ final class ShareFetchCall {
                                     + " cannot be read from disk: "
                                     + e);
         } catch (MlogException e) {
-            if (!onWorker && WorkMemory.isBusy(e)) {
+            if (WorkMemory.isBusy(e)) {
                 return Optional.empty();
             }
             error = new Refusal(e.code(), e.reason());
@@ -208,7 +217,7 @@ final class ShareFetchCall {
         List<ShareFetch.Partition> partitions = new ArrayList<>();
         boolean skipped = false;
         for (Extracted each : all) {
-            List<Acknowledgement> rest = each.slice.notReturned();
+            List<Acknowledgement> rest = each.slice.notReturned(each.error.isEmpty());
             acknowledge(each.partition, rest);
             skipped |= !rest.isEmpty();
             if (!each.slice.records().isEmpty() || each.error.isPresent()) {
@@ -241,7 +250,7 @@ final class ShareFetchCall {
     private void giveBack(List<AcquiredRecords> acquired) {
         for (AcquiredRecords each : acquired) {
             each.records().release();
-            acknowledge(each.partition(), new AcquiredSlice(each).notReturned());
+            acknowledge(each.partition(), new AcquiredSlice(each).notReturned(true));
         }
     }
 

@@ -21,6 +21,7 @@ import io.mlog.records.RecordBatchBuilder;
 import io.mlog.services.Acknowledgement;
 import io.mlog.services.AcquiredRecords;
 import io.mlog.services.AcquiredRecords.Range;
+import io.mlog.services.MemoryKind;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.util.Arrays;
@@ -113,7 +114,7 @@ class ShareRequestsTest {
     }
 
     @Test
-    void aCorruptBatchIsReportedAndReleasedAfterTheRecordsBeforeIt() throws IOException {
+    void aCorruptBatchIsReportedAfterTheRecordsBeforeItAndStaysLocked() throws IOException {
         ByteBuffer corrupt = batch(1, 2, Codec.NONE);
         corrupt.put(corrupt.limit() - 10, (byte) 1);
         fetch(OptionalInt.empty());
@@ -121,7 +122,31 @@ class ShareRequestsTest {
 
         assertThat(returned()).containsExactly("0#1");
         assertThat(partition().error().map(Refusal::code)).contains(ErrorCode.CORRUPT_MESSAGE);
-        assertThat(rpc.acknowledged).containsExactly(Acknowledgement.of(1, 2, RELEASE));
+        assertThat(rpc.acknowledged).isEmpty();
+    }
+
+    @Test
+    void acquiredRecordsWaitAgainWhenAWorkerGetsNoMemory() throws IOException {
+        RecordBatchBuilder large = new RecordBatchBuilder(1000, 8 << 20);
+        large.reset(Codec.GZIP);
+        large.appendValue(1, new byte[3 << 20], 0, 3 << 20);
+        ByteBuffer batch = large.build();
+        BatchHeader.assign(batch, 0, 0, 1);
+        fetch(OptionalInt.empty());
+        rpc.memory.add(MemoryKind.WORK, rpc.memory.shareBytes(MemoryKind.WORK));
+
+        // An interrupt ends the wait for memory as its timeout does.
+        Thread.currentThread().interrupt();
+        try {
+            rpc.acquire(acquired(List.of(new Range(0, 0, 1)), batch));
+        } finally {
+            Thread.interrupted();
+        }
+        assertThat(rpc.responses).isEmpty();
+
+        rpc.paused.remove().run();
+        assertThat(returned()).containsExactly("0#1");
+        assertThat(rpc.acknowledged).isEmpty();
     }
 
     @Test
@@ -198,6 +223,18 @@ class ShareRequestsTest {
     }
 
     @Test
+    void aForbiddenRenewalIsNotALostLock() throws IOException {
+        rpc.durable =
+                CompletableFuture.failedFuture(
+                        new MlogException(
+                                ErrorCode.INVALID_RECORD_STATE,
+                                "Renewing acquisition locks is not enabled for the group."));
+        acknowledge(7, topicId, ShareAcknowledge.Action.RENEW);
+
+        assertThat(acknowledgeError()).contains(ErrorCode.INVALID_CONFIG);
+    }
+
+    @Test
     void anAcknowledgementForADeletedTopicDoesNotReachItsSuccessor() throws IOException {
         accept(7, new TopicId(1, 2));
 
@@ -206,7 +243,12 @@ class ShareRequestsTest {
     }
 
     private void accept(long offset, TopicId id) throws IOException {
-        var offsets = new ShareAcknowledge.Offsets(offset, offset, ShareAcknowledge.Action.ACCEPT);
+        acknowledge(offset, id, ShareAcknowledge.Action.ACCEPT);
+    }
+
+    private void acknowledge(long offset, TopicId id, ShareAcknowledge.Action action)
+            throws IOException {
+        var offsets = new ShareAcknowledge.Offsets(offset, offset, action);
         rpc.send(
                 new ShareAcknowledge.Request(
                         "workers",

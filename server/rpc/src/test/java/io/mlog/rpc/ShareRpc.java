@@ -39,6 +39,7 @@ import java.util.function.Supplier;
 
 /** One JSON request over a fake {@link ShareService}, on the test's thread. */
 final class ShareRpc implements ShareService, JsonExchange {
+    final MemoryBudget memory = new MemoryBudget(100 << 20);
     final FakeTopics topics = new FakeTopics();
     final Queue<Consumer<List<AcquiredRecords>>> fetches = new ArrayDeque<>();
     final List<Acknowledgement> acknowledged = new ArrayList<>();
@@ -79,7 +80,7 @@ final class ShareRpc implements ShareService, JsonExchange {
                         InstantSource.system(),
                         new RequestMetrics(),
                         this::work,
-                        MemoryBudget.ofWholeHeap())
+                        memory)
                 .handle(ByteBuffer.wrap(payload.toByteArray()), this);
         workerTasks = 0;
     }
