@@ -4,6 +4,7 @@ import io.mlog.model.Acks;
 import io.mlog.model.TopicPartition;
 import io.mlog.protocol.DescribeTopic;
 import io.mlog.protocol.FetchBatch;
+import io.mlog.protocol.FetchedRecord;
 import io.mlog.protocol.ListOffsets;
 import io.mlog.protocol.NewRecord;
 import io.mlog.protocol.ProduceBatch;
@@ -22,7 +23,7 @@ import java.util.function.Function;
  * Sends single requests for records to partition leaders, without the buffers and state of {@link
  * ProducerClient} and {@link ConsumerClient}. It suits programs that serve other clients. Created
  * by {@link AdminClient#records} and uses that client's connections. Reads see only committed
- * records.
+ * records, except {@link #fetchOmitted}.
  *
  * <p>Thread-safe. Futures complete on the client's I/O thread, which must not be blocked, and fail
  * with {@link io.mlog.model.MlogException}. A produce or fetch request is not repeated if its
@@ -89,6 +90,31 @@ public final class Records {
                         false),
                 RetryPolicy.IF_NOT_SENT,
                 caller.requestDeadline());
+    }
+
+    /**
+     * Reads a record that {@link ShareMember#acquire} has locked and omitted, even if its
+     * transaction is open or aborted. The result is empty if compaction has removed it.
+     */
+    public CompletableFuture<Optional<FetchedRecord>> fetchOmitted(
+            TopicPartition partition, long offset) {
+        return caller.leader(
+                        partition,
+                        new FetchBatch.Request(
+                                partition.topic(),
+                                partition.partition(),
+                                offset,
+                                1,
+                                1,
+                                0,
+                                false,
+                                true),
+                        RetryPolicy.IF_NOT_SENT,
+                        caller.requestDeadline())
+                .thenApply(response ->
+                        response.entries().stream()
+                                .filter(record -> record.offset() == offset)
+                                .findFirst());
     }
 
     /** Looks up an offset. The result is empty if no record is at or after the requested time. */

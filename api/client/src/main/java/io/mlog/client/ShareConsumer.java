@@ -48,6 +48,7 @@ public final class ShareConsumer implements AutoCloseable {
     private final AtomicReference<@Nullable MlogException> heartbeatFailure =
             new AtomicReference<>();
     private long healthyNanos = System.nanoTime();
+    private long noticedNanos = healthyNanos - NOTICE_NANOS;
     private volatile boolean closed;
 
     private record Source(TopicPartition partition, TopicId topicId) {}
@@ -87,14 +88,12 @@ public final class ShareConsumer implements AutoCloseable {
 
     private void beatAfter(Duration delay) {
         if (!closed) {
-
             caller.loop().schedule(this::beat, delay.toMillis(), TimeUnit.MILLISECONDS);
         }
     }
 
     private void beat() {
         if (!closed) {
-
             member.heartbeat(client)
                     .exceptionally(this::heartbeatFailed)
                     .thenAccept(this::beatAfter);
@@ -111,7 +110,7 @@ public final class ShareConsumer implements AutoCloseable {
 
     /**
      * Locks and returns at most {@code maxRecords} records. While some partitions are unavailable,
-     * it reads the others.
+     * it reads the others. It reports unreadable records and the brokers' memory limit as notices.
      *
      * @param timeout how long to wait for a record
      * @return empty if no record was available in time
@@ -192,15 +191,17 @@ public final class ShareConsumer implements AutoCloseable {
             }
             failed = true;
             Refusal error = each.error().get();
-            if (mayThrow && !error.code().retriable()) {
+            // The memory limit of share groups lasts only until other groups need less.
+            boolean temporary =
+                    error.code().retriable() || error.code() == ErrorCode.POLICY_VIOLATION;
+            if (mayThrow && !temporary) {
                 throw new MlogException(error.code(), error.message());
             }
-            if (error.code() == ErrorCode.CORRUPT_MESSAGE
-                    || System.nanoTime() - healthyNanos > NOTICE_NANOS) {
+            if (isNoticeDue(error.code())) {
                 caller.notice(
                         "cannot read %s-%d, retrying: %s"
                                 .formatted(each.topic(), each.partition(), error.message()));
-                healthyNanos = System.nanoTime();
+                noticedNanos = System.nanoTime();
             }
         }
         if (!failed) {
@@ -209,12 +210,24 @@ public final class ShareConsumer implements AutoCloseable {
         return failed;
     }
 
+    /** Unreadable records stay locked, so their error does not recur until the locks expire. */
+    private boolean isNoticeDue(ErrorCode code) {
+        boolean urgent =
+                code == ErrorCode.CORRUPT_MESSAGE
+                        || code == ErrorCode.STORAGE_ERROR
+                        || !code.retriable();
+        long nowNanos = System.nanoTime();
+        return nowNanos - noticedNanos >= NOTICE_NANOS
+                && (urgent || nowNanos - healthyNanos > NOTICE_NANOS);
+    }
+
     /**
      * Accepts, releases or rejects records, or renews their locks. Returns when that is durable.
      * The records of one partition are acknowledged together or not at all.
      *
      * @throws MlogException after all partitions were tried. INVALID_RECORD_STATE means that a lock
      *     was lost, by its timeout or a leader change, so the record may be delivered again.
+     *     INVALID_CONFIG means that the group does not allow renewals.
      */
     public void acknowledge(Collection<SharedRecord> records, ShareAcknowledge.Action action) {
         List<Lock> locks = records.stream().map(Lock::of).toList();

@@ -42,12 +42,21 @@ public final class ShareMember {
     /** The longest wait at one of several leaders, by which it delays the records of the others. */
     private static final int SHORT_WAIT_MS = 50;
 
+    /** Times the client's patience; a first fetch after a leader change takes about two seconds. */
+    private static final int PATIENCE_FACTOR = 4;
+
+    /** The longest time for which a broker ignores a connection that has exceeded its quota. */
+    private static final long MAX_THROTTLE_MS = 20_000;
+
     private final String group;
     private final String topic;
     private final String memberId = UUID.randomUUID().toString();
 
     /** The leaders that have served this member since it joined. */
     private final Set<HostPort> opened = ConcurrentHashMap.newKeySet();
+
+    /** Until when each leader may throttle this member for the records that it has returned. */
+    private final Map<HostPort, Deadline> throttles = new ConcurrentHashMap<>();
 
     private final AtomicInteger turn = new AtomicInteger(memberId.hashCode());
     private volatile int epoch = GroupHeartbeat.JOIN;
@@ -126,10 +135,11 @@ public final class ShareMember {
 
     /**
      * Locks at most {@code maxRecords} records, and blocks meanwhile. It asks one leader after the
-     * other, so that it never locks more, and each call begins at another partition.
+     * other until one returns records, so that no lock expires while it waits for a further leader.
+     * Each call begins at another partition.
      *
      * @param holderId names the holder of the locks; {@link Records#acknowledge} needs it
-     * @param maxResponseBytes see {@link ShareFetch.Request}; applies to each leader
+     * @param maxResponseBytes see {@link ShareFetch.Request}
      * @param maxWait the longest wait for a record; the call may return earlier without one
      * @return the records, and an error for each partition that could not be read
      * @throws MlogException if the topic cannot be described; nothing was locked
@@ -189,8 +199,7 @@ public final class ShareMember {
         private final OptionalInt maxResponseBytes;
         private final int maxBytes;
         private final List<ShareFetch.Partition> results = new ArrayList<>();
-        private int recordsLeft;
-        private long bytes;
+        private final int maxRecords;
         private long largestBytes;
         private int lockDurationMs;
 
@@ -201,11 +210,11 @@ public final class ShareMember {
             int limitBytes = maxResponseBytes.orElse(FetchBatch.MAX_BYTES);
             maxBytes = Math.max(1, Math.min(FetchBatch.DEFAULT_MAX_BYTES, limitBytes / 4));
             // The broker releases what does not fit, which would use up the records' deliveries.
-            recordsLeft = (int) Math.max(1, Math.min(maxRecords, limitBytes / recordBytes));
+            this.maxRecords = (int) Math.max(1, Math.min(maxRecords, limitBytes / recordBytes));
         }
 
         boolean wantsMore() {
-            return recordsLeft > 0 && bytes < maxBytes;
+            return results.stream().allMatch(each -> each.records().isEmpty());
         }
 
         void fetch(Optional<HostPort> leader, List<TopicPartition> partitions, int waitMs) {
@@ -221,7 +230,7 @@ public final class ShareMember {
                                     group,
                                     holderId,
                                     partitions,
-                                    recordsLeft,
+                                    maxRecords,
                                     true,
                                     maxBytes,
                                     maxResponseBytes,
@@ -229,6 +238,9 @@ public final class ShareMember {
                                     !opened.contains(address)));
             if (response instanceof ShareFetch.Response fetched) {
                 take(fetched);
+                if (!wantsMore()) {
+                    throttles.put(address, Deadline.in(MAX_THROTTLE_MS, caller.clock()));
+                }
                 if (fetched.partitions().stream().allMatch(each -> each.error().isEmpty())) {
                     opened.add(address);
                 }
@@ -242,8 +254,20 @@ public final class ShareMember {
             }
         }
 
+        /**
+         * Short, unless the leader may be throttling: it would lock records for a fetch that was
+         * given up, which counts as a delivery.
+         */
+        private long timeoutMs(HostPort address) {
+            Deadline throttle = throttles.get(address);
+            return Math.min(
+                    caller.requestDeadline().allowedMs(),
+                    PATIENCE_FACTOR * caller.patienceMs(0)
+                            + (throttle == null ? 0 : throttle.remainingMs()));
+        }
+
         private RpcResponse send(HostPort address, ShareFetch.Request request) {
-            long timeoutMs = caller.requestDeadline().allowedMs() + request.maxWaitMs();
+            long timeoutMs = timeoutMs(address) + request.maxWaitMs();
             return caller.onLoop(() -> caller.once(address, request, timeoutMs))
                     .exceptionally(failure ->
                             MlogException.causeOf(failure) instanceof MlogException error
@@ -259,11 +283,9 @@ public final class ShareMember {
             lockDurationMs = fetched.lockDurationMs();
             for (ShareFetch.Partition partition : fetched.partitions()) {
                 results.add(partition);
-                recordsLeft -= partition.records().size();
                 for (ShareFetch.Acquired record : partition.records()) {
                     long size =
                             record.omitted() ? maxResponseBytes.orElse(0) : record.encodedBytes();
-                    bytes += size;
                     largestBytes = Math.max(largestBytes, size);
                 }
             }

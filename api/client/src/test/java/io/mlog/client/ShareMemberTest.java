@@ -17,10 +17,14 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
 import java.util.OptionalInt;
+import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.concurrent.atomic.AtomicInteger;
 import java.util.stream.LongStream;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.EnumSource;
 
 /** Each of two brokers leads one partition, and has three records for every fetch. */
 class ShareMemberTest {
@@ -44,11 +48,13 @@ class ShareMemberTest {
     }
 
     @Test
-    void theLeadersTogetherLockNoMoreThanRequested() {
+    void theFirstLeaderWithRecordsEndsTheCall() {
         assertThat(acquire(5).partitions())
                 .extracting(each -> each.records().size())
-                .containsExactly(3, 2);
-        assertThat(fetches()).allMatch(ShareFetch.Request::exact);
+                .containsExactly(3);
+        assertThat(fetches())
+                .singleElement()
+                .matches(each -> each.exact() && each.maxRecords() == 5);
     }
 
     @Test
@@ -68,13 +74,68 @@ class ShareMemberTest {
     void aFailedLeaderDoesNotLoseTheRecordsOfAnother() throws IOException {
         second.die();
 
-        List<ShareFetch.Partition> results = acquire(5).partitions();
+        // One of the two calls begins at the failed leader.
+        List<ShareFetch.Partition> results =
+                Stream.of(acquire(5), acquire(5))
+                        .flatMap(each -> each.partitions().stream())
+                        .toList();
 
-        assertThat(results).flatExtracting(ShareFetch.Partition::records).hasSize(3);
+        assertThat(results).flatExtracting(ShareFetch.Partition::records).hasSize(6);
         assertThat(results)
                 .filteredOn(each -> each.error().isPresent())
                 .extracting(ShareFetch.Partition::partition)
                 .containsExactly(1);
+    }
+
+    @Test
+    void aSilentLeaderGetsLessThanTheRequestTimeout() {
+        second.script(request ->
+                request instanceof ShareFetch.Request
+                        ? new FakeBroker.Verdict.Ignore()
+                        : serve(request));
+
+        try (AdminClient hasty =
+                AdminClient.connect(config().patience(Duration.ofMillis(250)).build())) {
+            assertThat(
+                            Stream.generate(() ->
+                                            member.acquire(
+                                                    hasty,
+                                                    "holder",
+                                                    5,
+                                                    OptionalInt.empty(),
+                                                    Duration.ZERO))
+                                    .limit(2)
+                                    .flatMap(each -> each.partitions().stream())
+                                    .flatMap(each -> each.error().stream()))
+                    .anyMatch(error ->
+                            error.message()
+                                    .contains(
+                                            second.address()
+                                                    + " did not respond to ShareFetch within 1000 ms"));
+        }
+    }
+
+    @ParameterizedTest
+    @EnumSource(names = {"STORAGE_ERROR", "CORRUPT_MESSAGE", "POLICY_VIOLATION"})
+    void aConsumerReportsTheCauseOnceAndRetries(ErrorCode code) {
+        AtomicInteger fetches = new AtomicInteger();
+        var failed =
+                new ShareFetch.Partition(
+                        "jobs", 0, ID, List.of(), Optional.of(new Refusal(code, "the cause")));
+        for (FakeBroker leader : List.of(first, second)) {
+            leader.script(request ->
+                    request instanceof ShareFetch.Request && fetches.incrementAndGet() <= 4
+                            ? new FakeBroker.Verdict.Answer(
+                                    new ShareFetch.Response(List.of(failed), 1000))
+                            : serve(request));
+        }
+        List<String> notices = new CopyOnWriteArrayList<>();
+
+        try (ShareConsumer consumer =
+                ShareConsumer.connect(config().notices(notices::add).build(), "workers", "jobs")) {
+            assertThat(consumer.poll(Duration.ofSeconds(30), 1)).hasSize(1);
+            assertThat(notices).containsExactly("cannot read jobs-0, retrying: the cause");
+        }
     }
 
     @Test
@@ -134,6 +195,10 @@ class ShareMemberTest {
         assertThat(second.received()).hasSize(2);
     }
 
+    private ConnectionConfig.Builder config() {
+        return ConnectionConfig.builder().addresses(List.of(first.address()));
+    }
+
     private ShareFetch.Response acquire(int maxRecords) {
         return member.acquire(client, "holder", maxRecords, OptionalInt.empty(), Duration.ZERO);
     }
@@ -145,6 +210,10 @@ class ShareMemberTest {
     }
 
     private FakeBroker.Verdict serve(RpcRequest<?> request) {
+        if (request instanceof ShareGroupHeartbeat.Request) {
+            return new FakeBroker.Verdict.Answer(
+                    new ShareGroupHeartbeat.Response(1, 60_000, Optional.empty()));
+        }
         if (request instanceof ShareFetch.Request fetch) {
             List<ShareFetch.Acquired> records =
                     LongStream.range(0, Math.min(3, fetch.maxRecords()))

@@ -52,6 +52,7 @@ final class SharePrintLoop {
             Executors.newSingleThreadExecutor(
                     Thread.ofPlatform().name("output").daemon().factory());
     private final CountDownLatch ended = new CountDownLatch(1);
+    private boolean renewable = true;
     private volatile boolean holding;
     private volatile long stoppedNanos;
     private volatile boolean stopped;
@@ -213,9 +214,10 @@ final class SharePrintLoop {
             }
         }
 
-        /** If a renewal fails, the accept fails later and reports it. */
+        /** If a lock is lost, the accept fails later and reports it. */
         private void renewIfDue() {
-            if (accepted < records.size()
+            if (renewable
+                    && accepted < records.size()
                     && System.nanoTime() - renewedNanos
                             > records.getFirst().lockDuration().toNanos() / 3) {
                 renewedNanos = System.nanoTime();
@@ -229,7 +231,13 @@ final class SharePrintLoop {
                 consumer.acknowledge(some, action);
                 return Optional.empty();
             } catch (MlogException e) {
-                if (e.code() != ErrorCode.INVALID_RECORD_STATE) {
+                if (action == Action.RENEW && e.code() == ErrorCode.INVALID_CONFIG) {
+                    renewable = false;
+                    warnings.accept(
+                            "the output is slow, and records may be delivered again: "
+                                    + e.reason());
+                } else if (e.code() != ErrorCode.INVALID_RECORD_STATE
+                        && e.code() != ErrorCode.POLICY_VIOLATION) {
                     throw e;
                 }
                 return Optional.of(e.reason());
