@@ -1,6 +1,5 @@
 package io.mlog.rest;
 
-import io.mlog.client.AdminClient;
 import io.mlog.model.ErrorCode;
 import io.mlog.model.TopicId;
 import io.mlog.protocol.ShareAcknowledge;
@@ -16,6 +15,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.TimeUnit;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
@@ -27,19 +27,41 @@ final class Acknowledgements {
     /** A broker takes only a limited number of requests from one connection. */
     private static final int MAX_IN_FLIGHT = 32;
 
-    private final AdminClient admin;
+    /**
+     * Somewhat above a client's timeout, so that one unavailable partition leaves time for the
+     * others.
+     */
+    private static final long TIMEOUT_SECONDS = 35;
+
+    private final Leaders leaders;
     private final String group;
     private final String topic;
     private final Map<Receipt, Problem> failures = new HashMap<>();
+
+    /** The first temporary failure of each partition, which is then not tried again. */
+    private final Map<Integer, Problem> unavailable = new HashMap<>();
+
+    /** Completes when nothing more is to be sent or awaited. */
+    private final CompletableFuture<Void> end;
+
     private int lockDurationMs;
+
+    /** Sends an acknowledgement to its partition's leader. */
+    interface Leaders {
+        CompletableFuture<ShareAcknowledge.Response> acknowledge(
+                String group, String holderId, ShareAcknowledge.Partition partition);
+    }
 
     /** The receipts that one request to a leader can contain. */
     private record Source(TopicId topicId, int partition, String holderId) {}
 
     private record Failed(int index, int status, String code, String detail) {}
 
-    Acknowledgements(AdminClient admin, String group, String topic) {
-        this.admin = admin;
+    /** Stops at its timeout, or when {@code abandoned} completes. */
+    Acknowledgements(
+            Leaders leaders, String group, String topic, CompletableFuture<Void> abandoned) {
+        this.leaders = leaders;
+        this.end = abandoned.copy().completeOnTimeout(null, TIMEOUT_SECONDS, TimeUnit.SECONDS);
         this.group = group;
         this.topic = topic;
     }
@@ -77,8 +99,13 @@ final class Acknowledgements {
                 .with("failed", failed);
     }
 
-    /** A leader applies a request as a whole, so after a lost lock the others are sent singly. */
-    void apply(List<Receipt> receipts, Action action) {
+    /**
+     * A leader applies a request as a whole, so after a lost lock the others are sent singly. Call
+     * it once.
+     *
+     * @return the receipts that have failed
+     */
+    Map<Receipt, Problem> apply(List<Receipt> receipts, Action action) {
         List<List<Receipt>> together =
                 List.copyOf(
                         receipts.stream()
@@ -99,6 +126,8 @@ final class Acknowledgements {
                         .map(List::of)
                         .toList(),
                 action);
+        end.complete(null);
+        return failures;
     }
 
     private static boolean isLost(@Nullable Problem problem) {
@@ -113,18 +142,43 @@ final class Acknowledgements {
                     some.stream().map(each -> request(each, action)).toList();
             for (int i = 0; i < some.size(); i++) {
                 try {
-                    lockDurationMs = Problem.await(results.get(i)).lockDurationMs();
+                    lockDurationMs = await(results.get(i)).lockDurationMs();
                     some.get(i).forEach(failures::remove);
                 } catch (Problem problem) {
-                    some.get(i)
-                            .forEach(receipt -> failures.put(receipt, explained(problem, receipt)));
+                    some.get(i).forEach(receipt -> fail(receipt, explained(problem, receipt)));
                 }
             }
         }
     }
 
+    private ShareAcknowledge.Response await(CompletableFuture<ShareAcknowledge.Response> result) {
+        Problem.await(CompletableFuture.anyOf(result, end));
+        if (!result.isDone()) {
+            throw timedOut();
+        }
+        return Problem.await(result);
+    }
+
+    private static Problem timedOut() {
+        return Problem.busy(
+                "the acknowledgement was not confirmed within %d seconds"
+                        .formatted(TIMEOUT_SECONDS));
+    }
+
+    private void fail(Receipt receipt, Problem problem) {
+        failures.put(receipt, problem);
+        if (problem.status() == 503) {
+            unavailable.putIfAbsent(receipt.partition(), problem);
+        }
+    }
+
     private CompletableFuture<ShareAcknowledge.Response> request(
             List<Receipt> receipts, Action action) {
+        Receipt first = receipts.getFirst();
+        Problem earlier = unavailable.get(first.partition());
+        if (earlier != null || end.isDone()) {
+            return CompletableFuture.failedFuture(earlier != null ? earlier : timedOut());
+        }
         List<ShareAcknowledge.Offsets> ranges = new ArrayList<>();
         for (Receipt each : receipts) {
             boolean adjacent = !ranges.isEmpty() && ranges.getLast().last() == each.offset() - 1;
@@ -134,13 +188,11 @@ final class Acknowledgements {
                             each.offset(),
                             action));
         }
-        Receipt first = receipts.getFirst();
-        return admin.records()
-                .acknowledge(
-                        group,
-                        first.holderId(),
-                        new ShareAcknowledge.Partition(
-                                topic, first.partition(), Optional.of(first.topicId()), ranges));
+        return leaders.acknowledge(
+                group,
+                first.holderId(),
+                new ShareAcknowledge.Partition(
+                        topic, first.partition(), Optional.of(first.topicId()), ranges));
     }
 
     private Problem explained(Problem problem, Receipt receipt) {
@@ -157,6 +209,8 @@ final class Acknowledgements {
                                             receipt.partition(),
                                             problem.detail()));
             case UNKNOWN_TOPIC_ID -> new Problem(410, problem.code(), problem.detail());
+            // The memory limit of share groups is temporary.
+            case POLICY_VIOLATION -> new Problem(503, problem.code(), problem.detail());
             default -> problem;
         };
     }

@@ -20,6 +20,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.OptionalInt;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ThreadLocalRandom;
 import java.util.concurrent.TimeUnit;
 
@@ -101,7 +102,12 @@ final class Receive {
     private boolean isDone() {
         return out.records() > 0
                 || remainingNanos() <= 0
-                || problem.filter(each -> each.status() != 503).isPresent();
+                || problem.filter(Receive::isFinal).isPresent();
+    }
+
+    /** Unreadable records stay locked, so another attempt would only hide their error. */
+    private static boolean isFinal(Problem problem) {
+        return problem.status() != 503 || problem.code() == ErrorCode.STORAGE_ERROR;
     }
 
     private long remainingNanos() {
@@ -149,12 +155,13 @@ final class Receive {
                                 memory.readFrameBytes(),
                                 lease -> acquire(session, locked, lease));
                     } finally {
-                        // What could not be added to the response, or all if there will be no
-                        // response.
-                        boolean responds = !caller.finished().isDone();
-                        release(
-                                session,
-                                locked.subList(responds ? out.records() : 0, locked.size()));
+                        // After a failure the records stay locked. A release counts as a delivery,
+                        // so a client that retries would use up their deliveries at once.
+                        if (caller.finished().isDone()) {
+                            release(session, locked);
+                        } else if (out.isFull()) {
+                            release(session, locked.subList(out.records(), locked.size()));
+                        }
                     }
                 });
     }
@@ -201,7 +208,7 @@ final class Receive {
                 lease.grow(2L * out.sizeBytes());
             }
         } catch (Problem | MlogException failure) {
-            // Another attempt would count as another delivery of the same records.
+            // The records that are already in the response are still delivered.
             if (out.records() == 0) {
                 throw failure;
             }
@@ -209,12 +216,16 @@ final class Receive {
         return out;
     }
 
-    /** The topic exists, so an unknown partition is one that the group is still initializing. */
-    private static Problem problem(ShareFetch.Partition partition, Refusal error) {
+    /**
+     * The topic exists, so an unknown partition is one that the group is still initializing. The
+     * memory limit of share groups is temporary too.
+     */
+    static Problem problem(ShareFetch.Partition partition, Refusal error) {
         String detail =
                 "cannot receive from %s-%d: %s"
                         .formatted(partition.topic(), partition.partition(), error.message());
         return error.code() == ErrorCode.UNKNOWN_TOPIC_OR_PARTITION
+                        || error.code() == ErrorCode.POLICY_VIOLATION
                 ? new Problem(503, error.code(), detail)
                 : Problem.of(new MlogException(error.code(), detail));
     }
@@ -247,23 +258,22 @@ final class Receive {
     /** A record above the reader's frame limit is read by its offset, with more memory. */
     private FetchedRecord readLarge(Clients.Session session, Receipt receipt) {
         TopicPartition partition = new TopicPartition(options.topic(), receipt.partition());
-        return session
-                .fetchingLarge(
-                        client -> TopicReader.fetch(client, partition, receipt.offset(), 1, 1))
-                .entries()
-                .stream()
-                .filter(record -> record.offset() == receipt.offset())
-                .findFirst()
+        return session.fetchingLarge(client ->
+                        Problem.await(client.records().fetchOmitted(partition, receipt.offset())))
                 .orElseThrow(() ->
                         Problem.busy(
-                                "the large record at offset %d of %s is not committed, and was released"
+                                "the large record at offset %d of %s no longer exists"
                                         .formatted(receipt.offset(), partition)));
     }
 
     private void release(Clients.Session session, List<Locked> locked) {
         if (!locked.isEmpty()) {
             // After a failure the locks expire.
-            new Acknowledgements(session.admin(), options.group(), options.topic())
+            new Acknowledgements(
+                            session.admin().records()::acknowledge,
+                            options.group(),
+                            options.topic(),
+                            new CompletableFuture<>())
                     .apply(
                             locked.stream().map(Locked::receipt).toList(),
                             ShareAcknowledge.Action.RELEASE);

@@ -43,9 +43,10 @@ final class WorkerRoutes implements AutoCloseable {
                 request.client(),
                 session ->
                         new Acknowledgements(
-                                        session.admin(),
+                                        session.admin().records()::acknowledge,
                                         query.variable("group"),
-                                        query.variable("topic"))
+                                        query.variable("topic"),
+                                        request.client().finished())
                                 .respond(route, request, query));
     }
 

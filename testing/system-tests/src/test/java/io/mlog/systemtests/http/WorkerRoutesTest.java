@@ -8,6 +8,7 @@ import com.fasterxml.jackson.databind.JsonNode;
 import io.mlog.client.AdminClient;
 import io.mlog.fixtures.Await;
 import io.mlog.protocol.AlterConfigs;
+import io.mlog.services.text.JsonText;
 import io.mlog.systemtests.harness.BrokerProcess;
 import io.mlog.systemtests.harness.JsonRpc;
 import io.mlog.systemtests.harness.KafkaClients;
@@ -234,6 +235,75 @@ final class WorkerRoutesTest {
         assertThat(job.path("value").asText().length()).isEqualTo(value.length());
         assertThat(job.path("deliveryCount").asInt()).isOne();
         worker.send("accept", job).expect(200);
+    }
+
+    @Test
+    void aLargeRecordOfAnOpenTransactionIsDelivered() throws Exception {
+        String value = "x".repeat(3 << 20);
+        admin.createTopic("open");
+        try (var producer =
+                KafkaClients.producer(
+                        broker.address(),
+                        Map.of(
+                                "transactional.id",
+                                "open",
+                                "compression.type",
+                                "gzip",
+                                "max.request.size",
+                                8 << 20))) {
+            producer.initTransactions();
+            producer.beginTransaction();
+            producer.send(new ProducerRecord<>("open", value.getBytes(UTF_8))).get();
+
+            JsonNode job = new Worker(web, "open").receiveOne();
+
+            assertThat(job.path("value").asText().length()).isEqualTo(value.length());
+            assertThat(job.path("deliveryCount").asInt()).isOne();
+            producer.abortTransaction();
+        }
+    }
+
+    @Test
+    void aForbiddenRenewalNamesTheConfigAndKeepsTheLock() throws Exception {
+        configure("fixed", "share.renew.acknowledge.enable", "false");
+        Worker worker = queue("fixed", "job");
+        JsonNode job = worker.receiveOne();
+
+        assertThat(worker.send("renew", job).expect(400).body())
+                .contains("INVALID_CONFIG", "share.renew.acknowledge.enable");
+        worker.send("accept", job).expect(200);
+    }
+
+    @Test
+    void aReceivedRecordIsDecodedWithItsSchema() throws Exception {
+        String schema =
+                "{\"type\":\"record\",\"name\":\"Job\",\"fields\":[{\"name\":\"city\",\"type\":\"string\"}]}";
+        String lyon = "{\"city\":\"Lyon\"}";
+        web.post("/subjects/typed-value/versions", JsonText.of(Map.of("schema", schema)))
+                .expect(200);
+        web.post(records("typed", "schema=latest"), lyon).expect(200);
+        Worker worker = new Worker(web, "typed");
+
+        JsonNode job = worker.receive("decode").json();
+
+        assertThat(job.path("decoded")).hasToString(lyon);
+        worker.send("accept", job).expect(200);
+    }
+
+    @Test
+    void aRejectedRecordGoesToTheDeadLetterTopic() throws Exception {
+        admin.createTopic(
+                "dlq.poison", 1, 1, Map.of("errors.deadletterqueue.group.enable", "true"));
+        configure("poison", "errors.deadletterqueue.topic.name", "dlq.poison");
+        configure("poison", "errors.deadletterqueue.copy.record.enable", "true");
+        Worker worker = queue("poison", "bad");
+
+        worker.send("reject", worker.receiveOne()).expect(200);
+
+        Await.eventually(() -> !web.get(records("dlq.poison", "")).values().isEmpty());
+        Web.Reply letters = web.get(records("dlq.poison", ""));
+        assertThat(letters.values()).containsExactly("bad");
+        assertThat(letters.body()).contains("__dlq.errors.group", "Offset rejected by client.");
     }
 
     @Test
