@@ -53,9 +53,6 @@ final class WorkerRoutesTest {
             web.client().shutdownNow();
             admin.close();
             assertThat(stopped.process().output().lines().filter(line -> line.contains("ERROR")))
-                    // Kafka's coordinator logs this for a fetch from a topic that was just
-                    // recreated.
-                    .filteredOn(line -> !line.contains("Read on uninitialized share partition"))
                     .isEmpty();
         }
     }
