@@ -50,13 +50,13 @@ final class Acknowledgements {
 
     /** Throws {@link MlogException} unless the ranges ascend and have valid types. */
     static void check(List<Acknowledgement> all) {
-        long previous = Long.MIN_VALUE;
+        long previous = -1;
         for (Acknowledgement each : all) {
             int types = each.types().size();
             if (each.firstOffset() > each.lastOffset() || each.firstOffset() < previous) {
                 throw invalid(each, "the ranges must ascend and must not overlap");
             }
-            if (each.firstOffset() == previous) {
+            if (each.firstOffset() == previous && previous >= 0) {
                 // Kafka's error: its check lets this pass, and the second change of the record
                 // fails.
                 throw new MlogException(
