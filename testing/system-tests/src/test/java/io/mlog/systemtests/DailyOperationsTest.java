@@ -281,7 +281,8 @@ class DailyOperationsTest {
                 .isInstanceOf(ElectionNotNeededException.class);
         assertThat(admin.listPartitionReassignments().reassignments().get()).isEmpty();
         assertThat(admin.describeFeatures().featureMetadata().get().finalizedFeatures())
-                .containsOnlyKeys("group.version", "streams.version", "transaction.version");
+                .containsOnlyKeys(
+                        "group.version", "share.version", "streams.version", "transaction.version");
     }
 
     @Test

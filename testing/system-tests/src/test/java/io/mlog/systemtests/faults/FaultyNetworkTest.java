@@ -27,6 +27,7 @@ class FaultyNetworkTest {
     private static final Duration SHORT = Duration.ofMillis(200);
 
     private ServerSocket echo;
+    private Thread acceptor;
     private FaultyNetwork network;
     private int port;
     private volatile int caller = 1;
@@ -34,7 +35,7 @@ class FaultyNetworkTest {
     @BeforeEach
     void openDoor() throws IOException {
         echo = new ServerSocket(0, 8, InetAddress.getLoopbackAddress());
-        Thread.ofVirtual().start(this::echoAll);
+        acceptor = Thread.ofVirtual().start(this::echoAll);
         port = Ports.free(1).getFirst();
         network = new FaultyNetwork(2, _ -> caller);
         network.door(
@@ -158,6 +159,8 @@ class FaultyNetworkTest {
     @Test
     void theEndOfTheNodeReachesItsCallers() throws Exception {
         echo.close();
+        // The port listens until the thread that waits in accept has returned.
+        acceptor.join();
         assertThat(isTurnedAway()).isTrue();
     }
 
