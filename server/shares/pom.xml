@@ -82,6 +82,8 @@
             <phase>generate-resources</phase>
             <goals><goal>unpack</goal></goals>
             <configuration>
+              <!-- The check profile skips this plugin, but this module does not compile without these classes. -->
+              <skip>false</skip>
               <artifactItems>
                 <artifactItem>
                   <groupId>org.apache.kafka</groupId>
