@@ -103,6 +103,10 @@ class ClusterTest {
                 Launch.bin("consumer", "connect", "--addrs", cluster.addresses())
                         .with("--topic", "orders", "--group", "readers", "--max", "100")
                         .to(folder.resolve("read")));
+        run(
+                Launch.bin("mlog", "consume", "orders", "--addrs", cluster.addresses())
+                        .with("--share-group", "workers", "--from-beginning", "--max", "1")
+                        .to(folder.resolve("worked")));
         try (var producer =
                 KafkaClients.producer(cluster.addresses(), Map.of("transactional.id", "till"))) {
             producer.initTransactions();
