@@ -15,9 +15,11 @@ import io.mlog.protocol.AlterQuota;
 import io.mlog.protocol.AlterTopic;
 import io.mlog.protocol.AlterUser;
 import io.mlog.protocol.CancelLeave;
+import io.mlog.protocol.CheckAccess;
 import io.mlog.protocol.CommitOffset;
 import io.mlog.protocol.CreateTopic;
 import io.mlog.protocol.DeleteGroup;
+import io.mlog.protocol.DeleteRecords;
 import io.mlog.protocol.DeleteTopic;
 import io.mlog.protocol.DescribeBalance;
 import io.mlog.protocol.DescribeCluster;
@@ -163,6 +165,21 @@ public final class AdminClient implements AutoCloseable {
      */
     public AlterTopic.Response addPartitions(String topic, int total) {
         return change(new AlterTopic.Request(topic, OptionalInt.of(total), Map.of()));
+    }
+
+    /**
+     * Deletes the records of a partition below an offset, which is at most the high watermark.
+     *
+     * @return the new log start offset
+     */
+    public long deleteRecords(TopicPartition partition, long beforeOffset) {
+        return caller.await(
+                        caller.leader(
+                                partition,
+                                new DeleteRecords.Request(
+                                        partition.topic(), partition.partition(), beforeOffset),
+                                caller.requestDeadline()))
+                .logStartOffset();
     }
 
     /** Lists every topic with its main properties. */
@@ -359,6 +376,11 @@ public final class AdminClient implements AutoCloseable {
      */
     public AlterAcls.Response alterAcls(List<Acl> add, List<Acl> remove) {
         return change(new AlterAcls.Request(add, remove));
+    }
+
+    /** Returns whether a principal may perform an operation, and which rule decides it. */
+    public CheckAccess.Response checkAccess(CheckAccess.Request request) {
+        return read(request);
     }
 
     /** All quotas. */

@@ -7,6 +7,7 @@ import io.mlog.model.MlogException;
 import io.mlog.protocol.DescribeCluster;
 import io.mlog.protocol.DescribeGroup;
 import io.mlog.protocol.DescribeLag;
+import io.mlog.protocol.ListGroupLags;
 import io.mlog.protocol.ListGroups;
 import io.mlog.protocol.PartitionOffset;
 import java.util.ArrayList;
@@ -16,6 +17,7 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
@@ -72,6 +74,59 @@ final class GroupLags {
                                 .reversed())
                 .map(Ranked::lag)
                 .toList();
+    }
+
+    /**
+     * By name. The groups of a broker that cannot estimate them, such as an older one, are
+     * irregular.
+     */
+    List<LagEstimate> estimates(Optional<String> topic, boolean inTime) {
+        Map<DescribeCluster.Node, ListGroupLags.Response> answers = totals(topic);
+        Map<String, ListGroupLags.Group> totals = new HashMap<>();
+        answers.values()
+                .forEach(answer -> answer.groups().forEach(each -> totals.put(each.group(), each)));
+        Map<PartitionOffset, DescribeLag.Lag> known =
+                inTime
+                        ? lagsAt(totals.values().stream().flatMap(each -> each.behind().stream()))
+                        : Map.of();
+        long nowMs = System.currentTimeMillis();
+        Map<String, LagEstimate> estimates = new TreeMap<>();
+        nodes.ask(new ListGroups.Request())
+                .forEach((node, listed) -> {
+                    for (ListGroups.Group group : listed.groups()) {
+                        ListGroupLags.Group total = totals.get(group.group());
+                        if (total != null) {
+                            long oldestMs =
+                                    total.behind().stream()
+                                            .map(known::get)
+                                            .filter(Objects::nonNull)
+                                            .flatMapToLong(lag -> lag.nextMs().stream())
+                                            .min()
+                                            .orElse(nowMs);
+                            estimates.put(
+                                    group.group(),
+                                    new LagEstimate(
+                                            group,
+                                            total.records(),
+                                            Math.max(0, nowMs - oldestMs),
+                                            total.irregular(),
+                                            total.committedAtMs()));
+                        } else if (topic.isEmpty() || !answers.containsKey(node)) {
+                            estimates.put(
+                                    group.group(),
+                                    new LagEstimate(group, 0, 0, !answers.containsKey(node), 0));
+                        }
+                    }
+                });
+        return List.copyOf(estimates.values());
+    }
+
+    private Map<DescribeCluster.Node, ListGroupLags.Response> totals(Optional<String> topic) {
+        try {
+            return nodes.ask(new ListGroupLags.Request(topic));
+        } catch (MlogException noneAnswered) {
+            return Map.of();
+        }
     }
 
     /** The ids of the nodes whose groups {@link #all} may lack. */

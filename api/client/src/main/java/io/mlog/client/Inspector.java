@@ -1,12 +1,18 @@
 package io.mlog.client;
 
 import io.mlog.client.why.GroupLag;
+import io.mlog.client.why.HoldingTransaction;
 import io.mlog.model.TopicPartition;
+import io.mlog.protocol.DescribeHistory;
+import io.mlog.protocol.DescribeLoad;
+import io.mlog.protocol.DescribeSecurity;
 import io.mlog.protocol.DescribeVolume;
 import io.mlog.protocol.Finding;
 import io.mlog.protocol.ListFindings;
 import io.mlog.protocol.ListGroups;
 import io.mlog.protocol.RecordFilter;
+import io.mlog.protocol.RpcRequest;
+import io.mlog.protocol.RpcResponse;
 import io.mlog.protocol.Search;
 import java.util.List;
 import java.util.Map;
@@ -37,7 +43,28 @@ public final class Inspector {
 
     /** Returns the cluster's brokers, topics and groups, and their problems. */
     public Survey survey() {
-        return Survey.of(caller);
+        return survey(group -> true);
+    }
+
+    /** Returns a survey that examines only the groups that {@code wanted} accepts. */
+    public Survey survey(Predicate<ListGroups.Group> wanted) {
+        return Survey.of(caller, wanted);
+    }
+
+    /** Returns the topics, sorted by name, with totals across their partition leaders. */
+    public List<DescribeLoad.Topic> topics() {
+        return Survey.topics(nodes());
+    }
+
+    /**
+     * Estimates the lag of every group, sorted by name, to choose those that deserve a closer look.
+     *
+     * @param topic if present, only the groups and offsets of this topic count
+     * @param inTime whether to estimate the time lag too, which reads one or two records for each
+     *     group
+     */
+    public List<LagEstimate> estimateLags(Optional<String> topic, boolean inTime) {
+        return new GroupLags(caller, nodes()).estimates(topic, inTime);
     }
 
     /**
@@ -86,9 +113,28 @@ public final class Inspector {
      */
     public Map<String, List<String>> againstStop() {
         Map<String, List<String>> reasons = new TreeMap<>();
-        nodes().ask(new ListFindings.Request(Optional.empty(), OptionalInt.empty(), true))
-                .forEach((node, answer) -> reasons.put(node.id(), answer.againstStop()));
+        byNode(new ListFindings.Request(Optional.empty(), OptionalInt.empty(), true))
+                .forEach((node, answer) -> reasons.put(node, answer.againstStop()));
         return reasons;
+    }
+
+    /** Returns each broker's measurements by node ID. Brokers that do not respond are omitted. */
+    public Map<String, DescribeHistory.Response> history(DescribeHistory.Request request) {
+        return byNode(request);
+    }
+
+    /**
+     * Returns each broker's certificates and recent denials by node ID. Brokers that do not respond
+     * are omitted.
+     */
+    public Map<String, DescribeSecurity.Response> security() {
+        return byNode(new DescribeSecurity.Request());
+    }
+
+    /** Returns the open transactions that block the {@code read_committed} consumers of a topic. */
+    public List<HoldingTransaction> openTransactions(String topic) {
+        return new TransactionQueries(caller)
+                .holding(caller.await(new ClusterQueries(caller).topicAsLed(topic)));
     }
 
     /**
@@ -121,6 +167,12 @@ public final class Inspector {
      */
     public SearchProgress searchOn(SearchProgress search, int maxCount, OptionalInt cutBytes) {
         return search.step(nodes(), Math.min(maxCount, Search.MAX_COUNT), cutBytes);
+    }
+
+    private <R extends RpcResponse> Map<String, R> byNode(RpcRequest<R> request) {
+        Map<String, R> answers = new TreeMap<>();
+        nodes().ask(request).forEach((node, answer) -> answers.put(node.id(), answer));
+        return answers;
     }
 
     private LiveNodes nodes() {

@@ -1,5 +1,7 @@
 package io.mlog.client;
 
+import io.mlog.model.ErrorCode;
+import io.mlog.model.MlogException;
 import io.mlog.protocol.Search;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
@@ -16,41 +18,49 @@ import java.util.stream.Collectors;
 
 /**
  * Merges the answers of several nodes to one Search by time. A match is taken only when no node may
- * still find a newer one; the others are put back into what is left to search.
+ * still find one that precedes it; the others are put back into what is left to search.
  */
 final class SearchMerge {
     private final Map<Integer, Search.Span> rest = new HashMap<>();
     private final List<Search.Match> matches = new ArrayList<>();
 
-    /** A node's matches, and the time at which it has stopped. */
-    private record Answer(Deque<Search.Match> matches, OptionalLong stoppedMs) {
+    private final boolean oldestFirst;
+
+    /** A node's matches, and the rank at which it has stopped. */
+    private record Answer(Deque<Search.Match> matches, OptionalLong stoppedRank) {
         boolean hasMatch() {
             return !matches.isEmpty();
         }
-
-        long nextMs() {
-            return hasMatch()
-                    ? matches.getFirst().record().timestampMs()
-                    : stoppedMs.orElse(Long.MIN_VALUE);
-        }
     }
 
-    SearchMerge(Collection<Search.Response> responses, int maxCount) {
+    SearchMerge(Collection<Search.Response> responses, int maxCount, boolean oldestFirst) {
+        this.oldestFirst = oldestFirst;
         List<Answer> answers = new ArrayList<>();
         responses.forEach(response -> answers.add(claim(response)));
         while (matches.size() < maxCount && !answers.isEmpty()) {
-            Answer newest =
+            Answer next =
                     Collections.max(
                             answers,
-                            Comparator.comparingLong(Answer::nextMs)
+                            Comparator.comparingLong(this::nextRank)
                                     .thenComparing(Answer::hasMatch));
-            if (!newest.hasMatch()) {
+            if (!next.hasMatch()) {
                 break;
             }
-            matches.add(newest.matches.removeFirst());
+            matches.add(next.matches.removeFirst());
         }
         answers.forEach(
                 answer -> answer.matches.descendingIterator().forEachRemaining(this::putBack));
+    }
+
+    /** The higher the rank of a timestamp, the earlier it comes in the order of the search. */
+    private long rank(long timestampMs) {
+        return oldestFirst ? ~timestampMs : timestampMs;
+    }
+
+    private long nextRank(Answer answer) {
+        return answer.hasMatch()
+                ? rank(answer.matches.getFirst().record().timestampMs())
+                : answer.stoppedRank.orElse(Long.MIN_VALUE);
     }
 
     List<Search.Match> matches() {
@@ -64,6 +74,11 @@ final class SearchMerge {
 
     /** While leadership moves two nodes may answer for a partition: the first one counts. */
     private Answer claim(Search.Response response) {
+        if (response.oldestFirst() != oldestFirst) {
+            throw new MlogException(
+                    ErrorCode.UNSUPPORTED_VERSION,
+                    "a broker cannot search for the oldest records first: upgrade all brokers");
+        }
         Deque<Search.Match> own =
                 response.matches().stream()
                         .filter(match -> !rest.containsKey(match.partition()))
@@ -77,7 +92,10 @@ final class SearchMerge {
                 own,
                 spans.stream()
                         .filter(span -> span.size() > 0 && span.error().isEmpty())
-                        .mapToLong(span -> span.atMs().orElse(Long.MAX_VALUE))
+                        .mapToLong(span ->
+                                span.atMs().isPresent()
+                                        ? rank(span.atMs().getAsLong())
+                                        : Long.MAX_VALUE)
                         .max());
     }
 
@@ -87,8 +105,8 @@ final class SearchMerge {
                 (partition, span) ->
                         new Search.Span(
                                 partition,
-                                span.from(),
-                                match.record().offset() + 1,
+                                oldestFirst ? match.record().offset() : span.from(),
+                                oldestFirst ? span.to() : match.record().offset() + 1,
                                 OptionalLong.of(match.record().timestampMs())));
     }
 }

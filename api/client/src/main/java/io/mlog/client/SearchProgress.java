@@ -20,11 +20,12 @@ import java.util.stream.Stream;
  * The state of a search after one step. Progress is tracked by offset, not by time, so no record is
  * missed or returned twice. Brokers keep no state between steps. Immutable.
  *
- * @param matches the matches of the last step, newest first
+ * @param matches the matches of the last step, in the order of the search
  * @param spans the offset ranges that remain to be searched
  * @param lateSpans the offset ranges written after the filter's time range; they are searched last,
  *     for records that arrived late with an earlier timestamp
  * @param missed the partitions that the last step could not search, each with the reason
+ * @param oldestFirst whether the search runs from the oldest record to the newest
  */
 public record SearchProgress(
         String topic,
@@ -32,7 +33,8 @@ public record SearchProgress(
         List<Search.Match> matches,
         List<Search.Span> spans,
         List<Search.Span> lateSpans,
-        Map<Integer, String> missed) {
+        Map<Integer, String> missed,
+        boolean oldestFirst) {
     private static final String NO_LEADER = "the partition's leader did not respond";
     private static final int ATTEMPTS = 3;
 
@@ -41,6 +43,50 @@ public record SearchProgress(
         spans = spans.stream().filter(span -> span.size() > 0).toList();
         lateSpans = lateSpans.stream().filter(span -> span.size() > 0).toList();
         missed = Collections.unmodifiableMap(new TreeMap<>(missed));
+    }
+
+    /** Creates a search for the newest records first. */
+    public SearchProgress(
+            String topic,
+            RecordFilter filter,
+            List<Search.Match> matches,
+            List<Search.Span> spans,
+            List<Search.Span> lateSpans,
+            Map<Integer, String> missed) {
+        this(topic, filter, matches, spans, lateSpans, missed, false);
+    }
+
+    /**
+     * Returns this search, which must not have begun, with an order and a starting point.
+     *
+     * @param offset the first offset to search in each partition; empty for all offsets
+     */
+    public SearchProgress from(OptionalLong offset, boolean newOldestFirst) {
+        long low = newOldestFirst ? offset.orElse(0) : 0;
+        long high =
+                newOldestFirst
+                        ? Long.MAX_VALUE
+                        : Math.min(offset.orElse(Long.MAX_VALUE), Long.MAX_VALUE - 1) + 1;
+        return new SearchProgress(
+                topic,
+                filter,
+                matches,
+                within(spans, low, high),
+                within(lateSpans, low, high),
+                missed,
+                newOldestFirst);
+    }
+
+    private static List<Search.Span> within(List<Search.Span> spans, long low, long high) {
+        return spans.stream()
+                .filter(span -> span.to() > low && span.from() < high)
+                .map(span ->
+                        new Search.Span(
+                                span.partition(),
+                                Math.max(span.from(), low),
+                                Math.min(span.to(), high),
+                                span.atMs()))
+                .toList();
     }
 
     /** Number of offsets that are still to be searched. */
@@ -54,13 +100,15 @@ public record SearchProgress(
     }
 
     /**
-     * The timestamp back to which every partition has been searched; empty if a partition has not
-     * been started or the search is complete.
+     * The timestamp up to which, in the order of the search, every partition has been searched;
+     * empty if a partition has not been started or the search is complete.
      */
     public OptionalLong atMs() {
-        return spans.stream().anyMatch(span -> span.atMs().isEmpty())
-                ? OptionalLong.empty()
-                : spans.stream().flatMapToLong(span -> span.atMs().stream()).max();
+        if (spans.stream().anyMatch(span -> span.atMs().isEmpty())) {
+            return OptionalLong.empty();
+        }
+        LongStream reached = spans.stream().flatMapToLong(span -> span.atMs().stream());
+        return oldestFirst ? reached.min() : reached.max();
     }
 
     static SearchProgress begin(
@@ -103,12 +151,14 @@ public record SearchProgress(
 
     SearchProgress step(LiveNodes nodes, int maxCount, OptionalInt cutBytes) {
         List<Search.Span> asked = spans.isEmpty() ? lateSpans : spans;
-        Search.Request request = new Search.Request(topic, filter, asked, maxCount, cutBytes);
+        Search.Request request =
+                new Search.Request(topic, filter, asked, maxCount, cutBytes, oldestFirst);
         SearchMerge merge =
-                new SearchMerge(done() ? List.of() : nodes.ask(request).values(), maxCount);
+                new SearchMerge(
+                        done() ? List.of() : nodes.ask(request).values(), maxCount, oldestFirst);
         // A leader may have been busy, or have changed during the step.
         for (int attempt = 1; attempt < ATTEMPTS && !covers(merge, asked); attempt++) {
-            merge = new SearchMerge(nodes.ask(request).values(), maxCount);
+            merge = new SearchMerge(nodes.ask(request).values(), maxCount, oldestFirst);
         }
         List<Search.Span> rest = new ArrayList<>();
         Map<Integer, String> givenUp = new HashMap<>();
@@ -119,15 +169,20 @@ public record SearchProgress(
             } else if (left.error().isPresent()) {
                 givenUp.put(
                         span.partition(),
-                        "could not search below offset %d: %s"
-                                .formatted(left.to(), left.error().get().message()));
+                        "could not search %s offset %d: %s"
+                                .formatted(
+                                        oldestFirst ? "from" : "below",
+                                        oldestFirst ? left.from() : left.to(),
+                                        left.error().get().message()));
             } else {
                 rest.add(left);
             }
         }
         return spans.isEmpty()
-                ? new SearchProgress(topic, filter, merge.matches(), spans, rest, givenUp)
-                : new SearchProgress(topic, filter, merge.matches(), rest, lateSpans, givenUp);
+                ? new SearchProgress(
+                        topic, filter, merge.matches(), spans, rest, givenUp, oldestFirst)
+                : new SearchProgress(
+                        topic, filter, merge.matches(), rest, lateSpans, givenUp, oldestFirst);
     }
 
     private static boolean covers(SearchMerge merge, List<Search.Span> asked) {

@@ -5,12 +5,14 @@ import io.mlog.model.MlogException;
 import io.mlog.protocol.DescribeCluster;
 import io.mlog.protocol.DescribeLoad;
 import io.mlog.protocol.Finding;
+import io.mlog.protocol.ListGroups;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.OptionalInt;
 import java.util.TreeMap;
+import java.util.function.Predicate;
 
 /**
  * An overview of a cluster.
@@ -32,20 +34,25 @@ public record Survey(
         groups = List.copyOf(groups);
     }
 
-    static Survey of(ClusterCaller caller) {
-        LiveNodes nodes = new LiveNodes(caller);
+    static List<DescribeLoad.Topic> topics(LiveNodes nodes) {
         Map<String, DescribeLoad.Topic> topics = new TreeMap<>();
         nodes.ask(new DescribeLoad.Request())
                 .values()
                 .forEach(answer ->
                         answer.topics()
                                 .forEach(topic -> topics.merge(topic.name(), topic, Survey::sum)));
+        return List.copyOf(topics.values());
+    }
+
+    static Survey of(ClusterCaller caller, Predicate<ListGroups.Group> wanted) {
+        LiveNodes nodes = new LiveNodes(caller);
+        List<DescribeLoad.Topic> topics = topics(nodes);
         List<Finding> findings =
                 new ArrayList<>(ClusterFindings.of(nodes, Optional.empty(), OptionalInt.empty()));
         List<GroupLag> groups = List.of();
         try {
             GroupLags lags = new GroupLags(caller, nodes);
-            groups = lags.all();
+            groups = lags.all(wanted);
             // A broker with a finding of its own is told once.
             List<String> silent =
                     lags.incomplete().stream()
@@ -68,7 +75,7 @@ public record Survey(
         groups.forEach(group -> findings.addAll(group.findings()));
         findings.removeIf(finding -> finding.level().equals(Finding.NOTE));
         findings.sort(ClusterFindings.WEIGHTIEST_FIRST);
-        return new Survey(findings, nodes.members(), List.copyOf(topics.values()), groups);
+        return new Survey(findings, nodes.members(), topics, groups);
     }
 
     private static DescribeLoad.Topic sum(DescribeLoad.Topic one, DescribeLoad.Topic other) {

@@ -1,6 +1,7 @@
 package io.mlog.client;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.mlog.protocol.FetchedRecord;
 import io.mlog.protocol.Search;
@@ -12,7 +13,8 @@ import org.junit.jupiter.api.Test;
 class SearchMergeTest {
     @Test
     void aMatchWaitsForANodeThatMayStillFindANewerOne() {
-        SearchMerge merge = new SearchMerge(List.of(answer(0, 0, 90, 30, 20), answer(1, 50)), 10);
+        SearchMerge merge =
+                new SearchMerge(List.of(answer(0, 0, 90, 30, 20), answer(1, 50)), 10, false);
 
         assertThat(merge.matches())
                 .extracting(match -> match.record().offset())
@@ -22,8 +24,14 @@ class SearchMergeTest {
 
     @Test
     void twoLeadersOfAPartitionDoubleNothing() {
-        assertThat(new SearchMerge(List.of(answer(0, 0, 7), answer(0, 0, 7)), 10).matches())
+        assertThat(new SearchMerge(List.of(answer(0, 0, 7), answer(0, 0, 7)), 10, false).matches())
                 .hasSize(1);
+    }
+
+    @Test
+    void aBrokerThatCannotSearchOldestFirstIsReported() {
+        assertThatThrownBy(() -> new SearchMerge(List.of(answer(0, 0, 7)), 10, true))
+                .hasMessageContaining("upgrade all brokers");
     }
 
     /** Of a node with one partition, in which offsets are times. */

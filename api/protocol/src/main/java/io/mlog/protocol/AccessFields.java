@@ -37,6 +37,26 @@ final class AccessFields {
     }
 
     @Codec
+    static void writeOperation(JsonWriter out, Operation operation) throws IOException {
+        out.value(operation.name());
+    }
+
+    @Codec
+    static Operation operation(JsonReader in) throws IOException {
+        return in.oneOf(Operation.values(), Operation::name);
+    }
+
+    @Codec
+    static void writeResourceType(JsonWriter out, ResourceType type) throws IOException {
+        out.value(type.name());
+    }
+
+    @Codec
+    static ResourceType resourceType(JsonReader in) throws IOException {
+        return in.oneOf(ResourceType.values(), ResourceType::name);
+    }
+
+    @Codec
     static void writeAcl(JsonWriter out, Acl acl) throws IOException {
         out.beginObject();
         out.string("resourceType", acl.resourceType().name());
@@ -63,12 +83,12 @@ final class AccessFields {
         Boolean allow = null;
         for (String field = in.nextField(); field != null; field = in.nextField()) {
             switch (field) {
-                case "resourceType" -> type = in.oneOf(ResourceType.values(), ResourceType::name);
+                case "resourceType" -> type = resourceType(in);
                 case "name" -> name = in.string();
                 case "prefixed" -> prefixed = in.bool();
                 case "principal" -> principal = in.string();
                 case "host" -> host = in.string();
-                case "operation" -> operation = in.oneOf(Operation.values(), Operation::name);
+                case "operation" -> operation = operation(in);
                 case "allow" -> allow = in.bool();
                 default -> in.skip();
             }

@@ -13,8 +13,18 @@ public final class DescribeLag {
 
     private DescribeLag() {}
 
-    /** The request. */
-    public record Request(@Default List<PartitionOffset> offsets) implements RpcRequest<Response> {
+    /**
+     * The request.
+     *
+     * @param recordsOnly whether the broker may omit the timestamps, which it reads from the log
+     */
+    public record Request(@Default List<PartitionOffset> offsets, @OmitDefault boolean recordsOnly)
+            implements RpcRequest<Response> {
+        /** Requests the lag in records and in time. */
+        public Request(List<PartitionOffset> offsets) {
+            this(offsets, false);
+        }
+
         public Request {
             offsets = List.copyOf(offsets);
             Range.check(

@@ -6,8 +6,8 @@ import java.util.OptionalInt;
 import java.util.OptionalLong;
 
 /**
- * One step of a search for committed records, newest first, in the partitions of a topic that the
- * broker leads.
+ * One step of a search for committed records, newest or oldest first, in the partitions of a topic
+ * that the broker leads.
  */
 public final class Search {
     /** The maximum number of records in a response. */
@@ -26,14 +26,26 @@ public final class Search {
      * @param maxCount the maximum number of matches, 1 to {@link #MAX_COUNT}
      * @param cutBytes if present, keys and values are truncated to this length and headers are
      *     omitted
+     * @param oldestFirst whether to search each span from its start instead of its end
      */
     public record Request(
             String topic,
             @Default("RecordFilter.ALL") RecordFilter filter,
             @Default List<Span> spans,
             @Default("50") int maxCount,
-            @RejectNull OptionalInt cutBytes)
+            @RejectNull OptionalInt cutBytes,
+            @OmitDefault boolean oldestFirst)
             implements RpcRequest<Response> {
+        /** Searches for the newest records first. */
+        public Request(
+                String topic,
+                RecordFilter filter,
+                List<Span> spans,
+                int maxCount,
+                OptionalInt cutBytes) {
+            this(topic, filter, spans, maxCount, cutBytes, false);
+        }
+
         public Request {
             spans = List.copyOf(spans);
             Range.check("maxCount", maxCount, 1, MAX_COUNT);
@@ -57,9 +69,18 @@ public final class Search {
      *
      * @param rest the unsearched part of each span that the broker leads; send these spans in the
      *     next step
+     * @param oldestFirst the order that the broker used; earlier releases know only newest first
      */
-    public record Response(@Default List<Match> matches, @Default List<Span> rest)
+    public record Response(
+            @Default List<Match> matches,
+            @Default List<Span> rest,
+            @OmitDefault boolean oldestFirst)
             implements RpcResponse {
+        /** Creates a response with the newest records first. */
+        public Response(List<Match> matches, List<Span> rest) {
+            this(matches, rest, false);
+        }
+
         public Response {
             matches = List.copyOf(matches);
             rest = List.copyOf(rest);

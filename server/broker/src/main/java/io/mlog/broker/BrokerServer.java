@@ -259,6 +259,11 @@ public final class BrokerServer implements AutoCloseable {
                                         listener::retire,
                                         readiness,
                                         metrics,
+                                        requests,
+                                        () ->
+                                                certificates
+                                                        .map(Certificates::describe)
+                                                        .orElse(List.of()),
                                         memory,
                                         host.fatal(),
                                         this::leave)));

@@ -20,6 +20,7 @@ import io.mlog.broker.disk.RecoveryProgress;
 import io.mlog.broker.feature.FeatureContext;
 import io.mlog.broker.groups.ConsumerGroups;
 import io.mlog.broker.groups.GroupLagMetrics;
+import io.mlog.broker.history.History;
 import io.mlog.broker.http.Readiness;
 import io.mlog.broker.life.ClusterServices;
 import io.mlog.broker.life.FencingRecordService;
@@ -53,6 +54,7 @@ import io.mlog.core.metadata.command.MetadataLog;
 import io.mlog.core.metadata.image.MetadataImage;
 import io.mlog.core.replication.IsrLimits;
 import io.mlog.metrics.Metrics;
+import io.mlog.metrics.RequestMetrics;
 import io.mlog.model.ErrorCode;
 import io.mlog.model.Principals;
 import io.mlog.model.TopicId;
@@ -70,6 +72,7 @@ import io.mlog.services.Feature;
 import io.mlog.services.GroupService;
 import io.mlog.services.MemoryBudget;
 import io.mlog.services.RegisteredBudgets;
+import io.mlog.services.SecurityReport;
 import io.mlog.services.Services;
 import io.mlog.services.ValueValidation;
 import io.mlog.storage.DataDirectory;
@@ -85,6 +88,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
 import java.util.concurrent.ExecutorService;
 import java.util.function.Consumer;
+import java.util.function.Supplier;
 
 /**
  * Starts the parts of a broker behind its port, step by step. They are closed in reverse order,
@@ -143,6 +147,8 @@ final class BrokerStart {
             Runnable retire,
             Readiness readiness,
             Metrics metrics,
+            RequestMetrics requests,
+            Supplier<List<SecurityReport.Certificate>> certificates,
             MemoryBudget memory,
             Consumer<Throwable> fatal,
             Runnable whenLeft) {}
@@ -437,7 +443,8 @@ final class BrokerStart {
         closing.onEnd(member.participation()::depart);
         PeerCalls peers = new PeerCalls(given.peers());
         MetadataPropagation others = new MetadataPropagation(self, log, peers);
-        StoredAccess access = new StoredAccess(log, config.security(), others::actedOn);
+        StoredAccess access =
+                new StoredAccess(log, given.security(), given.certificates(), others::actedOn);
         Caller node = given.security().caller(Principals.NODE, config.node().nodeId());
         Executor later = again -> broker.timer().after(TICK_MS, again);
         access.createFirstUser(node, later).join();
@@ -498,6 +505,15 @@ final class BrokerStart {
                                 groups::configTable),
                         access,
                         registry,
+                        closing.begun(
+                                new History(
+                                        new History.Sources(
+                                                broker,
+                                                given.requests(),
+                                                groups::coordinates,
+                                                groupService,
+                                                peers,
+                                                clock))),
                         providers.shares()::service);
         return new RunningBroker(
                 closing,

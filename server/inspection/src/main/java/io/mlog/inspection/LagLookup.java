@@ -42,14 +42,15 @@ final class LagLookup {
             if (caller.sees(at.topic())) {
                 logs.status(at.topicPartition())
                         .filter(PartitionStatus::online)
-                        .flatMap(log -> lag(at, log))
+                        .flatMap(log -> lag(at, log, request.recordsOnly()))
                         .ifPresent(lags::add);
             }
         }
         return new DescribeLag.Response(lags);
     }
 
-    private Optional<DescribeLag.Lag> lag(PartitionOffset at, PartitionStatus log) {
+    private Optional<DescribeLag.Lag> lag(
+            PartitionOffset at, PartitionStatus log, boolean recordsOnly) {
         long from = Math.max(at.offset(), log.logStartOffset());
         long end = log.highWatermark();
         long stable = log.lastStableOffset();
@@ -57,6 +58,16 @@ final class LagLookup {
             if (from > end) {
                 // Refuses on a new leader, which does not know its end yet.
                 logs.find(log.partition(), new OffsetWanted.Latest());
+            }
+            if (recordsOnly && log.stability().isEmpty()) {
+                return Optional.of(
+                        new DescribeLag.Lag(
+                                at,
+                                log.logStartOffset(),
+                                end,
+                                Math.max(0, end - from),
+                                OptionalLong.empty(),
+                                false));
             }
             // Whoever stands beyond the last stable offset reads uncommitted records.
             Next next =

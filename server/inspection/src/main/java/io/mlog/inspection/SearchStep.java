@@ -1,24 +1,28 @@
 package io.mlog.inspection;
 
 import io.mlog.core.metadata.image.TopicImage;
+import io.mlog.model.ErrorCode;
+import io.mlog.model.MlogException;
 import io.mlog.protocol.DecodedRecord;
 import io.mlog.protocol.FetchedRecord;
+import io.mlog.protocol.Refusal;
 import io.mlog.protocol.Search;
 import io.mlog.services.MemoryBudget;
+import io.mlog.services.OffsetWanted;
+import io.mlog.services.PartitionStatus;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
+import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.PriorityQueue;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.LockSupport;
 import java.util.function.Function;
-import java.util.function.Predicate;
 
 /**
- * One Search: merges the backward scans of partitions by time, always going on with the one that
- * stands at the latest time. Ends after {@value #STEP_MS} ms, or when the answer is full. One use;
- * blocks.
+ * One Search: merges the scans of partitions by time, always continuing with the one that has come
+ * least far. Ends after {@value #STEP_MS} ms, or when the answer is full. One use; blocks.
  */
 final class SearchStep {
     private static final long STEP_MS = 500;
@@ -30,7 +34,7 @@ final class SearchStep {
     private final BatchWalker walker;
     private final Search.Request request;
     private final Function<FetchedRecord, DecodedRecord> decoding;
-    private final List<BackwardScan> scans = new ArrayList<>();
+    private final List<Scan> scans = new ArrayList<>();
     private final SearchPace pace = new SearchPace(System::nanoTime, LockSupport::parkNanos);
     private long heldBytes;
 
@@ -49,36 +53,39 @@ final class SearchStep {
         begin();
         long endNanos = System.nanoTime() + TimeUnit.MILLISECONDS.toNanos(STEP_MS);
         // Of two at one time that with a match goes first: the other's search could make it forget.
-        PriorityQueue<BackwardScan> latest =
-                new PriorityQueue<>(
-                        Comparator.comparingLong(BackwardScan::atMs)
-                                .thenComparing(BackwardScan::hasMatch)
-                                .reversed());
-        scans.stream().filter(BackwardScan::goesOn).forEach(latest::add);
+        Comparator<Scan> order =
+                request.oldestFirst()
+                        ? Comparator.comparingLong(scan -> scan.atMs().orElse(Long.MIN_VALUE))
+                        : Comparator.<Scan>comparingLong(scan -> scan.atMs().orElse(Long.MAX_VALUE))
+                                .reversed();
+        PriorityQueue<Scan> pending =
+                new PriorityQueue<>(order.thenComparing(scan -> !scan.hasMatch()));
+        scans.stream().filter(Scan::goesOn).forEach(pending::add);
         List<Search.Match> matches = new ArrayList<>();
         long bytes = 0;
-        while (!latest.isEmpty()
+        while (!pending.isEmpty()
                 && matches.size() < request.maxCount()
-                && bytes < BackwardScan.MAX_MATCH_BYTES) {
-            BackwardScan scan = latest.remove();
+                && bytes < RecordTest.MAX_MATCH_BYTES) {
+            Scan scan = pending.remove();
             if (scan.hasMatch()) {
                 matches.add(scan.take());
-                bytes += BackwardScan.weight(matches.getLast());
+                bytes += RecordTest.weight(matches.getLast());
             } else if (System.nanoTime() - endNanos < 0) {
                 advance(scan);
             } else {
                 break;
             }
             if (scan.goesOn()) {
-                latest.add(scan);
+                pending.add(scan);
             }
         }
-        return new Search.Response(matches, scans.stream().map(BackwardScan::rest).toList());
+        return new Search.Response(
+                matches, scans.stream().map(Scan::rest).toList(), request.oldestFirst());
     }
 
     private void begin() {
         TopicImage topic = logs.topic(request.topic());
-        Predicate<FetchedRecord> matcher = request.filter().matcher();
+        RecordTest test = new RecordTest(request, decoding);
         List<Search.Span> spans =
                 request.spans().isEmpty()
                         ? topic.partitions().stream()
@@ -94,13 +101,49 @@ final class SearchStep {
             logs.status(topic, span.partition())
                     .ifPresent(log ->
                             scans.add(
-                                    new BackwardScan(logs, request, matcher, decoding, span, log)));
+                                    request.oldestFirst()
+                                            ? new ForwardScan(
+                                                    logs,
+                                                    test,
+                                                    readable(span, log),
+                                                    log.partition())
+                                            : new BackwardScan(
+                                                    logs,
+                                                    test,
+                                                    readable(span, log),
+                                                    log.partition())));
         }
     }
 
-    private void advance(BackwardScan scan) {
+    /**
+     * The part of a span below the last stable offset, or the span with the reason why it cannot be
+     * read.
+     */
+    private Search.Span readable(Search.Span span, PartitionStatus log) {
+        long to = span.to();
+        Optional<Refusal> error = Optional.empty();
+        if (!log.online()) {
+            error = Optional.of(new Refusal(ErrorCode.STORAGE_ERROR, log.problem()));
+        } else if (to > log.lastStableOffset()) {
+            try {
+                // A new leader does not know its end at once, so this asks as a consumer does.
+                to =
+                        Math.max(
+                                span.from(),
+                                Math.min(
+                                        to,
+                                        logs.find(log.partition(), new OffsetWanted.Latest())
+                                                .offset()));
+            } catch (MlogException e) {
+                error = Optional.of(new Refusal(e.code(), e.reason()));
+            }
+        }
+        return new Search.Span(span.partition(), span.from(), to, span.atMs(), error);
+    }
+
+    private void advance(Scan scan) {
         if (heldBytes > MAX_HELD_BYTES) {
-            scans.forEach(BackwardScan::forget);
+            scans.forEach(Scan::forget);
             heldBytes = 0;
         }
         heldBytes += scan.advance(walker, pace);

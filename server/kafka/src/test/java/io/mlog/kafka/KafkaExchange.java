@@ -19,6 +19,7 @@ import io.mlog.kafka.api.ReplyPart;
 import io.mlog.records.RecordsSlice;
 import io.mlog.services.BalanceService;
 import io.mlog.services.GroupRequest;
+import io.mlog.services.HistoryService;
 import io.mlog.services.MemoryBudget;
 import io.mlog.services.SchemaService;
 import io.mlog.services.Services;
@@ -91,6 +92,7 @@ final class KafkaExchange {
                 configs,
                 new FakeSecurity(),
                 Unused.service(SchemaService.class),
+                Unused.service(HistoryService.class),
                 shares::start);
     }
 

@@ -1,6 +1,7 @@
 package io.mlog.metrics;
 
 import java.util.Map;
+import java.util.Optional;
 import java.util.concurrent.ConcurrentHashMap;
 
 /**
@@ -17,6 +18,11 @@ public final class RequestMetrics implements MetricSource {
     public RequestStats of(String language, String kind) {
         return stats.computeIfAbsent(
                 new Kind(language, kind), key -> new RequestStats(kind + " (" + language + ")"));
+    }
+
+    /** The statistics of that kind, if a request of it has arrived. */
+    public Optional<RequestStats> find(String language, String kind) {
+        return Optional.ofNullable(stats.get(new Kind(language, kind)));
     }
 
     @Override

@@ -89,7 +89,8 @@ public final class RequestStats {
         return failures.sum();
     }
 
-    Samples.Histogram histogram() {
+    /** The latencies of all requests so far. */
+    public Samples.Histogram histogram() {
         double[] bounds = new double[buckets.length];
         long[] counts = new long[buckets.length];
         for (int i = 0; i < buckets.length; i++) {

@@ -313,6 +313,14 @@ public final class LocalRecords implements RecordService {
     }
 
     @Override
+    public void countSent(TopicPartition name, long bytes) {
+        Partition partition = bytes > 0 ? partitions.find(name) : null;
+        if (partition != null) {
+            partition.traffic().sent(bytes);
+        }
+    }
+
+    @Override
     public CompletableFuture<OffsetFound> findOffset(TopicPartition name, OffsetWanted wanted) {
         Partition partition = partitions.find(name);
         if (partition == null) {

@@ -284,6 +284,11 @@ public final class Partition implements FetchTarget {
         return HiddenBatches.skip(replica, offset);
     }
 
+    /** What clients have produced and consumed here. */
+    public Traffic traffic() {
+        return replica.traffic();
+    }
+
     /** The configuration in force. Any thread. */
     public PartitionSettings settings() {
         return replica.settings();

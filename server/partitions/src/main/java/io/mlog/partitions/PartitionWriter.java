@@ -60,7 +60,13 @@ public final class PartitionWriter implements CoordinatorLog {
             @Nullable CommitWaiter whenCommitted,
             long timeoutMs) {
         long now = replica.nowMs();
-        return append(leader -> leader.append(batches, origin, whenCommitted, timeoutMs, now));
+        int bytes = batches.remaining();
+        AppendOutcome outcome =
+                append(leader -> leader.append(batches, origin, whenCommitted, timeoutMs, now));
+        if (outcome instanceof AppendOutcome.Appended && origin.hasSequences()) {
+            replica.traffic().received(bytes);
+        }
+        return outcome;
     }
 
     private AppendOutcome append(Function<LeaderReplica, AppendOutcome> asLeader) {

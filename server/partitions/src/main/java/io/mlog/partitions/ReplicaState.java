@@ -37,6 +37,7 @@ final class ReplicaState {
     private final Runnable flushRequest;
     private final RefusalCounters refusals = new RefusalCounters();
     private final AtomicLong lostRecords = new AtomicLong();
+    private final Traffic traffic = new Traffic();
     private final FetchWaiters consumers = new FetchWaiters(actions);
     private final HighWatermark highWatermark;
     private volatile Role role = LeaderlessReplica.FOR_METADATA;
@@ -96,6 +97,10 @@ final class ReplicaState {
         this.readableEnd = highWatermark.value();
         this.stableEnd = producers.advance(readableEnd);
         this.firstTransactional = firstTransactionalBelow(readableEnd);
+    }
+
+    Traffic traffic() {
+        return traffic;
     }
 
     TopicPartition name() {

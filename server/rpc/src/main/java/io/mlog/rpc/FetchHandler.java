@@ -1,6 +1,7 @@
 package io.mlog.rpc;
 
 import io.mlog.core.metadata.image.TopicImage;
+import io.mlog.inspection.FetchedRecords;
 import io.mlog.model.ErrorCode;
 import io.mlog.model.MlogException;
 import io.mlog.model.TopicPartition;
@@ -268,6 +269,10 @@ final class FetchHandler {
             readAgainSoon(reading);
         } else {
             countFollowerRead(reading.source.partition, found.entries().size());
+            services.records()
+                    .countSent(
+                            reading.source.partition,
+                            found.entries().stream().mapToLong(FetchedRecords::sizeBytes).sum());
             RpcResponse response = reading.response.of(found, fetched);
             // Even a few records are views that keep their whole batches on the heap.
             if (found.isLarge() || fetched.records().sizeBytes() > BatchIterator.PIECE_BYTES) {

@@ -26,6 +26,7 @@ import io.mlog.protocol.Authenticate;
 import io.mlog.protocol.AwaitMetadata;
 import io.mlog.protocol.CallSchemaRegistry;
 import io.mlog.protocol.CancelLeave;
+import io.mlog.protocol.CheckAccess;
 import io.mlog.protocol.CommitOffset;
 import io.mlog.protocol.CreateTopic;
 import io.mlog.protocol.DecodeRecords;
@@ -38,9 +39,11 @@ import io.mlog.protocol.DescribeConfigs;
 import io.mlog.protocol.DescribeDeliveries;
 import io.mlog.protocol.DescribeDisk;
 import io.mlog.protocol.DescribeGroup;
+import io.mlog.protocol.DescribeHistory;
 import io.mlog.protocol.DescribeLag;
 import io.mlog.protocol.DescribeLoad;
 import io.mlog.protocol.DescribeQuorum;
+import io.mlog.protocol.DescribeSecurity;
 import io.mlog.protocol.DescribeShareOffsets;
 import io.mlog.protocol.DescribeTopic;
 import io.mlog.protocol.DescribeTransaction;
@@ -57,6 +60,7 @@ import io.mlog.protocol.InitProducer;
 import io.mlog.protocol.LeaveCluster;
 import io.mlog.protocol.ListAcls;
 import io.mlog.protocol.ListFindings;
+import io.mlog.protocol.ListGroupLags;
 import io.mlog.protocol.ListGroups;
 import io.mlog.protocol.ListOffsets;
 import io.mlog.protocol.ListQuotas;
@@ -180,7 +184,11 @@ final class RpcAccess {
                     ConfigService.require(caller, DESCRIBE_CONFIGS, owner(r.group()));
             case AlterConfigs.Request r ->
                     ConfigService.require(caller, ALTER_CONFIGS, owner(r.group()));
-            case ListUsers.Request _, ListAcls.Request _ -> caller.requireCluster(DESCRIBE);
+            case ListUsers.Request _,
+                    ListAcls.Request _,
+                    CheckAccess.Request _,
+                    DescribeSecurity.Request _ ->
+                    caller.requireCluster(DESCRIBE);
             case AlterUser.Request _, AlterAcls.Request _ -> caller.requireCluster(ALTER);
             case ListQuotas.Request _ -> caller.requireCluster(DESCRIBE_CONFIGS);
             case AlterQuota.Request _ -> caller.requireCluster(ALTER_CONFIGS);
@@ -205,8 +213,10 @@ final class RpcAccess {
             // Their handlers leave out what the caller may not see.
             case ListTopics.Request _,
                     DescribeLoad.Request _,
+                    DescribeHistory.Request _,
                     DescribeLag.Request _,
                     ListGroups.Request _,
+                    ListGroupLags.Request _,
                     ListTransactions.Request _,
                     DescribeCluster.Request _ -> {}
             // The registry checks each subject.

@@ -5,21 +5,26 @@ import io.mlog.core.access.AccessImage;
 import io.mlog.core.access.Credential;
 import io.mlog.model.ErrorCode;
 import io.mlog.model.MlogException;
+import io.mlog.model.ResourceType;
 import io.mlog.model.ScramMechanism;
 import io.mlog.protocol.AlterAcls;
 import io.mlog.protocol.AlterQuota;
 import io.mlog.protocol.AlterUser;
+import io.mlog.protocol.CheckAccess;
+import io.mlog.protocol.DescribeSecurity;
 import io.mlog.protocol.ListAcls;
 import io.mlog.protocol.ListQuotas;
 import io.mlog.protocol.ListUsers;
 import io.mlog.protocol.RpcResponse;
+import io.mlog.services.AccessDecision;
+import io.mlog.services.SecurityReport;
 import io.mlog.services.SecurityService;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.TreeMap;
 import java.util.stream.Stream;
 
-/** Lists and changes users, ACLs and quotas. */
+/** Lists and changes users, ACLs and quotas, and explains the broker's decisions. */
 final class SecurityHandler {
     private final SecurityService security;
 
@@ -37,9 +42,61 @@ final class SecurityHandler {
                 .on(
                         ListQuotas.Request.class,
                         (_, call) -> call.answerWhenDone(security.read(), SecurityHandler::quotas))
+                .on(
+                        CheckAccess.Request.class,
+                        (request, call) ->
+                                call.answerWhenDone(security.read(), _ -> check(request)))
+                .on(
+                        DescribeSecurity.Request.class,
+                        (_, call) -> call.answer(describe(security.report())))
                 .on(AlterUser.Request.class, this::alterUser)
                 .on(AlterAcls.Request.class, this::alterAcls)
                 .on(AlterQuota.Request.class, this::alterQuota);
+    }
+
+    private CheckAccess.Response check(CheckAccess.Request request) {
+        AccessDecision decision =
+                security.decide(
+                        new SecurityReport.Attempt(
+                                request.principal(),
+                                request.host().orElse(""),
+                                request.operation(),
+                                request.resourceType(),
+                                request.resourceType() == ResourceType.CLUSTER
+                                        ? ResourceType.CLUSTER_NAME
+                                        : request.name()));
+        return new CheckAccess.Response(
+                decision.allowed(),
+                decision.cause().name(),
+                decision.acl(),
+                decision.trial(),
+                decision.sentence());
+    }
+
+    private static DescribeSecurity.Response describe(SecurityReport report) {
+        return new DescribeSecurity.Response(
+                report.acls(),
+                report.certificates().stream()
+                        .map(each ->
+                                new DescribeSecurity.Certificate(
+                                        each.setting(),
+                                        each.subject(),
+                                        each.issuer(),
+                                        each.expires().toEpochMilli()))
+                        .toList(),
+                report.denials().stream().map(SecurityHandler::denial).toList());
+    }
+
+    private static DescribeSecurity.Denial denial(SecurityReport.Denial denial) {
+        SecurityReport.Attempt attempt = denial.attempt();
+        return new DescribeSecurity.Denial(
+                attempt.principal(),
+                attempt.host(),
+                attempt.operation(),
+                attempt.type(),
+                attempt.name(),
+                denial.count(),
+                denial.lastMs());
     }
 
     private static ListUsers.Response users(AccessImage image) {

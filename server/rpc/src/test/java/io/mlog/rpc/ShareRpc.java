@@ -71,6 +71,7 @@ final class ShareRpc implements ShareService, JsonExchange {
                         unused.configs(),
                         security,
                         unused.schemas(),
+                        unused.history(),
                         () -> this);
         ByteArrayOutputStream payload = new ByteArrayOutputStream();
         RequestCodec.encode(1, request, payload);

@@ -32,7 +32,10 @@ public enum MemoryKind {
     /** Requests that wait for their response, and responses that wait for earlier ones. */
     WAITING_REQUESTS(5, "waiting requests", "run fewer clients"),
     /** The table of keys of the partition that is being compacted. */
-    COMPACTION(4, "compaction keys", "lower compaction-memory-bytes"),
+    COMPACTION(3, "compaction keys", "lower compaction-memory-bytes"),
+
+    /** The measurements of the last day that the console draws. */
+    HISTORY(1, "the history of topics and groups", "delete unused topics and groups"),
     /** Short-lived work on records; see {@link WorkMemory}. */
     WORK(8, "decompressing and encoding records", "send smaller records"),
     /** Requests that have not arrived completely. Outside the heap. */

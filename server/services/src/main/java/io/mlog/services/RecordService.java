@@ -33,6 +33,9 @@ public interface RecordService {
      */
     WaitingFetch fetch(FetchCommand command, Consumer<List<PartitionFetched>> done);
 
+    /** Counts bytes of records that were sent to a consumer, for the broker's history. */
+    default void countSent(TopicPartition partition, long bytes) {}
+
     /** Finds an offset; fails with {@link io.mlog.model.MlogException}. */
     CompletableFuture<OffsetFound> findOffset(TopicPartition partition, OffsetWanted wanted);
 

@@ -22,4 +22,10 @@ public interface SecurityService {
      * {@link io.mlog.model.MlogException} without it, and as any change of the metadata.
      */
     CompletableFuture<Void> change(Caller caller, List<AccessEdit> edits, boolean validateOnly);
+
+    /** How this broker would decide an attempt now. Writes no audit line. */
+    AccessDecision decide(SecurityReport.Attempt attempt);
+
+    /** This broker's certificates and recent denials. */
+    SecurityReport report();
 }

@@ -20,4 +20,5 @@ public record Services(
         ConfigService configs,
         SecurityService security,
         SchemaService schemas,
+        HistoryService history,
         Supplier<ShareService> shares) {}

@@ -109,6 +109,12 @@ final class AuthorizerOracleTest {
                 assertThat(ours.allow(asker(client), operation, type, name))
                         .as("%s %s under %s", client, action, acls)
                         .isEqualTo(expected);
+                assertThat(
+                                ours.deciding(asker(client), operation, type, name)
+                                        .filter(Acl::allow)
+                                        .isPresent())
+                        .as("the deciding ACL of %s %s under %s", client, action, acls)
+                        .isEqualTo(expected);
                 allowed += expected ? 1 : 0;
             }
         }

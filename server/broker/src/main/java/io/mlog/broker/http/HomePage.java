@@ -63,10 +63,10 @@ final class HomePage {
                 }
             }
         }
-        return "<table><tr><th>topic</th><th class=n>partition</th><th class=n>log start offset</th>"
+        return "<div class=scrolls role=region aria-label=Topics tabindex=0><table><tr><th>topic</th><th class=n>partition</th><th class=n>log start offset</th>"
                 + "<th class=n>high watermark</th><th class=n>bytes</th><th>state</th></tr>"
                 + rows
-                + "</table>"
+                + "</table></div>"
                 + (left < 0 ? "<p>… and " + Plural.of(-left, "more partition") + "</p>" : "");
     }
 

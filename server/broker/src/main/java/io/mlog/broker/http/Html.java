@@ -11,11 +11,13 @@ final class Html {
     private static final String STYLE =
             """
             :root { color-scheme: light dark; background: Canvas }
-            body { font: 15px/1.5 system-ui, sans-serif; margin: 2rem auto; max-width: 60rem; padding: 0 1rem; overflow-wrap: anywhere }
+            body { font: 15px/1.5 system-ui, sans-serif; margin: 2rem auto; max-width: 60rem; padding: 0 1rem; overflow-wrap: break-word }
+            .scrolls { overflow-x: auto }
             table { border-collapse: collapse; width: 100% }
             th, td { text-align: left; padding: .2rem .6rem; border-bottom: 1px solid #8886 }
-            td.n, th.n { text-align: right; font-variant-numeric: tabular-nums }
+            td.n, th.n { text-align: right; font-variant-numeric: tabular-nums; white-space: nowrap }
             pre { background: #8882; padding: .8rem; white-space: pre-wrap }
+            td:first-child { max-width: 24rem }
             @media (max-width: 40rem) { th, td { padding: .2rem; font-size: 11px } }
             form { display: grid; gap: 1rem; max-width: 20rem; margin: 15vh auto 0 }
             form * { margin: 0 }

@@ -165,6 +165,11 @@ public final class FencingRecordService implements RecordService {
     }
 
     @Override
+    public void countSent(TopicPartition partition, long bytes) {
+        records.countSent(partition, bytes);
+    }
+
+    @Override
     public CompletableFuture<OffsetFound> findOffset(
             TopicPartition partition, OffsetWanted wanted) {
         return records.findOffset(partition, wanted);

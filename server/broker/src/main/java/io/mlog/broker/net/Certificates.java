@@ -6,6 +6,7 @@ import io.mlog.broker.config.SecurityConfig.Demand;
 import io.mlog.broker.config.SecuritySettings;
 import io.mlog.metrics.MetricSource;
 import io.mlog.metrics.Samples;
+import io.mlog.services.SecurityReport;
 import io.netty.handler.ssl.JdkSslContext;
 import io.netty.handler.ssl.SslContext;
 import io.netty.handler.ssl.SslContextBuilder;
@@ -13,9 +14,11 @@ import io.netty.handler.ssl.SslProvider;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.security.GeneralSecurityException;
+import java.security.cert.X509Certificate;
 import java.time.Duration;
 import java.time.Instant;
 import java.time.InstantSource;
+import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
@@ -166,6 +169,29 @@ public final class Certificates implements MetricSource {
         return hasClusterKey
                 && config.clientCertificates() != Demand.OFF
                 && (contexts.files().isServerOnly() || config.principalMappingRules().isPresent());
+    }
+
+    /** The broker's chain, and the 20 trusted certificates that expire first. */
+    public List<SecurityReport.Certificate> describe() {
+        TlsFiles files = contexts.files();
+        return Stream.concat(
+                        files.chain().stream()
+                                .map(each ->
+                                        describe(SecuritySettings.TLS_CERTIFICATE.name(), each)),
+                        files.authorities().stream()
+                                .sorted(Comparator.comparing(X509Certificate::getNotAfter))
+                                .limit(20)
+                                .map(each -> describe(SecuritySettings.TLS_CA.name(), each)))
+                .toList();
+    }
+
+    private static SecurityReport.Certificate describe(
+            String setting, X509Certificate certificate) {
+        return new SecurityReport.Certificate(
+                setting,
+                certificate.getSubjectX500Principal().getName(),
+                certificate.getIssuerX500Principal().getName(),
+                certificate.getNotAfter().toInstant());
     }
 
     /** The end of what each setting's file holds. */

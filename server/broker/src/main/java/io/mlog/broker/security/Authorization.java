@@ -9,10 +9,14 @@ import io.mlog.model.AddressRange;
 import io.mlog.model.Operation;
 import io.mlog.model.Principals;
 import io.mlog.model.ResourceType;
+import io.mlog.services.AccessDecision;
+import io.mlog.services.AccessDecision.Cause;
 import io.mlog.services.Caller;
+import io.mlog.services.SecurityReport;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.List;
+import java.util.Optional;
 import java.util.function.Supplier;
 
 /** Answers what callers may do, by the settings and the ACLs of the moment. Any thread. */
@@ -21,6 +25,7 @@ final class Authorization {
     private final boolean brokersNeedClusterKey;
     private final Supplier<AccessImage> access;
     private final AuditLog audit;
+    private final RecentDenials denials = new RecentDenials();
     private volatile Indexed indexed = new Indexed(AccessImage.EMPTY, new AclRules(List.of()));
 
     /** Made at the first question after a change, so that replaying many changes makes none. */
@@ -35,6 +40,43 @@ final class Authorization {
 
     Caller caller(String principal, String host) {
         return new Known(principal, host);
+    }
+
+    List<SecurityReport.Denial> denials() {
+        return denials.newestFirst();
+    }
+
+    AccessDecision decide(SecurityReport.Attempt attempt) {
+        Known caller = new Known(Principals.normalized(attempt.principal()), attempt.host());
+        boolean allowed = caller.isGranted(attempt.operation(), attempt.type(), attempt.name());
+        boolean trial = !allowed && caller.isOnTrial(attempt.operation());
+        Cause cause;
+        if (attempt.operation() == Operation.CLUSTER_ACTION && brokersNeedClusterKey) {
+            cause = Cause.BROKERS_ONLY;
+        } else if (caller.superUser) {
+            cause = Cause.SUPER_USER;
+        } else if (config.acls() == SecurityConfig.Acls.OFF) {
+            cause = allowed ? Cause.ACLS_OFF : Cause.BROKERS_ONLY;
+        } else {
+            Optional<Acl> acl =
+                    rules().deciding(
+                                    caller.asker,
+                                    attempt.operation(),
+                                    attempt.type(),
+                                    attempt.name())
+                            .map(this::asStored);
+            return new AccessDecision(
+                    allowed, acl.isPresent() ? Cause.ACL : Cause.NO_ACL, acl, trial);
+        }
+        return new AccessDecision(allowed, cause, Optional.empty(), trial);
+    }
+
+    /** The stored spelling is the one by which the ACL can be removed. */
+    private Acl asStored(Acl rule) {
+        return access.get().acls().stream()
+                .filter(each -> each.normalized().equals(rule))
+                .findFirst()
+                .orElse(rule);
     }
 
     @SuppressWarnings("ReferenceEquality") // An image that has not changed is the same object.
@@ -113,6 +155,9 @@ final class Authorization {
 
         @Override
         public void refused(Operation operation, ResourceType type, String name) {
+            denials.add(
+                    new SecurityReport.Attempt(principal(), host, operation, type, name),
+                    System.currentTimeMillis());
             if (isOnTrial(operation)) {
                 audit.wouldRefuse(principal(), host, operation.name(), Caller.resource(type, name));
             } else {

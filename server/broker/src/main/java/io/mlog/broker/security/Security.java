@@ -105,6 +105,10 @@ public final class Security implements MetricSource, AutoCloseable {
         return access.get();
     }
 
+    Authorization authorization() {
+        return authorization;
+    }
+
     /** The log of refusals and changes. */
     public AuditLog audit() {
         return audit;

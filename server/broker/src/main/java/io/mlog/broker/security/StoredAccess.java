@@ -14,14 +14,18 @@ import io.mlog.core.metadata.image.MetadataImage;
 import io.mlog.core.metadata.image.MetadataLevel;
 import io.mlog.model.Operation;
 import io.mlog.model.ScramMechanism;
+import io.mlog.services.AccessDecision;
 import io.mlog.services.Caller;
+import io.mlog.services.SecurityReport;
 import io.mlog.services.SecurityService;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Locale;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
 import java.util.concurrent.TimeUnit;
 import java.util.function.BiFunction;
+import java.util.function.Supplier;
 
 /** Reads and changes the users, ACLs and quotas in the metadata log. Holds no state; any thread. */
 public final class StoredAccess implements SecurityService {
@@ -29,6 +33,8 @@ public final class StoredAccess implements SecurityService {
 
     private final MetadataLog log;
     private final SecurityConfig config;
+    private final Authorization authorization;
+    private final Supplier<List<SecurityReport.Certificate>> certificates;
     private final BiFunction<Long, Integer, CompletableFuture<?>> othersActedOn;
 
     /**
@@ -37,16 +43,32 @@ public final class StoredAccess implements SecurityService {
      */
     public StoredAccess(
             MetadataLog log,
-            SecurityConfig config,
+            Security security,
+            Supplier<List<SecurityReport.Certificate>> certificates,
             BiFunction<Long, Integer, CompletableFuture<?>> othersActedOn) {
         this.log = log;
-        this.config = config;
+        this.config = security.config();
+        this.authorization = security.authorization();
+        this.certificates = certificates;
         this.othersActedOn = othersActedOn;
     }
 
     @Override
     public boolean usesAcls() {
         return config.acls() != SecurityConfig.Acls.OFF;
+    }
+
+    @Override
+    public AccessDecision decide(SecurityReport.Attempt attempt) {
+        return authorization.decide(attempt);
+    }
+
+    @Override
+    public SecurityReport report() {
+        return new SecurityReport(
+                config.acls().name().toLowerCase(Locale.ROOT),
+                certificates.get(),
+                authorization.denials());
     }
 
     /** Without a quorum, what this broker knows. */

@@ -44,6 +44,7 @@ import io.mlog.partitions.flush.GroupFlusher;
 import io.mlog.services.BalanceService;
 import io.mlog.services.ConfigService;
 import io.mlog.services.GroupService;
+import io.mlog.services.HistoryService;
 import io.mlog.services.MemoryBudget;
 import io.mlog.services.PlacementService;
 import io.mlog.services.RemoteOffsets;
@@ -229,6 +230,7 @@ final class TestBroker implements AutoCloseable {
                         Unused.service(ConfigService.class),
                         Unused.service(SecurityService.class),
                         Unused.service(SchemaService.class),
+                        Unused.service(HistoryService.class),
                         () -> Unused.service(ShareService.class));
         bound.serve(
                 new RequestServices(

@@ -20,6 +20,7 @@ import io.mlog.model.MlogException;
 import io.mlog.model.PeerId;
 import io.mlog.model.TopicId;
 import io.mlog.services.ConfigChange;
+import io.mlog.services.HistoryService;
 import io.mlog.services.LeaveProgress;
 import io.mlog.services.NewTopic;
 import io.mlog.services.ReplicaService;
@@ -112,6 +113,7 @@ final class TwoBrokers {
                 configs,
                 Unused.service(SecurityService.class),
                 Unused.service(SchemaService.class),
+                Unused.service(HistoryService.class),
                 () -> Unused.service(ShareService.class));
     }
 

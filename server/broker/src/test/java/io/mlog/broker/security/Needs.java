@@ -179,7 +179,8 @@ final class Needs {
                             "DescribeTopic FindTopicLeader ListOffsets ListReassignments DescribeVolume ListFindings",
                             "DESCRIBE TOPIC"),
                     row("ListFindings", "DESCRIBE CLUSTER").as("with stop").with("stop", true),
-                    row("ListTopics DescribeLoad DescribeLag", "DESCRIBE TOPIC").listing(),
+                    row("ListTopics DescribeLoad DescribeLag DescribeHistory", "DESCRIBE TOPIC")
+                            .listing(),
                     row("CreateTopic", "CREATE TOPIC"),
                     row("DeleteTopic DeleteRecords", "DELETE TOPIC"),
                     row("AlterTopic", "ALTER TOPIC", "ALTER_CONFIGS TOPIC")
@@ -192,6 +193,7 @@ final class Needs {
                     row("FetchOffset DescribeDeliveries", "DESCRIBE GROUP", "DESCRIBE TOPIC"),
                     row("DescribeGroup DescribeShareOffsets", "DESCRIBE GROUP"),
                     row("ListGroups", "DESCRIBE GROUP").listing(),
+                    row("ListGroupLags", "DESCRIBE GROUP", "DESCRIBE TOPIC").listing(),
                     row("DeleteGroup", "DELETE GROUP"),
                     row("DescribeConfigs", "DESCRIBE_CONFIGS GROUP").with("group", true),
                     row("AlterConfigs", "ALTER_CONFIGS GROUP").with("group", true),
@@ -199,7 +201,7 @@ final class Needs {
                     row("DescribeTransaction", "DESCRIBE TRANSACTIONAL_ID"),
                     row("ListTransactions", "DESCRIBE TRANSACTIONAL_ID").listing(),
                     row(
-                            "ListUsers ListAcls DescribeQuorum AwaitMetadata DescribeBalance DescribeDisk",
+                            "ListUsers ListAcls CheckAccess DescribeSecurity DescribeQuorum AwaitMetadata DescribeBalance DescribeDisk",
                             "DESCRIBE CLUSTER"),
                     row(
                             "AlterUser AlterAcls ElectLeaders ReassignPartitions LeaveCluster CancelLeave StartBalance AbortInPartition",

@@ -7,6 +7,7 @@ import io.mlog.model.ResourceType;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.Collections;
+import java.util.Comparator;
 import java.util.EnumMap;
 import java.util.HashMap;
 import java.util.List;
@@ -39,6 +40,16 @@ public final class AclRules {
     private record Rule(Acl acl, Optional<AddressRange> hosts) {
         boolean isFor(Asker asker) {
             return hosts.isEmpty() || asker.address().filter(hosts.get()::contains).isPresent();
+        }
+
+        boolean covers(String name) {
+            return acl.prefixed()
+                    ? name.startsWith(acl.name())
+                    : acl.name().equals(name) || acl.name().equals(Acl.ANY);
+        }
+
+        boolean decides(Asker asker, Operation operation) {
+            return (names(operation) || implies(operation)) && isFor(asker);
         }
 
         boolean names(Operation operation) {
@@ -88,7 +99,7 @@ public final class AclRules {
             int found = 0;
             for (int i = 0; rules != null && i < rules.size(); i++) {
                 Rule rule = rules.get(i);
-                if ((rule.names(operation) || rule.implies(operation)) && rule.isFor(asker)) {
+                if (rule.decides(asker, operation)) {
                     found |= rule.acl().allow() ? ALLOWED : DENIED;
                 }
             }
@@ -123,6 +134,16 @@ public final class AclRules {
     /** Whether the operation is allowed on that resource. */
     public boolean allow(Asker asker, Operation operation, ResourceType type, String name) {
         return verdicts(asker, operation, type, name, false) == ALLOWED;
+    }
+
+    /** The ACL that decides: one that denies, or else one that allows. Empty if none applies. */
+    public Optional<Acl> deciding(
+            Asker asker, Operation operation, ResourceType type, String name) {
+        return Stream.of(asker.principal(), Acl.ANY_USER)
+                .flatMap(principal -> names(principal, type).all())
+                .filter(rule -> rule.covers(name) && rule.decides(asker, operation))
+                .map(Rule::acl)
+                .min(Comparator.comparing(Acl::allow).thenComparing(Comparator.naturalOrder()));
     }
 
     /** Whether there could be a topic that the asker may write to. */

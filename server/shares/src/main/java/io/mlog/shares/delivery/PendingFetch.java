@@ -146,6 +146,9 @@ final class PendingFetch implements GroupPartition.Waiter, WaitingFetch {
         if (acquired != null) {
             results.add(acquired);
             bytesLeft -= acquired.records().sizeBytes();
+            context.broker()
+                    .records()
+                    .countSent(acquired.partition(), acquired.records().sizeBytes());
             for (AcquiredRecords.Range range : acquired.ranges()) {
                 recordsLeft -=
                         (int) Math.min(recordsLeft, range.lastOffset() - range.firstOffset() + 1);

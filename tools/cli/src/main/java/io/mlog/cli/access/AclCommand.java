@@ -16,6 +16,7 @@ public final class AclCommand {
         return CommandTree.of(
                 AclCommand.class,
                 CommandTree.of(ListAclsCommand.class),
+                CommandTree.of(CheckAclCommand.class),
                 CommandTree.of(AddAclCommand.class),
                 CommandTree.of(RemoveAclCommand.class));
     }

@@ -41,7 +41,7 @@ import picocli.CommandLine.Spec;
 @Command(
         name = "search",
         description = {
-            "Search the committed records of a topic, newest first.",
+            "Search the committed records of a topic, by default newest first.",
             "A record must match all conditions. The exit code is 1 if a partition could"
                     + " not be searched."
         },
@@ -115,6 +115,15 @@ public final class SearchCommand implements Callable<Integer> {
             description = "Match records before this time.")
     private Optional<Instant> before = Optional.empty();
 
+    @Option(names = "--oldest-first", description = "Search from the oldest record to the newest.")
+    private boolean oldestFirst;
+
+    @Option(
+            names = "--offset",
+            paramLabel = "N",
+            description = "Start at this offset in each partition.")
+    private Optional<Long> offset = Optional.empty();
+
     @Option(
             names = {"-n", "--max"},
             paramLabel = "N",
@@ -141,6 +150,9 @@ public final class SearchCommand implements Callable<Integer> {
         if (max < 1) {
             throw refused("--max must be at least 1, but is %d".formatted(max));
         }
+        if (offset.orElse(0L) < 0) {
+            throw refused("--offset must be at least 0, but is %d".formatted(offset.get()));
+        }
         String name = topic.name();
         RecordFilter filter = filter();
         try (AdminClient admin = AdminClient.connect(connect.connection())) {
@@ -158,8 +170,14 @@ public final class SearchCommand implements Callable<Integer> {
         PrintWriter err = spec.commandLine().getErr();
         DecodeNotices notices = new DecodeNotices(err);
         SearchProgress search =
-                inspector.search(
-                        name, partition.map(OptionalInt::of).orElse(OptionalInt.empty()), filter);
+                inspector
+                        .search(
+                                name,
+                                partition.map(OptionalInt::of).orElse(OptionalInt.empty()),
+                                filter)
+                        .from(
+                                offset.map(OptionalLong::of).orElse(OptionalLong.empty()),
+                                oldestFirst);
         Map<Integer, String> missed = new TreeMap<>(search.missed());
         long all = search.left();
         long found = 0;

@@ -17,6 +17,7 @@ public final class TopicCommand {
                 TopicCommand.class,
                 CommandTree.of(CreateTopicCommand.class),
                 CommandTree.of(DeleteTopicCommand.class),
+                CommandTree.of(DeleteRecordsCommand.class),
                 CommandTree.of(ListTopicsCommand.class),
                 CommandTree.of(DescribeTopicCommand.class),
                 CommandTree.of(TopicVolumeCommand.class),

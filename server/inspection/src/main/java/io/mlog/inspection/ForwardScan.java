@@ -1,0 +1,166 @@
+package io.mlog.inspection;
+
+import io.mlog.model.MlogException;
+import io.mlog.model.TopicPartition;
+import io.mlog.protocol.FetchedRecord;
+import io.mlog.protocol.Refusal;
+import io.mlog.protocol.Search;
+import io.mlog.records.LogRecord;
+import io.mlog.services.Isolation;
+import io.mlog.services.PartitionStatus;
+import java.util.ArrayDeque;
+import java.util.Deque;
+import java.util.Iterator;
+import java.util.Optional;
+import java.util.OptionalLong;
+
+/**
+ * Searches a span of one partition from its start, window by window. Every match below {@code from}
+ * has been taken, and none at or above it. One thread; blocks.
+ */
+final class ForwardScan implements Scan {
+    private static final int FIRST_WINDOW_BYTES = 16 << 10;
+    private static final int MAX_WINDOW_BYTES = 256 << 10;
+
+    private final LedLogs logs;
+    private final RecordTest test;
+    private final TopicPartition partition;
+    private final long to;
+
+    /** All matches from {@link #from} up to {@link #searchedTo}, by offset. */
+    private final Deque<Search.Match> matches = new ArrayDeque<>();
+
+    private long from;
+    private long searchedTo;
+    private OptionalLong searchedMs;
+    private OptionalLong atMs;
+    private Optional<Refusal> error;
+    private int windowBytes = FIRST_WINDOW_BYTES;
+
+    ForwardScan(LedLogs logs, RecordTest test, Search.Span span, TopicPartition partition) {
+        this.logs = logs;
+        this.test = test;
+        this.partition = partition;
+        this.from = span.from();
+        this.to = span.to();
+        this.atMs = span.atMs();
+        this.searchedMs = atMs;
+        this.error = span.error();
+    }
+
+    @Override
+    public boolean goesOn() {
+        return from < to && error.isEmpty();
+    }
+
+    @Override
+    public OptionalLong atMs() {
+        return atMs;
+    }
+
+    @Override
+    public boolean hasMatch() {
+        return !matches.isEmpty();
+    }
+
+    @Override
+    public Search.Match take() {
+        Search.Match match = matches.removeFirst();
+        moveToNextMatch();
+        return match;
+    }
+
+    @Override
+    public void forget() {
+        matches.clear();
+    }
+
+    @Override
+    public Search.Span rest() {
+        return new Search.Span(partition.partition(), from, to, atMs, error);
+    }
+
+    @Override
+    public long advance(BatchWalker walker, SearchPace pace) {
+        Window window = new Window(pace);
+        searchedTo = from;
+        try {
+            walker.read(partition, from, Isolation.READ_COMMITTED, windowBytes, window);
+            if (searchedTo == from) {
+                searchedTo = to; // The log has no batch at these offsets.
+            }
+        } catch (MlogException e) {
+            // What precedes a failure is still returned. The next window then fails at its start.
+            if (searchedTo == from) {
+                recover(e);
+            }
+        }
+        windowBytes = Math.min(MAX_WINDOW_BYTES, 2 * windowBytes);
+        moveToNextMatch();
+        return window.matchBytes;
+    }
+
+    /** Retention may have passed the start of the span. */
+    private void recover(MlogException failure) {
+        long start = logs.status(partition).map(PartitionStatus::logStartOffset).orElse(from);
+        if (start > from) {
+            searchedTo = start;
+        } else {
+            error = Optional.of(new Refusal(failure.code(), failure.reason()));
+        }
+    }
+
+    private void moveToNextMatch() {
+        if (matches.isEmpty()) {
+            from = Math.min(searchedTo, to);
+            atMs = searchedMs;
+        } else {
+            FetchedRecord next = matches.getFirst().record();
+            from = next.offset();
+            atMs = OptionalLong.of(next.timestampMs());
+        }
+    }
+
+    /** Gathers matches until it has enough, or has read {@link #windowBytes}. */
+    private final class Window implements BatchWalker.Visitor {
+        private final RecordTest.Work work;
+        long matchBytes;
+
+        Window(SearchPace pace) {
+            this.work = new RecordTest.Work(pace);
+        }
+
+        @Override
+        public boolean visit(
+                long baseOffset, long endOffset, int sizeBytes, Iterator<LogRecord> records) {
+            work.pace.passed(sizeBytes);
+            long openedBytes = 0;
+            while (records.hasNext()) {
+                FetchedRecord record = FetchedRecords.fetched(records.next());
+                if (record.offset() >= to) {
+                    break;
+                }
+                openedBytes += FetchedRecords.sizeBytes(record);
+                work.pace.passed(FetchedRecords.sizeBytes(record) + RecordTest.OBJECT_BYTES);
+                if (record.offset() >= from && !gather(record)) {
+                    return false;
+                }
+            }
+            searchedTo = Math.max(searchedTo, endOffset);
+            work.bytes += Math.max(sizeBytes, openedBytes);
+            return endOffset < to && work.bytes < windowBytes;
+        }
+
+        /** Returns whether the window has room for more matches. */
+        private boolean gather(FetchedRecord record) {
+            Search.Match match = test.apply(partition.partition(), record, work);
+            searchedTo = record.offset() + 1;
+            searchedMs = OptionalLong.of(record.timestampMs());
+            if (match != null) {
+                matches.addLast(match);
+                matchBytes += RecordTest.weight(match);
+            }
+            return matches.size() < test.maxCount() && matchBytes < RecordTest.MAX_MATCH_BYTES;
+        }
+    }
+}

@@ -1,0 +1,110 @@
+package io.mlog.inspection;
+
+import io.mlog.model.ErrorCode;
+import io.mlog.model.MlogException;
+import io.mlog.protocol.Bytes;
+import io.mlog.protocol.DecodedRecord;
+import io.mlog.protocol.FetchedRecord;
+import io.mlog.protocol.RecordHeader;
+import io.mlog.protocol.Search;
+import java.util.Arrays;
+import java.util.List;
+import java.util.Optional;
+import java.util.function.Function;
+import java.util.function.Predicate;
+import org.jspecify.annotations.Nullable;
+
+/** Compares records with the filter of a search, and copies those that match. One thread. */
+final class RecordTest {
+    /** Of the matches of a window, and of an answer; one match is kept however large. */
+    static final int MAX_MATCH_BYTES = 1 << 20;
+
+    /** What the objects of a record or header weigh beside their bytes. */
+    static final int OBJECT_BYTES = 128;
+
+    private static final long MAX_DECODED_BYTES = 256 << 20;
+
+    private final Search.Request request;
+    private final Predicate<FetchedRecord> matcher;
+    private final Function<FetchedRecord, DecodedRecord> decoding;
+
+    /** Counts the bytes that one window of a scan has read or decoded. */
+    static final class Work {
+        final SearchPace pace;
+        long bytes;
+
+        Work(SearchPace pace) {
+            this.pace = pace;
+        }
+    }
+
+    RecordTest(Search.Request request, Function<FetchedRecord, DecodedRecord> decoding) {
+        this.request = request;
+        this.matcher = request.filter().matcher();
+        this.decoding = decoding;
+    }
+
+    int maxCount() {
+        return request.maxCount();
+    }
+
+    /** Returns null if the record does not match. */
+    Search.@Nullable Match apply(int partition, FetchedRecord record, Work work) {
+        DecodedRecord decoded = decoding.apply(record);
+        boolean plain = decoded.equals(DecodedRecord.NONE);
+        if (!plain) {
+            // A few stored bytes may decode to megabytes.
+            long decodedBytes = RecordConversion.sizeBytes(decoded);
+            work.bytes += decodedBytes;
+            if (work.bytes > MAX_DECODED_BYTES) {
+                throw new MlogException(
+                        ErrorCode.INVALID_REQUEST,
+                        "the batch at offset %d decodes to too much JSON: search without decoding"
+                                .formatted(record.offset()));
+            }
+            work.pace.passed(decodedBytes);
+        }
+        return matcher.test(plain ? record : request.filter().compared(record, decoded))
+                ? match(partition, record, decoded)
+                : null;
+    }
+
+    static long weight(Search.Match match) {
+        return FetchedRecords.sizeBytes(match.record())
+                + match.decoded().map(RecordConversion::sizeBytes).orElse(0L)
+                + OBJECT_BYTES * (1L + match.record().headers().size());
+    }
+
+    /** A copy, which does not keep the bytes of its batch alive. */
+    private Search.Match match(int partition, FetchedRecord record, DecodedRecord decoded) {
+        List<RecordHeader> headers =
+                request.cutBytes().isPresent()
+                        ? List.of()
+                        : record.headers().stream()
+                                .map(each -> new RecordHeader(each.key(), copy(each.value())))
+                                .toList();
+        return new Search.Match(
+                partition,
+                new FetchedRecord(
+                        record.offset(),
+                        record.timestampMs(),
+                        copy(record.key()),
+                        copy(record.value()),
+                        headers),
+                FetchedRecords.length(record.key()),
+                FetchedRecords.length(record.value()),
+                Optional.of(decoded)
+                        .filter(each -> !each.equals(DecodedRecord.NONE))
+                        .map(each ->
+                                RecordConversion.cut(
+                                        each, request.cutBytes().orElse(Integer.MAX_VALUE))));
+    }
+
+    private @Nullable Bytes copy(@Nullable Bytes bytes) {
+        if (bytes == null) {
+            return null;
+        }
+        int length = Math.min(bytes.length(), request.cutBytes().orElse(Integer.MAX_VALUE));
+        return Bytes.of(Arrays.copyOfRange(bytes.array(), bytes.offset(), bytes.offset() + length));
+    }
+}

@@ -1,0 +1,41 @@
+package io.mlog.services;
+
+import io.mlog.model.Acl;
+import java.util.Optional;
+
+/**
+ * Whether an operation is allowed, and why.
+ *
+ * @param acl the deciding ACL, if the cause is {@link Cause#ACL}
+ * @param trial whether the operation is permitted only because of {@code acls=trial}
+ */
+public record AccessDecision(boolean allowed, Cause cause, Optional<Acl> acl, boolean trial) {
+    /** What decides. */
+    public enum Cause {
+        SUPER_USER,
+        ACLS_OFF,
+        BROKERS_ONLY,
+        ACL,
+        NO_ACL
+    }
+
+    /** The decision for an operator. */
+    public String sentence() {
+        String reason =
+                switch (cause) {
+                    case SUPER_USER -> "the user is a super user";
+                    case ACLS_OFF -> "the broker does not check ACLs";
+                    case BROKERS_ONLY -> "this operation is reserved for brokers";
+                    case ACL ->
+                            allowed
+                                    ? "an ACL allows it"
+                                    : "an ACL denies it, which takes precedence over any ACL that allows it";
+                    case NO_ACL -> "no ACL allows it";
+                };
+        return (allowed ? "Allowed: " : "Denied: ")
+                + reason
+                + (trial
+                        ? ". With acls=trial, the broker logs the denial and permits the operation."
+                        : ".");
+    }
+}

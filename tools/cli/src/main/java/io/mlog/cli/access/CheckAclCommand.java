@@ -1,0 +1,88 @@
+package io.mlog.cli.access;
+
+import io.mlog.cli.terminal.ConnectOptions;
+import io.mlog.cli.terminal.OutputOption;
+import io.mlog.cli.terminal.Printable;
+import io.mlog.client.AdminClient;
+import io.mlog.model.Operation;
+import io.mlog.model.ResourceType;
+import io.mlog.protocol.CheckAccess;
+import java.util.List;
+import java.util.Optional;
+import java.util.concurrent.Callable;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Model.CommandSpec;
+import picocli.CommandLine.Option;
+import picocli.CommandLine.ParameterException;
+import picocli.CommandLine.Spec;
+
+/** Shows how a broker decides one operation. */
+@Command(
+        name = "check",
+        description = {
+            "Show whether a user may perform an operation, and which ACL decides it.",
+            "Name one resource. The exit code is 1 if the operation is denied."
+        },
+        mixinStandardHelpOptions = true,
+        footerHeading = "%nExamples:%n",
+        footer = {"  mlog acl check --user shop --operation write --topic orders"})
+final class CheckAclCommand implements Callable<Integer> {
+    @Spec private CommandSpec spec = CommandSpec.create();
+    @Mixin private ConnectOptions connect = new ConnectOptions();
+    @Mixin private OutputOption output = new OutputOption();
+    @Mixin private ResourceOptions resources = new ResourceOptions();
+
+    @Option(
+            names = "--user",
+            required = true,
+            paramLabel = "NAME",
+            description = "User name such as alice, or certificate subject such as CN=shop.")
+    private String user = "";
+
+    @Option(
+            names = "--operation",
+            required = true,
+            paramLabel = "NAME",
+            description = "One operation, such as READ or WRITE.")
+    private Operation operation = Operation.READ;
+
+    @Option(
+            names = "--host",
+            paramLabel = "ADDRESS",
+            description = "Client IP address (default: only ACLs for all hosts apply).")
+    private Optional<String> host = Optional.empty();
+
+    @Override
+    public Integer call() {
+        List<ResourceType> types = resources.types();
+        if (types.size() != 1 || resources.names(types.getFirst()).size() != 1) {
+            throw new ParameterException(
+                    spec.commandLine(),
+                    "name exactly one resource: use --topic, --group, --transactional-id or --cluster");
+        }
+        var request =
+                new CheckAccess.Request(
+                        RuleOptions.principal(user),
+                        host,
+                        operation,
+                        types.getFirst(),
+                        resources.names(types.getFirst()).getFirst());
+        try (AdminClient admin = AdminClient.connect(connect.connection())) {
+            CheckAccess.Response decision = admin.checkAccess(request);
+            output.tell(
+                    Printable.of(
+                            decision.sentence()
+                                    + decision.acl().map(acl -> " The ACL: " + acl).orElse("")),
+                    "allowed",
+                    decision.allowed(),
+                    "cause",
+                    decision.cause(),
+                    "acl",
+                    decision.acl(),
+                    "trial",
+                    decision.trial());
+            return decision.allowed() ? 0 : 1;
+        }
+    }
+}
