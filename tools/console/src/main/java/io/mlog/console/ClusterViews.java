@@ -1,22 +1,33 @@
 package io.mlog.console;
 
+import static java.util.Comparator.comparing;
+
+import io.mlog.client.LagEstimate;
 import io.mlog.client.Survey;
 import io.mlog.model.InternalTopics;
+import io.mlog.model.MlogException;
 import io.mlog.model.Principals;
-import io.mlog.protocol.DescribeCluster;
-import io.mlog.protocol.DescribeConfigs;
 import io.mlog.protocol.DescribeLoad;
 import io.mlog.protocol.Finding;
 import io.mlog.services.Pages;
-import java.util.Comparator;
 import java.util.List;
-import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.function.Function;
+import java.util.stream.Collectors;
 
-/** The overview and the brokers. The overview has the same size however large the cluster is. */
+/** The visitor and the overview, which has the same size however large the cluster is. */
 final class ClusterViews {
     private static final int SHOWN = 6;
+
+    /** The overview examines this many groups for findings. */
+    private static final int MAX_EXAMINED = 30;
+
+    /** A group with a smaller time lag has no warning about it. */
+    private static final long SUSPICIOUS_MS = 10_000;
+
+    /** Neither has a group that has not committed for this long. */
+    private static final long ABANDONED_MS = 24 * 3_600_000;
 
     private ClusterViews() {}
 
@@ -27,6 +38,7 @@ final class ClusterViews {
             boolean session,
             String broker) {}
 
+    /** {@code unexamined} counts the groups that may have further findings. */
     record Overview(
             Rows<Finding> findings,
             Rows<GroupViews.Summary> groups,
@@ -34,10 +46,8 @@ final class ClusterViews {
             long partitions,
             long records,
             long bytes,
-            int brokers) {}
-
-    /** Without {@code againstStop} when the broker did not answer. */
-    record Broker(DescribeCluster.Node node, Optional<List<String>> againstStop) {}
+            int brokers,
+            long unexamined) {}
 
     static Who visitor(Visit visit, Query query) {
         Pages.Visitor visitor = query.request().visitor();
@@ -52,35 +62,69 @@ final class ClusterViews {
     }
 
     static Overview overview(Visit visit) {
-        Visit.Look look = visit.look();
-        Survey survey = look.survey();
+        long nowMs = System.currentTimeMillis();
+        List<LagEstimate> groups = estimates(visit);
+        Set<String> examined =
+                groups.stream()
+                        .sorted(
+                                comparing((LagEstimate each) -> isSuspicious(each, nowMs))
+                                        .thenComparing(LagEstimate::waitingMs)
+                                        .reversed())
+                        .limit(MAX_EXAMINED)
+                        .map(each -> each.group().group())
+                        .collect(Collectors.toSet());
+        Survey survey = visit.inspect().survey(group -> examined.contains(group.group()));
+        Visit.Look look = visit.look(survey::topics);
         List<DescribeLoad.Topic> topics =
                 survey.topics().stream()
                         .filter(topic -> !InternalTopics.contains(topic.name()))
                         .sorted(
-                                Comparator.comparingDouble(look::rate)
-                                        .thenComparingLong(DescribeLoad.Topic::bytes)
+                                comparing((DescribeLoad.Topic topic) ->
+                                                magnitude((long) look.rate(topic)))
+                                        .thenComparing(topic -> magnitude(topic.bytes()))
                                         .reversed())
                         .toList();
         return new Overview(
                 first(survey.findings(), finding -> finding),
-                first(survey.groups(), GroupViews.Summary::of),
+                new Rows<>(
+                        Math.max(groups.size(), survey.groups().size()),
+                        survey.groups().stream()
+                                .sorted(GroupViews.MOST_DELAYED)
+                                .limit(SHOWN)
+                                .map(GroupViews.Summary::of)
+                                .toList()),
                 first(topics, topic -> TopicViews.Summary.of(topic, look)),
                 topics.stream().mapToLong(DescribeLoad.Topic::partitions).sum(),
                 topics.stream().mapToLong(DescribeLoad.Topic::records).sum(),
                 topics.stream().mapToLong(DescribeLoad.Topic::bytes).sum(),
-                survey.brokers().size());
+                survey.brokers().size(),
+                groups.stream()
+                        .filter(each ->
+                                isSuspicious(each, nowMs)
+                                        && !examined.contains(each.group().group()))
+                        .count());
     }
 
-    static List<Broker> brokers(Visit visit) {
-        Map<String, List<String>> against = visit.inspect().againstStop();
-        return visit.admin().describeCluster().nodes().stream()
-                .map(node -> new Broker(node, Optional.ofNullable(against.get(node.id()))))
-                .toList();
+    /** The survey reports it if the groups cannot be listed. */
+    private static List<LagEstimate> estimates(Visit visit) {
+        try {
+            return visit.inspect().estimateLags(Optional.empty(), true);
+        } catch (MlogException unavailable) {
+            return List.of();
+        }
     }
 
-    static List<DescribeConfigs.Config> settings(Visit visit, Query query) {
-        return visit.admin().describeSettings(query.text("node")).configs();
+    /** A share group can have findings without any lag. */
+    private static boolean isSuspicious(LagEstimate estimate, long nowMs) {
+        return estimate.irregular()
+                || estimate.group().groupType().equals("share")
+                || (estimate.waitingMs() > SUSPICIOUS_MS
+                        && nowMs - estimate.committedAtMs() < ABANDONED_MS);
+    }
+
+    /** Values within a factor of two are equal, so that a ranking by them is stable. */
+    static int magnitude(long value) {
+        return Long.SIZE - Long.numberOfLeadingZeros(value);
     }
 
     private static <S, T> Rows<T> first(List<S> all, Function<S, T> row) {

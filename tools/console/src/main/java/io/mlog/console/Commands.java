@@ -16,7 +16,9 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.ThreadLocalRandom;
 
-/** What the dialogs do. The brokers check values and rights. */
+/**
+ * What the dialogs about topics, records and groups do. The brokers check values and permissions.
+ */
 final class Commands {
     private Commands() {}
 
@@ -49,6 +51,16 @@ final class Commands {
         String topic = query.text("topic");
         visit.admin().deleteTopic(topic);
         return topic;
+    }
+
+    static long deleteRecords(Visit visit, Query query) {
+        return visit.admin().deleteRecords(query.partition(), query.number("offset"));
+    }
+
+    static String deleteGroup(Visit visit, Query query) {
+        String group = query.text("group");
+        visit.admin().deleteGroup(group);
+        return group;
     }
 
     /** The body is a {@link RecordLine}; with the parameter {@code schema} its value is JSON. */

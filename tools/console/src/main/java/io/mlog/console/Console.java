@@ -7,7 +7,9 @@ import io.mlog.model.MlogException;
 import io.mlog.protocol.Bytes;
 import io.mlog.services.Pages;
 import io.mlog.services.text.JsonText;
+import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Set;
 import java.util.concurrent.ArrayBlockingQueue;
 import java.util.concurrent.CompletableFuture;
@@ -39,10 +41,10 @@ public final class Console implements Pages {
     private static final Map<String, Route> ROUTES =
             Map.ofEntries(
                     route("visitor", Kind.READ, ClusterViews::visitor),
-                    route("overview", Kind.READ, (visit, _) -> ClusterViews.overview(visit)),
-                    route("brokers", Kind.READ, (visit, _) -> ClusterViews.brokers(visit)),
-                    route("balance", Kind.READ, (visit, _) -> visit.admin().describeBalance()),
-                    route("settings", Kind.READ, ClusterViews::settings),
+                    route("overview", Kind.READ, (visit, _) -> visit.overview()),
+                    route("brokers", Kind.READ, (visit, _) -> BrokerViews.brokers(visit)),
+                    route("balance", Kind.READ, (visit, _) -> BrokerViews.balance(visit)),
+                    route("settings", Kind.READ, BrokerViews::settings),
                     route("topics", Kind.READ, TopicViews::list),
                     route("topic", Kind.READ, TopicViews::one),
                     route("partitions", Kind.READ, TopicViews::partitions),
@@ -60,6 +62,34 @@ public final class Console implements Pages {
                     route("subject", Kind.READ, SchemaViews::subject),
                     route("schema", Kind.READ, SchemaViews::byId),
                     route("schema-diff", Kind.READ, SchemaViews::diff),
+                    route("history", Kind.READ, Charts::read),
+                    route("reassignments", Kind.READ, BrokerViews::reassignments),
+                    route("transactions", Kind.READ, TransactionViews::list),
+                    route("users", Kind.READ, SecurityViews::users),
+                    route("acls", Kind.READ, SecurityViews::acls),
+                    route("quotas", Kind.READ, SecurityViews::quotas),
+                    route("check-access", Kind.READ, SecurityViews::check),
+                    route("denials", Kind.READ, (visit, _) -> SecurityViews.denials(visit)),
+                    route(
+                            "certificates",
+                            Kind.READ,
+                            (visit, _) -> SecurityViews.certificates(visit)),
+                    route("set-user", Kind.COMMAND, SecurityCommands::setUser),
+                    route("delete-user", Kind.COMMAND, SecurityCommands::deleteUser),
+                    route("add-acls", Kind.COMMAND, SecurityCommands::addAcls),
+                    route("remove-acls", Kind.COMMAND, SecurityCommands::removeAcls),
+                    route("change-quota", Kind.COMMAND, SecurityCommands::changeQuota),
+                    route("abort-transaction", Kind.COMMAND, TransactionViews::abort),
+                    route("change-setting", Kind.COMMAND, ClusterCommands::changeSetting),
+                    route("reassign", Kind.COMMAND, ClusterCommands::reassign),
+                    route(
+                            "apply-balance",
+                            Kind.COMMAND,
+                            (visit, _) -> visit.admin().startBalance()),
+                    route("decommission", Kind.COMMAND, ClusterCommands::decommission),
+                    route("keep-broker", Kind.COMMAND, ClusterCommands::keepBroker),
+                    route("delete-records", Kind.COMMAND, Commands::deleteRecords),
+                    route("delete-group", Kind.COMMAND, Commands::deleteGroup),
                     route("create-topic", Kind.COMMAND, Commands::createTopic),
                     route("alter-topic", Kind.COMMAND, Commands::alterTopic),
                     route("delete-topic", Kind.COMMAND, Commands::deleteTopic),
@@ -85,6 +115,13 @@ public final class Console implements Pages {
     /** The paths that answer with data of the cluster. */
     public static Set<String> paths() {
         return ROUTES.keySet();
+    }
+
+    /** The paths that change something. */
+    public static List<String> commandPaths() {
+        return paths().stream()
+                .filter(path -> Objects.requireNonNull(ROUTES.get(path)).kind == Kind.COMMAND)
+                .toList();
     }
 
     @Override
@@ -145,6 +182,7 @@ public final class Console implements Pages {
                     404;
             case TOPIC_AUTHORIZATION_FAILED,
                     GROUP_AUTHORIZATION_FAILED,
+                    TRANSACTIONAL_ID_AUTHORIZATION_FAILED,
                     CLUSTER_AUTHORIZATION_FAILED ->
                     403;
             case BROKER_NOT_AVAILABLE -> 503;

@@ -1,5 +1,8 @@
 package io.mlog.console;
 
+import static java.util.Comparator.comparing;
+
+import io.mlog.client.LagEstimate;
 import io.mlog.client.SeekPlan;
 import io.mlog.client.StartAt;
 import io.mlog.client.why.GroupLag;
@@ -8,14 +11,45 @@ import io.mlog.model.TopicPartition;
 import io.mlog.protocol.DescribeGroup;
 import io.mlog.protocol.DescribeLag;
 import io.mlog.protocol.Finding;
+import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
+import java.util.function.Function;
+import java.util.function.ToLongFunction;
 import java.util.stream.Collectors;
 
 /** The list of groups, a group with its places, and the look before its offsets are set. */
 final class GroupViews {
     private static final int MAX_EVENTS = 10;
+    private static final int MAX_MEMBERS = 200;
+
+    /**
+     * Groups with a similar time lag are in name order, so that rows do not change places at every
+     * refresh.
+     */
+    static final Comparator<GroupLag> MOST_DELAYED =
+            comparing((GroupLag lag) -> -ClusterViews.magnitude(lag.waitingMs() / 5000))
+                    .thenComparing(lag -> lag.group().group());
+
+    private static final Map<String, Comparator<LagEstimate>> ESTIMATED_COLUMNS =
+            Map.of(
+                    "name",
+                    comparing(each -> each.group().group()),
+                    "records",
+                    comparing(LagEstimate::records),
+                    "waitingMs",
+                    comparing(LagEstimate::waitingMs));
+
+    private static final Map<String, Comparator<GroupLag>> COLUMNS =
+            Map.of(
+                    "members", comparing(lag -> lag.group().members().size()),
+                    "share.inFlight", byTotal(ShareViews.Totals::inFlight),
+                    "share.redeliveries", byTotal(ShareViews.Totals::redeliveries),
+                    "share.deadLettered", byTotal(ShareViews.Totals::deadLettered),
+                    "share.discarded", byTotal(ShareViews.Totals::discarded));
 
     private GroupViews() {}
 
@@ -38,7 +72,11 @@ final class GroupViews {
         }
     }
 
-    record Listed(Summary summary, Optional<Finding> finding) {}
+    record Listed(Summary summary, Optional<Finding> finding) {
+        static Listed of(GroupLag lag) {
+            return new Listed(Summary.of(lag), lag.findings().stream().findFirst());
+        }
+    }
 
     record Place(
             TopicPartition partition,
@@ -59,13 +97,68 @@ final class GroupViews {
             List<DescribeGroup.Event> events,
             Optional<ShareViews.Details> share) {}
 
+    private static Comparator<GroupLag> byTotal(ToLongFunction<ShareViews.Totals> total) {
+        return comparing(
+                lag -> lag.share().map(ShareViews.Totals::of).map(total::applyAsLong).orElse(-1L));
+    }
+
+    private static Map<String, Comparator<GroupOverview.Place>> placeColumns(GroupLag lag) {
+        Function<GroupOverview.Place, Optional<DescribeLag.Lag>> at =
+                place -> Optional.ofNullable(lag.lags().get(place.partition()));
+        return Map.of(
+                "partition", comparing(GroupOverview.Place::partition),
+                "member", comparing(place -> place.member().map(GroupViews::shortName).orElse("")),
+                "offset",
+                        comparing(place ->
+                                at.apply(place).map(each -> each.at().offset()).orElse(-1L)),
+                "records",
+                        comparing(
+                                place -> at.apply(place).map(DescribeLag.Lag::records).orElse(-1L)),
+                "waitingMs", comparing(place -> lag.waitingMs(place.partition())),
+                "committedAtMs", comparing(GroupOverview.Place::committedAtMs));
+    }
+
+    /** Only an order that the estimates cannot give needs the exact lag of every group. */
     static Rows<Listed> list(Visit visit, Query query) {
-        return Rows.of(
-                visit.look().survey().groups().stream()
-                        .filter(lag -> query.likes(lag.group().group()))
-                        .toList(),
-                query,
-                lag -> new Listed(Summary.of(lag), lag.findings().stream().findFirst()));
+        String column = query.optional("sort").orElse("name").replace("-", "");
+        if (!ESTIMATED_COLUMNS.containsKey(column)) {
+            return Rows.of(
+                    visit.allLags().stream()
+                            .filter(lag -> query.likes(lag.group().group()))
+                            .sorted(comparing(lag -> lag.group().group()))
+                            .toList(),
+                    query,
+                    COLUMNS,
+                    Listed::of);
+        }
+        Rows<String> page =
+                Rows.of(
+                        visit
+                                .inspect()
+                                .estimateLags(Optional.empty(), column.equals("waitingMs"))
+                                .stream()
+                                .filter(each -> query.likes(each.group().group()))
+                                .toList(),
+                        query,
+                        ESTIMATED_COLUMNS,
+                        each -> each.group().group());
+        List<GroupLag> lags = new ArrayList<>(lags(visit, Set.copyOf(page.rows())));
+        lags.sort(comparing(lag -> page.rows().indexOf(lag.group().group())));
+        if (column.equals("waitingMs")) {
+            // The estimates select the page. Its rows are in the order of the values that they
+            // show.
+            Comparator<GroupLag> order = comparing(lag -> lag.waitingMs());
+            lags.sort(query.text("sort").startsWith("-") ? order.reversed() : order);
+        }
+        return new Rows<>(
+                page.all() - page.rows().size() + lags.size(),
+                lags.stream().map(Listed::of).toList());
+    }
+
+    static List<GroupLag> lags(Visit visit, Set<String> groups) {
+        return groups.isEmpty()
+                ? List.of()
+                : visit.inspect().lags(group -> groups.contains(group.group()));
     }
 
     static Group one(Visit visit, Query query) {
@@ -88,9 +181,11 @@ final class GroupViews {
                         .distinct()
                         .sorted()
                         .toList(),
-                Rows.of(places, query, place -> place(place, lag)),
+                lag.share().isPresent()
+                        ? new Rows<>(0, List.of())
+                        : Rows.of(places, query, placeColumns(lag), place -> place(place, lag)),
                 group.members().stream()
-                        .limit(Rows.MAX_ROWS)
+                        .limit(MAX_MEMBERS)
                         .map(member ->
                                 new Member(
                                         member.memberId(),

@@ -3,12 +3,14 @@ package io.mlog.console;
 import io.mlog.console.registry.NumberOrLatest;
 import io.mlog.model.ErrorCode;
 import io.mlog.model.MlogException;
+import io.mlog.model.TopicPartition;
 import io.mlog.services.Pages;
 import java.util.List;
 import java.util.Locale;
 import java.util.Optional;
 import java.util.OptionalInt;
 import java.util.OptionalLong;
+import java.util.stream.Stream;
 
 /**
  * The parameters of a request; an empty one counts as missing. What is wrong is an INVALID_REQUEST
@@ -47,6 +49,37 @@ record Query(Pages.Request request) {
         } catch (IllegalArgumentException e) {
             throw refusal("invalid %s: %s".formatted(name, e.getMessage()));
         }
+    }
+
+    boolean flag(String name) {
+        return optional(name).isPresent();
+    }
+
+    <E extends Enum<E>> E choice(String name, E[] values) {
+        return choice(name, text(name), values);
+    }
+
+    /** A comma-separated list. */
+    <E extends Enum<E>> List<E> choices(String name, E[] values) {
+        return Stream.of(text(name).split(",", -1))
+                .map(text -> choice(name, text, values))
+                .distinct()
+                .toList();
+    }
+
+    private static <E extends Enum<E>> E choice(String name, String text, E[] values) {
+        return Stream.of(values)
+                .filter(each -> each.name().equalsIgnoreCase(text))
+                .findFirst()
+                .orElseThrow(() ->
+                        refusal(
+                                "invalid value '%s' for '%s': expected one of %s"
+                                        .formatted(text, name, List.of(values))));
+    }
+
+    /** The parameters {@code topic} and {@code partition}, which is 0 if it is missing. */
+    TopicPartition partition() {
+        return new TopicPartition(text("topic"), optionalInt("partition").orElse(0));
     }
 
     /** Whether a name has the parameter {@code like} in it, in whatever case. */

@@ -27,6 +27,7 @@ import org.jspecify.annotations.Nullable;
 final class RecordViews {
     private static final int BARS = 60;
     private static final int PAGE = 50;
+    private static final int MAX_FOLLOWED = 200;
     private static final int MAX_MISSED = 10;
     private static final OptionalInt LISTED_BYTES = OptionalInt.of(300);
 
@@ -124,7 +125,7 @@ final class RecordViews {
         SearchProgress after =
                 before.done()
                         ? before
-                        : visit.inspect().searchOn(before, Rows.MAX_ROWS, LISTED_BYTES);
+                        : visit.inspect().searchOn(before, MAX_FOLLOWED, LISTED_BYTES);
         Set<Integer> found =
                 after.matches().stream().map(Search.Match::partition).collect(Collectors.toSet());
         for (Search.Span span : fresh) {
@@ -175,8 +176,7 @@ final class RecordViews {
     }
 
     private static FetchedRecord fetch(Visit visit, Query query) {
-        TopicPartition partition =
-                new TopicPartition(query.text("topic"), query.optionalInt("partition").orElse(0));
+        TopicPartition partition = query.partition();
         long offset = query.number("offset");
         return visit.admin()
                 .fetch(partition, offset)
@@ -189,7 +189,8 @@ final class RecordViews {
 
     private static SearchProgress begin(Visit visit, Query query) {
         return visit.inspect()
-                .search(query.text("topic"), query.optionalInt("partition"), filter(query));
+                .search(query.text("topic"), query.optionalInt("partition"), filter(query))
+                .from(query.optionalLong("offset"), query.flag("oldest"));
     }
 
     private static SearchProgress resume(Query query, Cursor cursor, Map<Integer, String> missed) {
@@ -199,7 +200,8 @@ final class RecordViews {
                 List.of(),
                 cursor.spans(),
                 cursor.lateSpans(),
-                missed);
+                missed,
+                query.flag("oldest"));
     }
 
     private static Step step(SearchProgress before, SearchProgress after, Cursor cursor) {

@@ -1,5 +1,7 @@
 package io.mlog.console;
 
+import static java.util.Comparator.comparing;
+
 import io.mlog.console.registry.LineDiff;
 import io.mlog.console.registry.NumberOrLatest;
 import io.mlog.console.registry.Registry;
@@ -8,7 +10,9 @@ import io.mlog.console.registry.SubjectVersion;
 import io.mlog.console.registry.Unavailable;
 import io.mlog.model.MlogException;
 import java.util.ArrayList;
+import java.util.Comparator;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 
 /** The subjects of the schema registry, their versions and the differences between versions. */
@@ -58,6 +62,7 @@ final class SchemaViews {
                 Rows.of(
                         registry.subjects().stream().filter(query::likes).toList(),
                         query,
+                        Map.of("subject", Comparator.<String>naturalOrder()),
                         subject -> registry.latest(subject).map(SubjectVersion::summary));
         return new Rows<>(page.all(), page.rows().stream().flatMap(Optional::stream).toList());
     }
@@ -77,7 +82,17 @@ final class SchemaViews {
         Registry registry = registry(visit);
         int id = (int) Query.parse("id", query.text("id"), Integer.MAX_VALUE);
         Shown schema = Shown.of(id, registry.schema(id));
-        return new Identified(Rows.of(registry.uses(id), query, use -> use), schema);
+        return new Identified(
+                Rows.of(
+                        registry.uses(id),
+                        query,
+                        Map.of(
+                                "subject",
+                                comparing(Registry.Use::subject),
+                                "version",
+                                comparing(Registry.Use::version)),
+                        use -> use),
+                schema);
     }
 
     static Diff diff(Visit visit, Query query) {

@@ -1,5 +1,7 @@
 package io.mlog.console;
 
+import static java.util.Comparator.comparing;
+
 import io.mlog.client.why.GroupLag;
 import io.mlog.client.why.ShareProgress;
 import io.mlog.model.TopicPartition;
@@ -8,7 +10,9 @@ import io.mlog.protocol.DescribeDeliveries.Unfinished;
 import io.mlog.protocol.DescribeGroup;
 import java.util.Comparator;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
+import java.util.function.ToLongFunction;
 import java.util.stream.Stream;
 
 /** What the pages show of a share group, in addition to what they show of every group. */
@@ -55,6 +59,15 @@ final class ShareViews {
                 Rows.of(
                         share.partitions(),
                         query,
+                        Map.of(
+                                "partition", comparing(ShareProgress.Partition::partition),
+                                "startOffset", comparing(ShareProgress.Partition::startOffset),
+                                "waitingMs", comparing(each -> lag.waitingMs(each.partition())),
+                                "backlog", byCount(Deliveries::backlog),
+                                "inFlight", byCount(Deliveries::inFlight),
+                                "redeliveries", byCount(Deliveries::redeliveries),
+                                "deadLettered", byCount(Deliveries::deadLettered),
+                                "discarded", byCount(Deliveries::discarded)),
                         each -> new Partition(each, lag.waitingMs(each.partition()))),
                 share.partitions().stream()
                         .flatMap(each ->
@@ -64,6 +77,10 @@ final class ShareViews {
                         .sorted(Comparator.comparingInt(each -> -each.record().deliveryCount()))
                         .limit(MAX_RECORDS)
                         .toList());
+    }
+
+    private static Comparator<ShareProgress.Partition> byCount(ToLongFunction<Deliveries> count) {
+        return comparing(each -> each.deliveries().map(count::applyAsLong).orElse(-1L));
     }
 
     /** The progress in the partitions of one topic. */

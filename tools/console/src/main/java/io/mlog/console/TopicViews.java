@@ -1,5 +1,8 @@
 package io.mlog.console;
 
+import static java.util.Comparator.comparing;
+
+import io.mlog.client.LagEstimate;
 import io.mlog.client.why.GroupLag;
 import io.mlog.model.ErrorCode;
 import io.mlog.model.InternalTopics;
@@ -9,16 +12,33 @@ import io.mlog.protocol.DescribeLag;
 import io.mlog.protocol.DescribeLoad;
 import io.mlog.protocol.DescribeTopic;
 import io.mlog.protocol.Finding;
-import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
+import java.util.stream.Collectors;
 
 /** The list of topics, and a topic with its partitions, readers and configs. */
 final class TopicViews {
     private static final int MAX_READERS = 20;
+
+    private static final Map<String, Comparator<DescribeTopic.Partition>> PARTITION_COLUMNS =
+            Map.of(
+                    "partition", comparing(DescribeTopic.Partition::partition),
+                    "leader", comparing(each -> each.leaderNodeId().orElse("")),
+                    "replicas", comparing(each -> each.replicas().toString()),
+                    "isr", comparing(each -> each.isr().size()),
+                    "start",
+                            comparing(each ->
+                                    each.log().map(DescribeTopic.Log::logStartOffset).orElse(-1L)),
+                    "end",
+                            comparing(each ->
+                                    each.log().map(DescribeTopic.Log::highWatermark).orElse(-1L)),
+                    "bytes",
+                            comparing(each ->
+                                    each.log().map(DescribeTopic.Log::sizeBytes).orElse(-1L)));
 
     private TopicViews() {}
 
@@ -42,10 +62,9 @@ final class TopicViews {
 
     record Topic(Summary summary, boolean internal, List<Finding> findings) {}
 
-    record Reader(String group, long offset) {}
-
     record Extent(long start, long end, long bytes) {}
 
+    /** {@code readers} has an offset, or -1, for each row of {@link Partitions#readers}. */
     record Partition(
             int partition,
             boolean well,
@@ -53,7 +72,7 @@ final class TopicViews {
             List<String> replicas,
             List<String> isr,
             Optional<Extent> log,
-            List<Reader> readers) {}
+            List<Long> readers) {}
 
     record Partitions(Rows<Partition> partitions, Rows<GroupViews.Summary> readers) {}
 
@@ -61,12 +80,19 @@ final class TopicViews {
         Visit.Look look = visit.look();
         boolean internal = query.optional("like").orElse("").startsWith("_");
         return Rows.of(
-                look.survey().topics().stream()
+                look.topics().stream()
                         .filter(topic ->
                                 query.likes(topic.name())
                                         && (internal || !InternalTopics.contains(topic.name())))
                         .toList(),
                 query,
+                Map.of(
+                        "name", comparing(DescribeLoad.Topic::name),
+                        "records", comparing(DescribeLoad.Topic::records),
+                        "perSecond", comparing(look::rate),
+                        "bytes", comparing(DescribeLoad.Topic::bytes),
+                        "partitions", comparing(DescribeLoad.Topic::partitions),
+                        "replicas", comparing(DescribeLoad.Topic::replicas)),
                 topic -> Summary.of(topic, look));
     }
 
@@ -87,7 +113,7 @@ final class TopicViews {
     }
 
     private static Optional<Summary> summary(Visit.Look look, String name) {
-        return look.survey().topics().stream()
+        return look.topics().stream()
                 .filter(topic -> topic.name().equals(name))
                 .findFirst()
                 .map(topic -> Summary.of(topic, look));
@@ -104,16 +130,24 @@ final class TopicViews {
                 visit.admin().describeTopicByLeaders(topic).partitions().stream()
                         .sorted(Comparator.comparing(TopicViews::isWell))
                         .toList();
-        List<GroupLag> readers =
-                visit.look().survey().groups().stream()
+        List<LagEstimate> readers = visit.inspect().estimateLags(Optional.of(topic), true);
+        Set<String> names =
+                readers.stream()
+                        .sorted(comparing(LagEstimate::waitingMs).reversed())
+                        .limit(MAX_READERS)
+                        .map(each -> each.group().group())
+                        .collect(Collectors.toSet());
+        List<GroupLag> shown =
+                GroupViews.lags(visit, names).stream()
                         .map(group -> within(topic, group))
                         .filter(group -> !group.lags().isEmpty())
-                        .sorted(Comparator.<GroupLag>comparingLong(GroupLag::waitingMs).reversed())
+                        .sorted(GroupViews.MOST_DELAYED)
                         .toList();
-        List<GroupLag> shown = readers.stream().limit(MAX_READERS).toList();
         return new Partitions(
-                Rows.of(all, query, each -> partition(topic, each, shown)),
-                new Rows<>(readers.size(), shown.stream().map(GroupViews.Summary::of).toList()));
+                Rows.of(all, query, PARTITION_COLUMNS, each -> partition(topic, each, shown)),
+                new Rows<>(
+                        readers.size() > MAX_READERS ? readers.size() : shown.size(),
+                        shown.stream().map(GroupViews.Summary::of).toList()));
     }
 
     private static GroupLag within(String topic, GroupLag group) {
@@ -128,14 +162,12 @@ final class TopicViews {
 
     private static Partition partition(
             String topic, DescribeTopic.Partition partition, List<GroupLag> groups) {
-        List<Reader> readers = new ArrayList<>();
-        for (GroupLag group : groups) {
-            DescribeLag.Lag lag =
-                    group.lags().get(new TopicPartition(topic, partition.partition()));
-            if (lag != null) {
-                readers.add(new Reader(group.group().group(), lag.at().offset()));
-            }
-        }
+        TopicPartition name = new TopicPartition(topic, partition.partition());
+        List<Long> readers =
+                groups.stream()
+                        .map(group -> group.lags().get(name))
+                        .map(lag -> lag == null ? -1 : lag.at().offset())
+                        .toList();
         return new Partition(
                 partition.partition(),
                 isWell(partition),

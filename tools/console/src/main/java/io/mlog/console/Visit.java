@@ -2,35 +2,29 @@ package io.mlog.console;
 
 import io.mlog.client.AdminClient;
 import io.mlog.client.Inspector;
-import io.mlog.client.Survey;
+import io.mlog.client.why.GroupLag;
 import io.mlog.model.HostPort;
 import io.mlog.protocol.DescribeLoad;
 import java.util.HashMap;
+import java.util.List;
 import java.util.Map;
-import java.util.concurrent.TimeUnit;
+import java.util.function.Supplier;
 import java.util.stream.Collectors;
-import org.jspecify.annotations.Nullable;
 
-/**
- * The cluster as one visitor may see it. A survey serves all of the visitor's pages for a second,
- * or longer when it was dear. Any thread; the monitor guards the survey and is held while it is
- * made.
- */
+/** The cluster as one visitor may see it. Any thread. */
 final class Visit {
-    private static final long MIN_KEEP_MS = 1000;
-    private static final long MAX_KEEP_MS = 5000;
-
-    /** Surveys that lie further apart say nothing about the present rate. */
+    /** Looks that lie further apart say nothing about the present rate. */
     private static final long MAX_RATE_MS = 60_000;
 
     private final AdminClient admin;
     private final HostPort address;
     private final boolean logins;
-    private @Nullable Look last;
-    private long keepMs;
+    private final Kept<Look> look = new Kept<>();
+    private final Kept<ClusterViews.Overview> overview = new Kept<>();
+    private final Kept<List<GroupLag>> lags = new Kept<>();
 
-    /** A survey, with the records a second of each topic since the one before. */
-    record Look(Survey survey, Map<String, Double> rates, long atMs) {
+    /** The topics, with the records per second of each since the look before. */
+    record Look(List<DescribeLoad.Topic> topics, Map<String, Double> rates, long atMs) {
         double rate(DescribeLoad.Topic topic) {
             return rates.getOrDefault(topic.name(), 0.0);
         }
@@ -60,34 +54,46 @@ final class Visit {
         return logins;
     }
 
-    synchronized Look look() {
-        long nowMs = risingMs();
-        if (last == null || nowMs - last.atMs >= keepMs) {
-            Survey survey = inspect().survey();
-            long tookMs = risingMs() - nowMs;
-            keepMs = tookMs + Math.clamp(4 * tookMs, MIN_KEEP_MS, MAX_KEEP_MS);
-            last =
-                    new Look(
-                            survey,
-                            last == null || nowMs - last.atMs > MAX_RATE_MS
-                                    ? Map.of()
-                                    : rates(last, survey, nowMs),
-                            nowMs);
-        }
-        return last;
+    Look look() {
+        return look(() -> inspect().topics());
     }
 
-    /** The next look is a new one. */
-    synchronized void forget() {
-        keepMs = 0;
+    Look look(Supplier<List<DescribeLoad.Topic>> present) {
+        return look.get(before -> {
+            List<DescribeLoad.Topic> topics = present.get();
+            long nowMs = Kept.risingMs();
+            return new Look(
+                    topics,
+                    before.filter(last -> nowMs - last.atMs <= MAX_RATE_MS)
+                            .map(last -> rates(last, topics, nowMs))
+                            .orElse(Map.of()),
+                    nowMs);
+        });
     }
 
-    private static Map<String, Double> rates(Look before, Survey now, long nowMs) {
+    ClusterViews.Overview overview() {
+        return overview.get(_ -> ClusterViews.overview(this));
+    }
+
+    /** The exact lag of every group, which is expensive in a large cluster. */
+    List<GroupLag> allLags() {
+        return lags.get(_ -> inspect().lags());
+    }
+
+    /** The next results are new ones. */
+    void forget() {
+        look.forget();
+        overview.forget();
+        lags.forget();
+    }
+
+    private static Map<String, Double> rates(
+            Look before, List<DescribeLoad.Topic> now, long nowMs) {
         Map<String, DescribeLoad.Topic> earlier =
-                before.survey.topics().stream()
+                before.topics.stream()
                         .collect(Collectors.toMap(DescribeLoad.Topic::name, topic -> topic));
         Map<String, Double> rates = new HashMap<>();
-        for (DescribeLoad.Topic topic : now.topics()) {
+        for (DescribeLoad.Topic topic : now) {
             DescribeLoad.Topic then = earlier.get(topic.name());
             if (then != null && then.led() == topic.led()) {
                 double perSecond =
@@ -98,9 +104,5 @@ final class Visit {
             }
         }
         return rates;
-    }
-
-    private static long risingMs() {
-        return TimeUnit.NANOSECONDS.toMillis(System.nanoTime());
     }
 }

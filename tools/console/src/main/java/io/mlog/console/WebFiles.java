@@ -19,7 +19,8 @@ final class WebFiles {
     private static final Pattern FILE =
             Pattern.compile("/console/((?:lib/)?[a-z-]+\\.(js|css|svg))");
     private static final Pattern PAGE =
-            Pattern.compile("/|/(topics|groups|brokers)(/.*)?|/console/schemas/?");
+            Pattern.compile(
+                    "/|/(topics|groups|brokers)(/.*)?|/console/(schemas|transactions|security(/[a-z]+)?)/?");
 
     private WebFiles() {}
 
@@ -41,9 +42,18 @@ final class WebFiles {
                     case "css" -> "text/css";
                     default -> "image/svg+xml";
                 },
-                // The released hooks import preact by its package name, which a browser cannot
-                // resolve.
-                text -> text.replace("from\"preact\"", "from\"./preact.js\""));
+                text -> asModule(file.group(1), text));
+    }
+
+    /**
+     * The libraries are stored as they were released, which is not how a browser can import them.
+     */
+    private static String asModule(String name, String text) {
+        return switch (name) {
+            case "lib/hooks.js" -> text.replace("from\"preact\"", "from\"./preact.js\"");
+            case "lib/uplot.js" -> text + "\nexport default uPlot;\n";
+            default -> text;
+        };
     }
 
     private static Optional<Pages.Answer> read(

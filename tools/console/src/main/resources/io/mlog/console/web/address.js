@@ -25,6 +25,10 @@ export const brokerUrl = name => url('/brokers', { name });
 export const SCHEMAS_PATH = '/console/schemas';
 export const subjectUrl = (subject, version) => url(SCHEMAS_PATH, { subject, version });
 export const schemaUrl = id => url(SCHEMAS_PATH, { id });
+export const TRANSACTIONS_PATH = '/console/transactions';
+export const transactionsUrl = topic => url(TRANSACTIONS_PATH, { topic });
+export const SECURITY_PATH = '/console/security';
+export const securityUrl = (tab, query) => url(SECURITY_PATH + (tab && `/${tab}`), query);
 export const loginUrl = () => url('/login', { next: ownPath() + location.search });
 
 export const redraw = () => dispatchEvent(new Event('popstate'));

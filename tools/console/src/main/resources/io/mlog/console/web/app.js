@@ -1,24 +1,34 @@
 // The frame around the pages, and which page an address means.
 import { html, render, Visitor } from './ui.js';
-import { PREFIX, SCHEMAS_PATH, go, loginUrl, ownPath, parameters, redraw, url } from './address.js';
+import { PREFIX, SCHEMAS_PATH, SECURITY_PATH, TRANSACTIONS_PATH, go, loginUrl, ownPath, parameters, redraw, url } from './address.js';
 import { useAnswer } from './api.js';
 import { inUtc, setUtc, zone } from './format.js';
 import { Broker, Brokers } from './brokers.js';
 import { Group, Groups } from './groups.js';
 import { Overview } from './overview.js';
 import { Schemas } from './schemas.js';
+import { Security } from './security.js';
 import { setBroker } from './shell.js';
 import { Topic } from './topic.js';
 import { Topics } from './topics.js';
+import { Transactions } from './transactions.js';
 
-const SECTIONS = { '/': 'Overview', '/topics': 'Topics', '/groups': 'Consumer groups', [SCHEMAS_PATH]: 'Schemas', '/brokers': 'Brokers' };
+const SECTIONS = {
+  '/': 'Overview',
+  '/topics': 'Topics',
+  '/groups': 'Consumer groups',
+  [TRANSACTIONS_PATH]: 'Transactions',
+  [SCHEMAS_PATH]: 'Schemas',
+  '/brokers': 'Brokers',
+  [SECURITY_PATH]: 'Security',
+};
 
-function page(section, topic, tab = '') {
+function page(section, part, tab = '') {
   const { name } = parameters();
   switch (section) {
-    case 'topics': return topic ? html`<${Topic} key=${topic} topic=${topic} tab=${tab} />` : html`<${Topics} />`;
+    case 'topics': return part ? html`<${Topic} key=${part} topic=${part} tab=${tab} />` : html`<${Topics} />`;
     case 'groups': return name ? html`<${Group} key=${name} group=${name} />` : html`<${Groups} />`;
-    case 'console': return html`<${Schemas} />`;
+    case 'console': return html`<${{ transactions: Transactions, security: Security }[part] ?? Schemas} tab=${tab} />`;
     case 'brokers': return name ? html`<${Broker} key=${name} node=${name} />` : html`<${Brokers} />`;
     default: return html`<${Overview} />`;
   }
@@ -44,7 +54,7 @@ function App() {
       <a class="skip" href="#main">Skip to content</a>
       <strong class="wide">mlog</strong>
       <nav aria-label="Sections">${Object.entries(SECTIONS).map(([section, label]) => html`
-        <a href=${url(section)} aria-current=${section.split('/')[1] === path[0] ? 'page' : undefined}>${label}</a>`)}
+        <a href=${url(section)} aria-current=${`${ownPath()}/`.startsWith(`${section}/`) ? 'page' : undefined}>${label}</a>`)}
       </nav>
       <${Account} ...${visitor} />
     </header>
@@ -59,7 +69,7 @@ function App() {
 function followLink(event) {
   const address = event.target.closest('a')?.getAttribute('href') ?? '';
   const modified = event.ctrlKey || event.metaKey || event.shiftKey || event.altKey;
-  const isPage = address.startsWith(PREFIX) && /^\/($|topics|groups|brokers|console\/schemas)/.test(address.slice(PREFIX.length));
+  const isPage = address.startsWith(PREFIX) && /^\/($|topics|groups|brokers|console\/(schemas|transactions|security))/.test(address.slice(PREFIX.length));
   if (modified || !isPage) return;
   event.preventDefault();
   go(address);

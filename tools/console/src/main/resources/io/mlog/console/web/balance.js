@@ -1,11 +1,13 @@
 // The balancer's plan, and the share of each broker.
 import { html } from './ui.js';
-import { topicUrl } from './address.js';
-import { useAnswer } from './api.js';
+import { brokerUrl, topicUrl } from './address.js';
+import { command, useAnswer } from './api.js';
+import { Action, Dialog } from './dialog.js';
+import { Findings } from './findings.js';
 import { bytes, number, plural } from './format.js';
-import { Answered, Findings, Table } from './parts.js';
-
-const MOVES_SHOWN = 50;
+import { Answered } from './parts.js';
+import { mlog } from './shell.js';
+import { Table } from './table.js';
 
 const change = (now, planned) => (now === planned ? number(now) : `${number(now)} → ${number(planned)}`);
 
@@ -22,41 +24,49 @@ function summary({ state, mode, running, planned, bytes: left }) {
     balanced: `The cluster is balanced (balance=${mode}).`,
     moving: running + planned ? `Balancing: ${work}, ${number(running)} in progress.` : 'Balancing: finishing.',
     waiting: planned ? `Waiting to start: ${work}.` : 'The balancer is waiting.',
-    advised: `Planned: ${work}. With balance=advise, nothing moves until you run mlog cluster balance --apply.`,
+    advised: `Planned: ${work}. With balance=advise, nothing moves until you apply the plan.`,
     blocked: 'The balancer cannot reach every goal.',
     off: 'The balancer is off.',
   }[state];
 }
 
 const shareColumns = plan => [
-  ['Broker', row => (row.state === 'up' ? row.node : `${row.node} (${row.state})`), 'whole'],
+  ['Broker', row => html`<a href=${brokerUrl(row.node)}>${row.node}</a>${row.state !== 'up' && ` (${row.state})`}`, 'whole'],
   ['Rack', row => row.rack ?? '–', 'wide whole'],
   ['Replicas', row => change(row.replicas, row.plannedReplicas), 'number wide'],
   ['Partitions led', row => change(row.leaders, plan.moves.length ? row.plannedLeaders : row.leaders), 'number wide'],
-  ['Disk used', disk],
+  ['Disk used', disk, 'whole', row => row.usedBytes / row.diskBytes || 0],
 ];
 
 const MOVE_COLUMNS = [
   ['Partition', move => html`<a href=${topicUrl(move.topic)}>${move.topic}-${move.partition}</a>`, 'name'],
   ['From', move => move.from.join(', '), 'wide'],
   ['To', move => move.to.join(', '), 'wide'],
-  ['To copy', move => bytes(move.bytes), 'number'],
+  ['To copy', move => bytes(move.bytes), 'number', 'bytes'],
   ['State', move => (move.running ? 'running' : 'planned'), 'wide whole'],
   ['Reason', move => move.reason],
 ];
+
+const ApplyPlan = ({ plan, onClose }) => html`
+  <${Dialog} title="Apply the balancer's plan" verb="Apply" onClose=${onClose} run=${() => command('apply-balance')} shell=${mlog('cluster balance', { apply: true })}>
+    <p>This starts ${plural(plan.planned, 'move')} with ${bytes(plan.bytes)} to copy. The partitions stay available while they move.</p>
+  <//>`;
 
 export function Balance() {
   const answer = useAnswer('balance', {}, { everyMs: 5000 });
   if (answer.problem?.status === 403) return null;
   return html`
-    <h2>Balance</h2>
+    <div class="apart history">
+      <h2>Balance</h2>
+      ${answer.data?.planned > 0 && answer.data.state !== 'moving' && html`<${Action} label="Apply plan…" dialog=${ApplyPlan} plan=${answer.data} />`}
+    </div>
     <${Answered} answer=${answer}>${plan => html`
       <p>${summary(plan)}</p>
-      <${Findings} of=${plan.blockers} own="cluster" />
+      <${Findings} of=${plan.blockers} />
       <${Table} label="Balance" columns=${shareColumns(plan)} rows=${plan.brokers} id=${row => row.node} />
       ${plan.moves.length > 0 && html`
-        <h2>${plan.moves.length > MOVES_SHOWN ? `First ${MOVES_SHOWN} moves` : 'Moves'}</h2>
-        <${Table} label="Moves" columns=${MOVE_COLUMNS} rows=${plan.moves.slice(0, MOVES_SHOWN)}
+        <h2>${plan.running + plan.planned > plan.moves.length ? `First ${plan.moves.length} moves` : 'Moves'}</h2>
+        <${Table} label="Moves" columns=${MOVE_COLUMNS} rows=${plan.moves}
           id=${move => `${move.topic}-${move.partition}-${move.running}`} />`}`}
     <//>`;
 }

@@ -1,10 +1,16 @@
-// The brokers, whether each may be stopped, the balancer's plan, and the settings of one broker.
-import { html } from './ui.js';
-import { brokerUrl, parameters } from './address.js';
+// The brokers, whether each may be stopped, the balancer's plan, and one broker with its charts and settings.
+import { html, useRef } from './ui.js';
+import { brokerUrl } from './address.js';
 import { useAnswer } from './api.js';
 import { Balance } from './balance.js';
-import { number } from './format.js';
-import { Answered, NameFilter, Table, Title } from './parts.js';
+import { BrokerSettings } from './configs.js';
+import { Decommission, KeepBroker } from './decommission.js';
+import { Action } from './dialog.js';
+import { number, plural } from './format.js';
+import { History } from './history.js';
+import { Answered, Title } from './parts.js';
+import { Reassignments } from './reassignments.js';
+import { Table } from './table.js';
 
 function mayStop({ againstStop }) {
   if (!againstStop) return html`<span class="quiet">Not responding</span>`;
@@ -29,19 +35,29 @@ export const Brokers = () => html`
     <${Table} label="Brokers" columns=${COLUMNS} rows=${brokers} id=${({ node }) => node.id} />
     <p class="quiet">“Safe to stop” assumes that you stop only one broker at a time.</p>`}
   <//>
+  <${Reassignments} />
   <${Balance} />`;
 
-const SETTING_COLUMNS = [
-  ['Setting', row => (row.source === 'default' ? row.name : html`<strong>${row.name}</strong>`), 'name'],
-  ['Value', row => html`<code>${row.value}</code>`, 'name'],
-  ['Source', row => row.source, 'wide whole'],
-  ['Description', row => row.meaning, 'wide'],
-];
+const facts = node => [
+  node.state, node.addr, `version ${node.version}`, `leads ${plural(node.leads, 'partition')}`, plural(node.replicas, 'replica'),
+].join(' · ');
 
-export const Broker = ({ node }) => html`
-  <${Title} text="Settings of ${node}" />
-  <${NameFilter} />
-  <${Answered} answer=${useAnswer('settings', { node }, { everyMs: 10_000 })}>${settings => html`
-    <${Table} label="Settings" columns=${SETTING_COLUMNS}
-      rows=${settings.filter(row => row.name.includes(parameters().like ?? ''))} />`}
-  <//>`;
+export function Broker({ node }) {
+  const brokers = useAnswer('brokers', {}, { everyMs: 5000 });
+  const { data: plan } = useAnswer('balance', {}, { everyMs: 5000 });
+  const present = brokers.data?.find(each => each.node.id === node)?.node;
+  // The dialog outlives the broker that it removes.
+  const known = useRef();
+  known.current = present ?? known.current;
+  const leaving = plan?.brokers.some(each => each.node === node && each.state === 'leaving');
+  return html`
+    <${Title} text=${node}>
+      ${leaving && html`<${Action} label="Keep broker…" dialog=${KeepBroker} node=${node} />`}
+      ${known.current && html`
+        <${Action} key="leave" label=${leaving ? 'Finish decommissioning…' : 'Decommission…'} dialog=${Decommission} broker=${known.current} />`}
+    <//>
+    <${Answered} answer=${brokers}>${() => html`<p class="quiet">${present ? facts(present) : 'This broker is not a member of the cluster.'}</p>`}<//>
+    ${leaving && html`<p class="finding warning">This broker is being decommissioned.</p>`}
+    ${present && html`<${History} node=${node} />`}
+    ${(present || brokers.problem) && html`<${BrokerSettings} node=${node} />`}`;
+}

@@ -10,14 +10,12 @@ export function Action({ label, name, dialog, primary, ...properties }) {
     ${open && html`<${dialog} ...${properties} onClose=${() => setOpen(false)} />`}`;
 }
 
-/** The values of a form, and a function that gives the properties of the field with a name. */
+/** The values of a form, a function that gives the properties of the field with a name, and one that sets a value. */
 export function useForm(initial) {
   const [values, setValues] = useState(initial);
-  const field = name => ({
-    value: values[name] ?? '',
-    onInput: ({ target: { value } }) => setValues(before => ({ ...before, [name]: value })),
-  });
-  return [values, field];
+  const set = (name, value) => setValues(before => ({ ...before, [name]: value }));
+  const field = name => ({ value: values[name] ?? '', onInput: event => set(name, event.target.value) });
+  return [values, field, set];
 }
 
 /** Closes when `run` has succeeded, unless it `stays`; shows a refusal, and the same for a `shell`. */

@@ -16,6 +16,28 @@ export function duration(ms) {
   return seconds < 72 * 3600 ? `${Math.floor(seconds / 3600)} h` : `${Math.floor(seconds / 86_400)} d`;
 }
 
+export const compact = value => value.toLocaleString('en', { notation: value < 100_000 ? 'standard' : 'compact', maximumSignificantDigits: value < 100_000 ? 5 : 3 });
+
+export function micros(count) {
+  const [scaled, unit] = count < 1e6 ? [count / 1000, 'ms'] : [count / 1e6, 's'];
+  return `${Number(scaled.toPrecision(2))} ${unit}`;
+}
+
+const TIME_UNITS = [[86_400_000, 'day'], [3_600_000, 'hour'], [60_000, 'minute'], [1000, 'second'], [1, 'millisecond']];
+const BYTE_UNITS = [[2 ** 40, 'TiB'], [2 ** 30, 'GiB'], [2 ** 20, 'MiB'], [2 ** 10, 'KiB'], [1, 'byte']];
+
+/** The value of a config in the unit that its name implies, such as "7 days"; undefined if it has none. */
+export function inUnits(name, text) {
+  const units = { ms: TIME_UNITS, bytes: BYTE_UNITS, messages: [] }[name.split(/[.-]/).at(-1)];
+  if (!units || !/^-?\d+$/.test(text ?? '')) return undefined;
+  const value = Number(text);
+  if (value >= 2 ** 63 || (value === -1 && /retention/.test(name))) return 'unlimited';
+  const [size, unit] = units.find(([least]) => value >= least) ?? [];
+  if (!unit) return undefined;
+  const scaled = Math.round((10 * value) / size) / 10;
+  return (scaled * size === value ? '' : 'about ') + plural(scaled, unit, unit.endsWith('B') ? unit : undefined);
+}
+
 export const inUtc = () => localStorage.getItem('utc') === 'true';
 export const setUtc = utc => localStorage.setItem('utc', utc);
 export const zone = () => (inUtc() ? 'UTC' : new Intl.DateTimeFormat().resolvedOptions().timeZone);
@@ -39,13 +61,18 @@ export function hexDump(binary) {
   return (binary.match(/[^]{1,16}/g) ?? []).map(line).join('\n');
 }
 
-/** JSON with indents, other text as it is. Tokens are moved, not parsed: long numbers keep their digits. */
-export function indented(text) {
+export function isJson(text) {
   try {
     JSON.parse(text);
+    return true;
   } catch {
-    return text;
+    return false;
   }
+}
+
+/** JSON with indents, other text as it is. Tokens are moved, not parsed: long numbers keep their digits. */
+export function indented(text) {
+  if (!isJson(text)) return text;
   let depth = 0;
   const newLine = () => `\n${'  '.repeat(Math.min(depth, 20))}`;
   return text.replace(/"(?:[^"\\]|\\.)*"|\{\s*\}|\[\s*\]|[{}[\],:]|\s+/g, token => {

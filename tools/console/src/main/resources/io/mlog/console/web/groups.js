@@ -1,12 +1,16 @@
 // Groups by their lag in time, and one group with its places.
 import { html } from './ui.js';
-import { groupUrl, parameters, recordUrl, topicUrl } from './address.js';
-import { useAnswer } from './api.js';
-import { Action } from './dialog.js';
+import { go, groupUrl, parameters, recordUrl, topicUrl, url } from './address.js';
+import { command, useAnswer } from './api.js';
+import { Action, Dialog } from './dialog.js';
 import { duration, number, plural, second } from './format.js';
-import { Answered, Behind, Findings, NameFilter, Paging, Section, Table, Title, Track } from './parts.js';
+import { Findings } from './findings.js';
+import { History } from './history.js';
+import { Answered, Behind, NameFilter, Title, Track } from './parts.js';
 import { Seek } from './seek.js';
 import { Deliveries, SHARE_COLUMNS, shareVerdict } from './share-group.js';
+import { mlog } from './shell.js';
+import { PagedTable, Paging, Section } from './table.js';
 
 const nameCell = group => html`
   <a href=${groupUrl(group.name)}>${group.name || '(no name)'}</a>${group.share && html` <span class="quiet">share group</span>`}`;
@@ -16,10 +20,10 @@ export function groupColumns(groups, { detailed = true } = {}) {
   const anyShare = groups.some(group => group.share);
   const atLeast = group => (group.share?.complete === false ? '+' : '');
   return [
-    ['Group', nameCell, 'name'],
-    [anyShare ? 'Lag or backlog' : 'Lag', group => (group.known ? number(group.records) + atLeast(group) : '–'), 'number'],
-    ['Time lag', group => html`<${Behind} ...${group} />`, 'number'],
-    ['Members', group => group.members, 'number wide'],
+    ['Group', nameCell, 'name', 'name'],
+    [anyShare ? 'Lag or backlog' : 'Lag', group => (group.known ? number(group.records) + atLeast(group) : '–'), 'number', 'records'],
+    ['Time lag', group => html`<${Behind} ...${group} />`, 'number', 'waitingMs'],
+    ['Members', group => group.members, 'number wide', 'members'],
     ...(anyShare && detailed ? SHARE_COLUMNS : []),
   ];
 }
@@ -32,10 +36,9 @@ export function Groups() {
   return html`
     <${Title} text="Consumer groups" />
     <${NameFilter} />
-    <${Answered} answer=${useAnswer('groups', parameters())}>${groups => (groups.all === 0 ? none : html`
-      <${Table} label="Consumer groups" columns=${columns(groups.rows)} id=${group => group.name}
-        rows=${groups.rows.map(({ summary, finding }) => ({ ...summary, finding }))} />
-      <${Paging} of=${groups} />`)}
+    <${Answered} answer=${useAnswer('groups', parameters())}>${({ all, rows }) => html`
+      <${PagedTable} label="Consumer groups" columns=${columns(rows)} id=${group => group.name} empty=${none}
+        of=${{ all, rows: rows.map(({ summary, finding }) => ({ ...summary, finding })) }} />`}
     <//>`;
 }
 
@@ -49,13 +52,13 @@ function standsAt({ lag }) {
 }
 
 const placeColumns = group => [
-  ['Partition', place => html`<a href=${topicUrl(place.partition.topic)}>${nameOf(place)}</a>`],
-  ['Member', place => place.member ?? html`<span class="quiet">none</span>`],
-  ['Committed offset', standsAt, 'number'],
+  ['Partition', place => html`<a href=${topicUrl(place.partition.topic)}>${nameOf(place)}</a>`, 'name', 'partition'],
+  ['Member', place => place.member ?? html`<span class="quiet">none</span>`, '', 'member'],
+  ['Committed offset', standsAt, 'number', 'offset'],
   ['Position in log', ({ lag }) => lag && html`<${Track} ...${lag} readers=${[{ group, offset: lag.at.offset }]} />`, 'wide'],
-  ['Lag', ({ lag }) => lag && number(lag.records), 'number wide'],
-  ['Time lag', ({ lag, waitingMs }) => html`<${Behind} known=${!!lag} records=${lag?.records} waitingMs=${waitingMs} />`, 'number'],
-  ['Last commit', place => (place.committedAtMs > 0 ? second(place.committedAtMs) : '–'), 'number wide'],
+  ['Lag', ({ lag }) => lag && number(lag.records), 'number wide', 'records'],
+  ['Time lag', ({ lag, waitingMs }) => html`<${Behind} known=${!!lag} records=${lag?.records} waitingMs=${waitingMs} />`, 'number', 'waitingMs'],
+  ['Last commit', place => (place.committedAtMs > 0 ? second(place.committedAtMs) : '–'), 'number wide', 'committedAtMs'],
 ];
 
 const MEMBER_COLUMNS = [
@@ -73,17 +76,32 @@ function verdict({ known, records, waitingMs }) {
   return records ? `Lag: ${plural(records, 'record')}${age}` : 'No lag';
 }
 
+function DeleteGroup({ summary: { name: group, members, share }, onClose }) {
+  const run = async () => {
+    await command('delete-group', { group });
+    go(url('/groups'));
+  };
+  return html`
+    <${Dialog} title="Delete ${group}" verb="Delete" danger run=${run} onClose=${onClose} shell=${mlog('group delete', { group })}>
+      <p>This permanently deletes the group and its ${share ? 'start offsets and delivery counts' : 'committed offsets'}. No records are deleted.</p>
+      ${members > 0 && html`<p class="finding warning">The group has ${plural(members, 'member')}. Stop them first.</p>`}
+    <//>`;
+}
+
 export function Group({ group }) {
-  const answer = useAnswer('group', { group, skip: parameters().skip });
+  const { skip, sort } = parameters();
+  const answer = useAnswer('group', { group, skip, sort });
   return html`
     <${Title} text=${group}>
       ${answer.data && !answer.data.share && html`<${Action} label="Reset offsets…" dialog=${Seek} group=${group} topics=${answer.data.topics} />`}
+      ${answer.data && html`<${Action} label="Delete group…" dialog=${DeleteGroup} summary=${answer.data.summary} />`}
     <//>
     <${Answered} answer=${answer}>${({ summary, state, findings, places, members, events, share }) => html`
       <p class="quiet">${share ? shareVerdict(summary) : verdict(summary)} · ${plural(summary.members, 'member')} · ${state}</p>
-      <${Findings} of=${findings} own="group" />
+      <${Findings} of=${findings} />
+      <${History} groups=${[group]} />
       ${share && html`<${Deliveries} group=${group} totals=${summary.share} ...${share} />`}
-      <${Section} label="Committed offsets" columns=${placeColumns(group)} rows=${places.rows} id=${nameOf} />
+      <${Section} label="Committed offsets" paged columns=${placeColumns(group)} rows=${places.rows} id=${nameOf} />
       ${!share && html`<${Paging} of=${places} />`}
       <${Section} label="Members" columns=${MEMBER_COLUMNS} rows=${members} />
       <${Section} label="Recent events" columns=${EVENT_COLUMNS} rows=${events} />`}

@@ -3,13 +3,17 @@ import { url } from './address.js';
 import { html } from './ui.js';
 import { useAnswer } from './api.js';
 import { bytes, number, plural } from './format.js';
-import { Answered, Findings, Shell, Table, Title } from './parts.js';
+import { Findings } from './findings.js';
+import { History } from './history.js';
+import { Answered, Shell, Title } from './parts.js';
 import { groupColumns, NoGroups } from './groups.js';
 import { mlog } from './shell.js';
+import { Table } from './table.js';
 import { NewTopic, NoTopics, TOPIC_COLUMNS } from './topics.js';
 
 function verdict({ data, problem }) {
   if (problem || !data) return 'Overview';
+  if (data.unexamined) return data.findings.all ? `At least ${plural(data.findings.all, 'issue')} found` : 'Overview';
   return data.findings.all ? `${plural(data.findings.all, 'issue')} found` : 'No issues found';
 }
 
@@ -32,12 +36,16 @@ export function Overview() {
     <${Answered} answer=${answer}>${all => html`
       <p class="quiet">${totals(all)}</p>
       <${Findings} of=${all.findings.rows} />
-      ${all.findings.all > all.findings.rows.length && html`
-        <p>Only the most severe issues are shown. To list all of them, run:</p><${Shell}>${mlog('why cluster')}<//>`}
+      ${(all.unexamined > 0 || all.findings.all > all.findings.rows.length) && html`
+        <p>
+          ${all.unexamined ? `${plural(all.unexamined, 'more group')} may have issues.` : 'Only the most severe issues are shown.'} To list all issues, run:
+        </p>
+        <${Shell}>${mlog('why cluster')}<//>`}
+      <${History} brokers="1" groups=${all.groups.rows.map(group => group.name)} />
       <div class="halves">
-        <${Top} title="Consumer groups by time lag" of=${all.groups} columns=${groupColumns(all.groups.rows, { detailed: false })}
+        <${Top} title="Groups with the highest time lag" of=${all.groups} columns=${groupColumns(all.groups.rows, { detailed: false })}
           more="groups" empty=${html`<${NoGroups} />`} />
-        <${Top} title="Topics by throughput" of=${all.topics} columns=${TOPIC_COLUMNS}
+        <${Top} title="Busiest topics" of=${all.topics} columns=${TOPIC_COLUMNS}
           more="topics" empty=${html`<${NoTopics} />`} />
       </div>`}
     <//>`;

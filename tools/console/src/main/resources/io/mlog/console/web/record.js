@@ -3,14 +3,18 @@ import { html, useState } from './ui.js';
 import { parameters, recordUrl, schemaUrl, url } from './address.js';
 import { useAnswer } from './api.js';
 import { Action } from './dialog.js';
-import { bytes, hex, hexDump, indented, number, time } from './format.js';
+import { bytes, hex, hexDump, indented, isJson, number, time } from './format.js';
+import { JsonTree } from './json-tree.js';
 import { Answered } from './parts.js';
+import { DeleteRecords } from './topic-dialogs.js';
 import { WriteRecord } from './write.js';
 
 // A browser is slow with more, and nobody reads it.
 const SHOWN_CHARS = 20_000;
 const SHOWN_BYTES = 2048;
 const PREVIEW_CHARS = 1000;
+/** JSON with more lines is folded. */
+const UNFOLDED_LINES = 40;
 const SHOWN_HEADERS = 100;
 /** The broker sends no more of a value than this. */
 const WHOLE_BYTES = 1 << 20;
@@ -32,14 +36,16 @@ function Value({ of: stored, decoded, raw, onRaw }) {
   const cut = value.base64 ? value.size > SHOWN_BYTES : value.text.length > SHOWN_CHARS;
   const text = value.base64 ? hexDump(atob(value.base64).slice(0, SHOWN_BYTES)) : value.text.slice(0, SHOWN_CHARS);
   const neat = indented(text);
+  const folded = !raw && !value.base64 && (cut || neat.split('\n').length > UNFOLDED_LINES) && /^\s*[{[]/.test(text) && isJson(value.text);
+  const formats = neat !== text || (cut && !value.base64 && isJson(value.text));
   const isDecoded = Boolean(decoded.key?.json ?? decoded.value?.json);
   const rest = value === stored ? `Download the value to get all ${bytes(value.size)}.` : 'Use mlog consume --decode to get all of the JSON.';
   const [toRaw, fromRaw] = isDecoded ? ['Show raw bytes', 'Show decoded'] : ['Show raw', 'Show formatted'];
   return html`
     <div>
-      <pre class="value" tabindex="0">${raw ? text : neat}</pre>
-      ${cut && html`<p class="quiet">Only the beginning is shown. ${rest}</p>`}
-      ${(isDecoded || neat !== text) && html`<button onClick=${() => onRaw(!raw)}>${raw ? fromRaw : toRaw}</button>`}
+      ${folded ? html`<${JsonTree} json=${value.text} />` : html`<pre class="value" tabindex="0">${raw ? text : neat}</pre>`}
+      ${cut && !folded && html`<p class="quiet">Only the beginning is shown. ${rest}</p>`}
+      ${(isDecoded || formats) && html`<button onClick=${() => onRaw(!raw)}>${raw ? fromRaw : toRaw}</button>`}
     </div>`;
 }
 
@@ -68,6 +74,7 @@ function Uses({ topic, record }) {
   return html`
     <div class="buttons">
       ${whole && html`<${Action} label="Edit and resend…" dialog=${WriteRecord} topic=${topic} record=${record} />`}
+      ${offset > 0 && html`<${Action} label="Delete earlier records…" dialog=${DeleteRecords} topic=${topic} partition=${partition} offset=${offset} />`}
       <a href=${recordUrl(topic, record)}>Permalink</a>
       ${value && html`
         <a href=${url('/api/value', { topic, partition, offset })}

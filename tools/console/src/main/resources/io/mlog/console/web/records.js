@@ -1,23 +1,40 @@
-// The records of a topic, the newest first: the form of a search, its progress and what it has found.
+// The records of a topic: the form of a search, its progress and what it has found.
 import { html, useEffect, useLayoutEffect, useRef, useState } from './ui.js';
 import { go, here, parameters } from './address.js';
 import { useAnswer } from './api.js';
 import { fromField, iso, number, plural, second, time, toField, zone } from './format.js';
-import { Field, Problem, Shell } from './parts.js';
+import { Choice, Field, Problem, Shell } from './parts.js';
 import { Preview, Record } from './record.js';
 import { download, useSearch } from './search.js';
 import { mlog } from './shell.js';
 import { Volume } from './volume.js';
 
-const TEXTS = ['key', 'text', 'field', 'header', 'partition'];
-const TIMES = ['since', 'before'];
-const RARE = ['hex', 'raw', 'header', 'partition', ...TIMES];
+const TEXTS = ['key', 'text', 'field', 'header', 'partition', 'offset', 'oldest'];
+const TIMES = ['since', 'before', 'at'];
+const RARE = ['hex', 'raw', 'header', 'since', 'before'];
+const FILTERS = ['key', 'text', 'field', 'partition', 'offset', 'at', 'header', 'since', 'before'];
 
-export function Records({ topic }) {
-  const query = { ...parameters(), topic };
+/** The search that a URL describes. The time `at` which it starts is one end of its time range. */
+function searchOf({ at, ...query }) {
+  if (query.follow) return { ...query, oldest: '', offset: '' };
+  if (!at) return query;
+  return query.oldest
+    ? { ...query, since: Math.max(at, query.since ?? 0) }
+    : { ...query, before: Math.min(Number(at) + 1, query.before ?? Infinity) };
+}
+
+/** The histogram costs 60 lookups in each partition. */
+const MAX_CHARTED_PARTITIONS = 32;
+
+export function Records({ topic, summary }) {
+  const [charted, setCharted] = useState(summary.partitions <= MAX_CHARTED_PARTITIONS);
+  const pick = before => go(here({ before, since: '', at: '', offset: '', oldest: '', follow: '' }));
+  const query = searchOf({ ...parameters(), topic });
   const search = useSearch(query);
   return html`
-    <${Volume} topic=${topic} before=${query.before} onPick=${before => go(here({ before, since: '', follow: '' }))} />
+    ${charted
+      ? html`<${Volume} topic=${topic} before=${query.before} onPick=${pick} />`
+      : html`<p><button onClick=${() => setCharted(true)}>Show histogram</button></p>`}
     <${SearchForm} query=${query} onAgain=${search.again} />
     <${Problem} of=${search.problem} />
     ${search.missed.length > 0 && html`<p class="finding warning">Not searched: ${search.missed.join('; ')}.</p>`}
@@ -34,7 +51,7 @@ export function Records({ topic }) {
       <${Row} key="${record.partition}@${record.offset}" topic=${topic} record=${record} />`)}
     </div>
     ${search.left !== 0 && !query.follow && html`
-      <p><button aria-disabled=${search.busy} onClick=${search.more}>Search older records</button></p>`}`;
+      <p><button aria-disabled=${search.busy} onClick=${search.more}>Search ${query.oldest ? 'newer' : 'older'} records</button></p>`}`;
 }
 
 function progress(query, { records, passed, left, skipped, atMs, late, missed, busy, cursor }) {
@@ -43,20 +60,22 @@ function progress(query, { records, passed, left, skipped, atMs, late, missed, b
     const rest = skipped ? ` (${number(skipped)} skipped to keep up)` : '';
     return `Following: ${plural(passed + skipped, 'new record')}${rest}`;
   }
-  if (passed + left === 0 && !missed.length) return query.since ? 'No records in this time range.' : 'No records yet.';
-  const found = plural(records.length, 'match', 'matches');
-  if (left === 0) return missed.length ? `Search incomplete: ${found}` : `Search complete: ${found} in ${plural(passed, 'offset')}`;
-  const reach = late ? '; the remaining records were written after this time range' : atMs !== null && `, back to ${second(atMs)}`;
-  return `${found} so far in ${number(passed)} of ${plural(passed + left, 'offset')}${reach || ''}`;
+  const filtered = FILTERS.some(name => query[name]);
+  if (passed + left === 0 && !missed.length) return filtered ? 'No records in this range.' : 'No records yet.';
+  // Offsets are not shown as a second count: they include markers, aborted records and those that compaction has removed.
+  const found = filtered ? plural(records.length, 'match', 'matches') : plural(records.length, 'record');
+  if (left === 0) return missed.length ? `Search incomplete: ${found}` : `${filtered ? 'Search complete' : 'Whole topic'}: ${found}`;
+  const reach = late ? '; the remaining records were written after this time range' : atMs !== null && `, ${query.oldest ? 'up' : 'back'} to ${second(atMs)}`;
+  return `${found} so far${reach || ''}${filtered ? ` (${Math.floor((100 * passed) / (passed + left))} % searched)` : ''}`;
 }
 
 /** With the registry off, the console searches the stored bytes, and `--decode` would fail. */
-function SearchCommand({ query: { topic, key, hex, raw, text: contains, field, header, partition, since, before } }) {
+function SearchCommand({ query: { topic, key, hex, raw, text: contains, field, header, partition, offset, oldest, since, before } }) {
   const { data: registry, problem } = useAnswer('registry', {}, { once: true });
   const byKey = hex ? { 'key-hex': key?.replaceAll(' ', '') } : { key };
   const decode = !raw && registry?.enabled !== false;
   return (registry || problem) && html`
-    <${Shell}>${mlog('search', { topic, ...byKey, contains, field, header, partition, since: iso(since), before: iso(before), decode })}<//>`;
+    <${Shell}>${mlog('search', { topic, ...byKey, contains, field, header, partition, offset, 'oldest-first': Boolean(oldest), since: iso(since), before: iso(before), decode })}<//>`;
 }
 
 function SearchForm({ query, onAgain }) {
@@ -65,10 +84,11 @@ function SearchForm({ query, onAgain }) {
   const [unfolded, setUnfolded] = useState(false);
   useLayoutEffect(() => {
     const fields = form.current.elements;
-    for (const name of TEXTS) fields[name].value = query[name] ?? '';
-    for (const name of TIMES) fields[name].value = toField(query[name]);
-    for (const name of ['hex', 'raw']) fields[name].checked = Boolean(query[name]);
-    form.current.querySelector('details').open ||= RARE.some(name => query[name]);
+    const typed = parameters();
+    for (const name of TEXTS) fields[name].value = typed[name] ?? '';
+    for (const name of TIMES) fields[name].value = toField(typed[name]);
+    for (const name of ['hex', 'raw']) fields[name].checked = Boolean(typed[name]);
+    form.current.querySelector('details').open ||= RARE.some(name => typed[name]);
   }, [location.search, zone()]);
 
   function show(follow) {
@@ -95,13 +115,18 @@ function SearchForm({ query, onAgain }) {
           <button type="button" onClick=${() => show(!query.follow)}>${query.follow ? 'Stop following' : 'Follow'}</button>
         </div>
       </div>
+      <div class="fields">
+        <${Choice} label="Order" name="oldest" options=${{ '': 'Newest first', 1: 'Oldest first' }} onChange=${() => show(false)} />
+        <${Field} label="Partition" name="partition" type="number" min="0" placeholder="all" />
+        <${Field} label="Start at offset" name="offset" type="number" min="0" />
+        <${Field} label="Start at time" name="at" type="datetime-local" step="any" />
+      </div>
       <details onToggle=${event => setUnfolded(event.target.open)}>
-        <summary>More filters: header, time, partition, binary key, raw bytes</summary>
+        <summary>More filters: header, time range, binary key, raw bytes</summary>
         <div class="fields">
           <${Field} label="Header" name="header" placeholder="name=value" />
           <${Field} label="Since" name="since" type="datetime-local" step="any" />
           <${Field} label="Before" name="before" type="datetime-local" step="any" />
-          <${Field} label="Partition" name="partition" type="number" min="0" placeholder="all" />
         </div>
         <label class="check"><input type="checkbox" name="hex" /> Hexadecimal key</label>
         <label class="check"><input type="checkbox" name="raw" /> Match and show raw bytes, without decoding</label>
@@ -131,7 +156,7 @@ function Download({ query }) {
 }
 
 function moveFocus(event) {
-  const rows = [...event.currentTarget.querySelectorAll('summary')];
+  const rows = [...event.currentTarget.querySelectorAll('summary.row')];
   const by = { ArrowUp: -1, ArrowDown: 1 }[event.key];
   if (!by || !rows.includes(event.target)) return;
   event.preventDefault();

@@ -3,8 +3,9 @@ import { html } from './ui.js';
 import { go, here, parameters, subjectUrl } from './address.js';
 import { useAnswer } from './api.js';
 import { plural } from './format.js';
-import { Answered, NameFilter, Paging, Shell, Table, Title } from './parts.js';
+import { Answered, NameFilter, Shell, Title } from './parts.js';
 import { mlog } from './shell.js';
+import { PagedTable, Table } from './table.js';
 
 const RARELY = { everyMs: 10_000 };
 const TYPES = { AVRO: 'Avro', PROTOBUF: 'Protobuf', JSON: 'JSON Schema' };
@@ -13,15 +14,15 @@ const CHANGES = { '+': 'added', '-': 'removed', '@': 'quiet' };
 const typeName = type => TYPES[type] ?? type;
 
 const COLUMNS = [
-  ['Subject', row => html`<a href=${subjectUrl(row.subject)}>${row.subject}</a>`, 'name'],
+  ['Subject', row => html`<a href=${subjectUrl(row.subject)}>${row.subject}</a>`, 'name', 'subject'],
   ['Type', row => typeName(row.schemaType), 'whole'],
   ['Latest version', row => row.version, 'number'],
   ['Schema ID', row => row.id, 'number wide'],
 ];
 
 const USE_COLUMNS = [
-  ['Subject', use => html`<a href=${subjectUrl(use.subject, use.version)}>${use.subject}</a>`, 'name'],
-  ['Version', use => use.version, 'number'],
+  ['Subject', use => html`<a href=${subjectUrl(use.subject, use.version)}>${use.subject}</a>`, 'name', 'subject'],
+  ['Version', use => use.version, 'number', 'version'],
 ];
 
 const REFERENCE_COLUMNS = [['Name', reference => reference.name, 'name'], ...USE_COLUMNS];
@@ -35,9 +36,8 @@ function Subjects() {
   return html`
     <${Title} text="Schemas" />
     <${NameFilter} />
-    <${Answered} answer=${useAnswer('schemas', parameters(), RARELY)}>${subjects => (subjects.all === 0 ? none : html`
-      <${Table} label="Subjects" columns=${COLUMNS} rows=${subjects.rows} id=${row => row.subject} />
-      <${Paging} of=${subjects} />`)}
+    <${Answered} answer=${useAnswer('schemas', parameters(), RARELY)}>${subjects => html`
+      <${PagedTable} label="Subjects" of=${subjects} columns=${COLUMNS} id=${row => row.subject} empty=${none} />`}
     <//>`;
 }
 
@@ -92,10 +92,9 @@ const Subject = ({ subject }) => html`
 
 const Identified = ({ id }) => html`
   <${Title} text="Schema ${id}" />
-  <${Answered} answer=${useAnswer('schema', { id, skip: parameters().skip }, RARELY)}>${({ uses, schema }) => html`
+  <${Answered} answer=${useAnswer('schema', { ...parameters(), id }, RARELY)}>${({ uses, schema }) => html`
     <p class="quiet">${typeName(schema.type)} · used by ${plural(uses.all, 'version')}</p>
-    ${uses.all > 0 && html`<${Table} label="Versions with this schema" columns=${USE_COLUMNS} rows=${uses.rows} />`}
-    <${Paging} of=${uses} />
+    <${PagedTable} label="Versions with this schema" of=${uses} columns=${USE_COLUMNS} />
     <${Definition} of=${schema} />`}
   <//>`;
 

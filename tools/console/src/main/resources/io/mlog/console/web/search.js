@@ -90,7 +90,7 @@ export async function download(query, signal) {
     }
   }
   const link = document.createElement('a');
-  link.href = URL.createObjectURL(new Blob(lines.reverse(), { type: 'application/octet-stream' }));
+  link.href = URL.createObjectURL(new Blob(query.oldest ? lines : lines.reverse(), { type: 'application/octet-stream' }));
   link.download = `${query.topic}.jsonl`;
   link.click();
   setTimeout(() => URL.revokeObjectURL(link.href), 60_000);

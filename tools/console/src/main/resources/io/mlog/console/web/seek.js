@@ -4,8 +4,9 @@ import { url } from './address.js';
 import { ask, command } from './api.js';
 import { Dialog, useForm } from './dialog.js';
 import { fromField, iso, number, plural, toField } from './format.js';
-import { Field, Table } from './parts.js';
+import { Field } from './parts.js';
 import { mlog } from './shell.js';
+import { Table } from './table.js';
 
 const SHOWN_MOVES = 20;
 const TARGETS = { time: 'Timestamp', start: 'Earliest offset', end: 'Latest offset', offset: 'Specific offset' };

@@ -2,8 +2,9 @@
 import { html } from './ui.js';
 import { recordUrl, topicUrl } from './address.js';
 import { duration, number, plural } from './format.js';
-import { Behind, Paging, Section, Shell } from './parts.js';
+import { Behind, Shell } from './parts.js';
 import { mlog } from './shell.js';
+import { Paging, Section } from './table.js';
 
 const ENABLE = 'errors.deadletterqueue.group.enable=true';
 
@@ -11,10 +12,10 @@ const total = name => ({ known, share }) => (known && share ? number(share[name]
 
 /** For a list in which other groups have no `share`. */
 export const SHARE_COLUMNS = [
-  ['In flight', total('inFlight'), 'number wide'],
-  ['Redeliveries', total('redeliveries'), 'number wide'],
-  ['Dead letters', total('deadLettered'), 'number wide'],
-  ['Discarded', total('discarded'), 'number wide'],
+  ['In flight', total('inFlight'), 'number wide', 'share.inFlight'],
+  ['Redeliveries', total('redeliveries'), 'number wide', 'share.redeliveries'],
+  ['Dead letters', total('deadLettered'), 'number wide', 'share.deadLettered'],
+  ['Discarded', total('discarded'), 'number wide', 'share.discarded'],
 ];
 
 export function shareVerdict({ known, records, waitingMs, share }) {
@@ -29,15 +30,15 @@ const partitionLink = partition => html`<a href=${topicUrl(partition.topic)}>${n
 const count = name => ({ progress: { deliveries } }) => (deliveries ? number(deliveries[name]) : '–');
 
 const PARTITION_COLUMNS = [
-  ['Partition', ({ progress }) => partitionLink(progress.partition)],
-  ['Start offset', ({ progress }) => (progress.startOffset < 0 ? '–' : number(progress.startOffset)), 'number wide'],
-  ['Backlog', count('backlog'), 'number'],
+  ['Partition', ({ progress }) => partitionLink(progress.partition), 'name', 'partition'],
+  ['Start offset', ({ progress }) => (progress.startOffset < 0 ? '–' : number(progress.startOffset)), 'number wide', 'startOffset'],
+  ['Backlog', count('backlog'), 'number', 'backlog'],
   ['Time lag', ({ progress: { deliveries }, waitingMs }) => html`
-    <${Behind} known=${!!deliveries} records=${deliveries?.backlog} waitingMs=${waitingMs} />`, 'number wide'],
-  ['In flight', count('inFlight'), 'number'],
-  ['Redeliveries', count('redeliveries'), 'number'],
-  ['Dead letters', count('deadLettered'), 'number wide'],
-  ['Discarded', count('discarded'), 'number wide'],
+    <${Behind} known=${!!deliveries} records=${deliveries?.backlog} waitingMs=${waitingMs} />`, 'number wide', 'waitingMs'],
+  ['In flight', count('inFlight'), 'number', 'inFlight'],
+  ['Redeliveries', count('redeliveries'), 'number', 'redeliveries'],
+  ['Dead letters', count('deadLettered'), 'number wide', 'deadLettered'],
+  ['Discarded', count('discarded'), 'number wide', 'discarded'],
 ];
 
 function holder({ record: { memberId }, member }) {
@@ -52,7 +53,7 @@ const RECORD_COLUMNS = [
     <a href=${recordUrl(partition.topic, { ...partition, offset })} aria-label="View the record at offset ${offset} of ${nameOf(partition)}">${number(offset)}</a>`, 'number'],
   ['Delivery', ({ record, limit }) => html`<span class=${record.deliveryCount > 1 ? 'late' : ''}>${record.deliveryCount} of ${limit}</span>`, 'number'],
   ['Held by', holder],
-  ['Lock expires in', ({ record }) => (record.memberId === null ? '–' : duration(record.lockRemainingMs)), 'number wide'],
+  ['Lock expires in', ({ record }) => (record.memberId === null ? '–' : duration(record.lockRemainingMs)), 'number wide', 'record.lockRemainingMs'],
 ];
 
 function fate(state, topic) {
@@ -79,7 +80,7 @@ function DeadLetters({ group, totals: { deadLetters: state, deadLetterTopic: nam
 }
 
 export const Deliveries = ({ group, totals, partitions, unfinished }) => html`
-  <${Section} label="Partitions" columns=${PARTITION_COLUMNS} rows=${partitions.rows} id=${row => nameOf(row.progress.partition)} />
+  <${Section} label="Partitions" paged columns=${PARTITION_COLUMNS} rows=${partitions.rows} id=${row => nameOf(row.progress.partition)} />
   <${Paging} of=${partitions} />
   <p class="quiet">To change the start offsets, stop the members and use <code>kafka-share-groups --reset-offsets</code>.</p>
   <${Section} label="Unfinished records" columns=${RECORD_COLUMNS} rows=${unfinished} />

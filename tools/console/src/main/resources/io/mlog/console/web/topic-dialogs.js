@@ -1,9 +1,9 @@
-// Creating, changing and deleting a topic.
+// Creating, growing and deleting a topic, and deleting its records.
 import { html } from './ui.js';
 import { go, topicUrl, url } from './address.js';
 import { command } from './api.js';
 import { Dialog, useForm } from './dialog.js';
-import { plural } from './format.js';
+import { number } from './format.js';
 import { Field } from './parts.js';
 import { mlog } from './shell.js';
 
@@ -26,16 +26,6 @@ export function CreateTopic({ onClose }) {
     <//>`;
 }
 
-export function ChangeConfig({ topic, config, onClose }) {
-  const [{ value }, field] = useForm({ value: config.value ?? '' });
-  const line = `${config.name}=${value.trim()}`;
-  return html`
-    <${Dialog} title="Change ${config.name}" verb="Change" onClose=${onClose}
-      run=${() => command('alter-topic', { topic }, line)} shell=${mlog('topic alter', { topic, config: line })}>
-      <${Field} label="Value (leave empty for the default)" ...${field('value')} />
-    <//>`;
-}
-
 export function AddPartitions({ summary, onClose }) {
   const [form, field] = useForm({ topic: summary.name, partitions: summary.partitions + 1 });
   return html`
@@ -46,7 +36,20 @@ export function AddPartitions({ summary, onClose }) {
     <//>`;
 }
 
-export function DeleteTopic({ summary: { name: topic, records }, onClose }) {
+/** Opens with the `offset` of a record, or with the `log` whose offsets can be chosen. */
+export function DeleteRecords({ topic, partition, offset: first = '', log, onClose }) {
+  const [{ offset, typed }, field] = useForm({ offset: String(first) });
+  return html`
+    <${Dialog} title="Delete records of ${topic}-${partition}" verb="Delete records" danger disabled=${typed !== topic} onClose=${onClose}
+      run=${() => command('delete-records', { topic, partition, offset })} shell=${mlog('topic delete-records', { topic, partition, 'before-offset': offset })}>
+      <p>This permanently deletes every record of the partition below the offset, even if a consumer has not read it yet.</p>
+      ${log && html`<p class="quiet">The log starts at offset ${number(log.start)}. To delete all of its records, enter ${log.end}.</p>`}
+      <${Field} label="First offset to keep" type="number" required min="0" ...${field('offset')} />
+      <${Field} label="Type the topic name to confirm" ...${field('typed')} />
+    <//>`;
+}
+
+export function DeleteTopic({ summary: { name: topic }, onClose }) {
   const [{ typed }, field] = useForm({});
   const run = async () => {
     await command('delete-topic', { topic });
@@ -55,7 +58,7 @@ export function DeleteTopic({ summary: { name: topic, records }, onClose }) {
   return html`
     <${Dialog} title="Delete ${topic}" verb="Delete" danger disabled=${typed !== topic} run=${run} onClose=${onClose}
       shell=${mlog('topic delete', { topic })}>
-      <p>This permanently deletes the topic and its ${plural(records, 'record')}.</p>
+      <p>This permanently deletes the topic and all of its records.</p>
       <${Field} label="Type the topic name to confirm" ...${field('typed')} />
     <//>`;
 }

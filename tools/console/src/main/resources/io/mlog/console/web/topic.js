@@ -4,18 +4,24 @@ import { parameters, topicUrl } from './address.js';
 import { useAnswer } from './api.js';
 import { Action } from './dialog.js';
 import { bytes, number, plural } from './format.js';
-import { Answered, Findings, Paging, Table, Title, Track } from './parts.js';
+import { TopicConfigs } from './configs.js';
+import { Findings } from './findings.js';
 import { groupColumns } from './groups.js';
+import { History } from './history.js';
+import { Answered, Tabs, Title, Track } from './parts.js';
+import { Reassign, Reassignments } from './reassignments.js';
 import { RecordPage } from './record.js';
 import { Records } from './records.js';
-import { AddPartitions, ChangeConfig, DeleteTopic } from './topic-dialogs.js';
+import { PagedTable, Table } from './table.js';
+import { AddPartitions, DeleteRecords, DeleteTopic } from './topic-dialogs.js';
 import { WriteRecord } from './write.js';
 
-const TABS = { '': 'Records', partitions: 'Partitions and consumers', settings: 'Configs' };
-const VIEWS = new Map([['partitions', Partitions], ['settings', Settings], ['record', RecordPage]]);
+const TABS = { '': 'Records', charts: 'Charts', partitions: 'Partitions and consumers', settings: 'Configs' };
+const VIEWS = new Map([['charts', Charts], ['partitions', Partitions], ['settings', Settings], ['record', RecordPage]]);
 
+// The number of records is left to the list, because a difference of offsets also counts markers and removed records.
 const totals = summary => [
-  `${plural(summary.records, 'record')} (${bytes(summary.bytes)})`,
+  bytes(summary.bytes),
   plural(summary.partitions, 'partition'),
   `replication factor ${summary.replicas}`,
   summary.perSecond && `${plural(summary.perSecond, 'record')} per second`,
@@ -29,10 +35,8 @@ export function Topic({ topic, tab }) {
     <//>
     <${Answered} answer=${answer}>${({ summary, findings, internal }) => html`
       <p class="quiet">${totals(summary)}</p>
-      <${Findings} of=${findings} own="topic" />
-      <nav class="tabs" aria-label="Topic views">${Object.entries(TABS).map(([path, label]) => html`
-        <a href=${topicUrl(topic) + (path && `/${path}`)} aria-current=${path === tab ? 'page' : undefined}>${label}</a>`)}
-      </nav>
+      <${Findings} of=${findings} />
+      <${Tabs} label="Topic views" tabs=${TABS} current=${tab} addressOf=${path => topicUrl(topic) + (path && `/${path}`)} />
       <${VIEWS.get(tab) ?? Records} topic=${topic} summary=${summary} internal=${internal} />`}
     <//>`;
 }
@@ -43,49 +47,46 @@ function replicas({ replicas: all, isr, well }) {
   return html`<span class=${well ? '' : 'late'}>${isr.length} of ${all.length}${without}</span>`;
 }
 
-const PARTITION_COLUMNS = [
-  ['Partition', row => row.partition],
-  ['Leader', row => row.leader ?? html`<span class="late">none</span>`],
-  ['ISR', replicas],
-  ['Log start offset', ({ log }) => log && number(log.start), 'number wide'],
-  ['Committed offsets', ({ log, readers }) => log && html`<${Track} ...${log} readers=${readers} />`, 'wide'],
-  ['High watermark', ({ log }) => log && number(log.end), 'number'],
-  ['Size', ({ log }) => log && bytes(log.bytes), 'number wide'],
+const committed = (offsets, groups) => offsets.map((offset, at) => ({ offset, group: groups[at].name })).filter(({ offset }) => offset >= 0);
+
+const partitionColumns = (topic, groups, internal) => [
+  ['Partition', row => row.partition, '', 'partition'],
+  ['Leader', row => row.leader ?? html`<span class="late">none</span>`, 'whole', 'leader'],
+  ['Replicas', row => row.replicas.join(', '), 'wide word', 'replicas'],
+  ['ISR', replicas, 'word', 'isr'],
+  ['Log start offset', ({ log }) => log && number(log.start), 'number wide', 'start'],
+  ['Committed offsets', ({ log, readers }) => log && html`<${Track} ...${log} readers=${committed(readers, groups)} />`, 'wide'],
+  ['High watermark', ({ log }) => log && number(log.end), 'number', 'end'],
+  ['Size', ({ log }) => log && bytes(log.bytes), 'number wide', 'bytes'],
+  ['Actions', ({ partition, log }) => !internal && log?.end > log?.start && html`
+    <${Action} label="Delete records…" name="Delete records of partition ${partition}" dialog=${DeleteRecords}
+      topic=${topic} partition=${partition} log=${log} />`, 'actions wide'],
 ];
 
-function Partitions({ topic }) {
+function Partitions({ topic, summary, internal }) {
   return html`
+    <${Reassignments} topic=${topic} />
     <${Answered} answer=${useAnswer('partitions', { ...parameters(), topic })}>${({ partitions, readers }) => html`
       <h2>Consumer groups</h2>
       ${readers.all
         ? html`<${Table} label="Consumer groups" columns=${groupColumns(readers.rows)} rows=${readers.rows} id=${row => row.name} />`
         : html`<p>No consumer group has committed an offset for this topic.</p>`}
       ${readers.all > readers.rows.length && html`<p class="quiet">Showing the ${readers.rows.length} of ${number(readers.all)} groups with the highest time lag.</p>`}
-      <h2>Partitions</h2>
-      <${Table} label="Partitions" columns=${PARTITION_COLUMNS} rows=${partitions.rows} />
-      <${Paging} of=${partitions} />`}
+      <div class="apart history"><h2>Partitions</h2><${Action} label="Reassign replicas…" dialog=${Reassign} summary=${summary} /></div>
+      <${PagedTable} label="Partitions" of=${partitions} columns=${partitionColumns(topic, readers.rows, internal)} id=${row => row.partition} />`}
     <//>`;
 }
 
+function Charts({ topic }) {
+  return html`<${History} topic=${topic} />`;
+}
+
 function Settings({ topic, summary, internal }) {
-  const columns = [
-    ['Config', config => (config.source === 'topic' ? html`<strong>${config.name}</strong>` : config.name)],
-    ['Source', config => config.source, 'wide'],
-    ['Value', config => html`
-      <div class="apart">
-        <code>${config.value}</code>
-        <${Action} label="Change…" name="Change ${config.name}" dialog=${ChangeConfig} topic=${topic} config=${config} />
-      </div>`],
-  ];
-  const ownFirst = (one, other) => (other.source === 'topic') - (one.source === 'topic');
   return html`
     ${!internal && html`
       <div class="buttons">
         <${Action} label="Add partitions…" dialog=${AddPartitions} summary=${summary} />
         <${Action} label="Delete topic…" dialog=${DeleteTopic} summary=${summary} />
       </div>`}
-    <${Answered} answer=${useAnswer('configs', { topic }, { everyMs: 10_000 })}>${configs => (configs.length
-      ? html`<${Table} label="Topic configs" columns=${columns} rows=${configs.toSorted(ownFirst)} id=${row => row.name} />`
-      : html`<p>You are not authorized to view the configs of this topic.</p>`)}
-    <//>`;
+    <${TopicConfigs} topic=${topic} />`;
 }

@@ -4,21 +4,22 @@ import { parameters, topicUrl } from './address.js';
 import { useAnswer } from './api.js';
 import { Action } from './dialog.js';
 import { bytes, number } from './format.js';
-import { Answered, NameFilter, Paging, Shell, Table, Title } from './parts.js';
+import { Answered, NameFilter, Shell, Title } from './parts.js';
 import { mlog } from './shell.js';
+import { PagedTable } from './table.js';
 import { CreateTopic } from './topic-dialogs.js';
 
 export const TOPIC_COLUMNS = [
-  ['Topic', topic => html`<a href=${topicUrl(topic.name)}>${topic.name}</a>`],
-  ['Records', topic => number(topic.records), 'number'],
-  ['Records/s', topic => (topic.perSecond === null ? '–' : number(topic.perSecond)), 'number wide'],
-  ['Size', topic => bytes(topic.bytes), 'number'],
+  ['Topic', topic => html`<a href=${topicUrl(topic.name)}>${topic.name}</a>`, 'name', 'name'],
+  ['Records', topic => number(topic.records), 'number', 'records'],
+  ['Records/s', topic => (topic.perSecond === null ? '–' : number(topic.perSecond)), 'number wide', 'perSecond'],
+  ['Size', topic => bytes(topic.bytes), 'number', 'bytes'],
 ];
 
 const COLUMNS = [
   ...TOPIC_COLUMNS,
-  ['Partitions', topic => number(topic.partitions), 'number wide'],
-  ['Replication factor', topic => topic.replicas, 'number wide'],
+  ['Partitions', topic => number(topic.partitions), 'number wide', 'partitions'],
+  ['Replication factor', topic => topic.replicas, 'number wide', 'replicas'],
 ];
 
 export const NewTopic = () => html`<${Action} label="Create topic…" dialog=${CreateTopic} />`;
@@ -32,8 +33,7 @@ export function Topics() {
   return html`
     <${Title} text="Topics"><${NewTopic} /><//>
     <${NameFilter} />
-    <${Answered} answer=${useAnswer('topics', parameters())}>${topics => (topics.all === 0 ? none : html`
-      <${Table} label="Topics" columns=${COLUMNS} rows=${topics.rows} id=${topic => topic.name} />
-      <${Paging} of=${topics} />`)}
+    <${Answered} answer=${useAnswer('topics', parameters())}>${topics => html`
+      <${PagedTable} label="Topics" of=${topics} columns=${COLUMNS} id=${topic => topic.name} empty=${none} />`}
     <//>`;
 }

@@ -1,0 +1,105 @@
+package io.mlog.console;
+
+import io.mlog.model.MlogException;
+import io.mlog.model.TopicPartition;
+import io.mlog.protocol.DescribeBalance;
+import io.mlog.protocol.DescribeCluster;
+import io.mlog.protocol.DescribeConfigs;
+import io.mlog.protocol.DescribeTopic;
+import io.mlog.protocol.ListReassignments;
+import java.util.Comparator;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+
+/** The brokers, their settings, and the movement of replicas between them. */
+final class BrokerViews {
+    private static final int MAX_MOVES = 50;
+
+    /** Progress takes a request to every leader for each topic. */
+    private static final int MAX_MEASURED_TOPICS = 10;
+
+    private BrokerViews() {}
+
+    /** Without {@code againstStop} when the broker did not answer. */
+    record Broker(DescribeCluster.Node node, Optional<List<String>> againstStop) {}
+
+    /** {@code percent} is how much of the log the slowest new replica has copied. */
+    record Reassignment(ListReassignments.Move move, Optional<Long> percent) {}
+
+    static List<Broker> brokers(Visit visit) {
+        Map<String, List<String>> against = visit.inspect().againstStop();
+        return visit.admin().describeCluster().nodes().stream()
+                .map(node -> new Broker(node, Optional.ofNullable(against.get(node.id()))))
+                .toList();
+    }
+
+    static List<DescribeConfigs.Config> settings(Visit visit, Query query) {
+        return visit.admin().describeSettings(query.text("node")).configs();
+    }
+
+    /** The plan with its first moves. */
+    static DescribeBalance.Response balance(Visit visit) {
+        DescribeBalance.Response plan = visit.admin().describeBalance();
+        return new DescribeBalance.Response(
+                plan.mode(),
+                plan.state(),
+                plan.running(),
+                plan.planned(),
+                plan.bytes(),
+                plan.brokers(),
+                plan.moves().stream().limit(MAX_MOVES).toList(),
+                plan.blockers(),
+                List.of());
+    }
+
+    static Rows<Reassignment> reassignments(Visit visit, Query query) {
+        List<ListReassignments.Move> all = visit.admin().reassignments(query.optional("topic"));
+        List<ListReassignments.Move> shown = all.stream().limit(MAX_MOVES).toList();
+        Map<TopicPartition, DescribeTopic.Log> logs = new HashMap<>();
+        shown.stream()
+                .map(ListReassignments.Move::topic)
+                .distinct()
+                .limit(MAX_MEASURED_TOPICS)
+                .forEach(topic -> addLogs(visit, topic, logs));
+        return new Rows<>(
+                all.size(),
+                shown.stream()
+                        .map(move ->
+                                new Reassignment(
+                                        move,
+                                        Optional.ofNullable(
+                                                        logs.get(
+                                                                new TopicPartition(
+                                                                        move.topic(),
+                                                                        move.partition())))
+                                                .flatMap(log -> percent(move, log))))
+                        .toList());
+    }
+
+    private static void addLogs(
+            Visit visit, String topic, Map<TopicPartition, DescribeTopic.Log> logs) {
+        try {
+            for (DescribeTopic.Partition each :
+                    visit.admin().describeTopicByLeaders(topic).partitions()) {
+                each.log()
+                        .ifPresent(
+                                log -> logs.put(new TopicPartition(topic, each.partition()), log));
+            }
+        } catch (MlogException deletedOrHidden) {
+            // The topic's reassignments are listed without their progress.
+        }
+    }
+
+    private static Optional<Long> percent(ListReassignments.Move move, DescribeTopic.Log log) {
+        long records = Math.max(1, log.logEndOffset() - log.logStartOffset());
+        return log.followers().stream()
+                .filter(follower -> move.adding().contains(follower.nodeId()))
+                .map(follower ->
+                        follower.inSync()
+                                ? 100
+                                : Math.clamp(100 - 100 * follower.lag() / records, 0L, 99L))
+                .min(Comparator.naturalOrder());
+    }
+}

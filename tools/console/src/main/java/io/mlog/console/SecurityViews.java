@@ -1,0 +1,151 @@
+package io.mlog.console;
+
+import static java.util.Comparator.comparing;
+
+import io.mlog.model.Acl;
+import io.mlog.model.Operation;
+import io.mlog.model.Principals;
+import io.mlog.model.QuotaKey;
+import io.mlog.model.ResourceType;
+import io.mlog.model.ScramMechanism;
+import io.mlog.protocol.CheckAccess;
+import io.mlog.protocol.DescribeSecurity;
+import io.mlog.protocol.ListAcls;
+import io.mlog.protocol.ListQuotas;
+import io.mlog.protocol.ListUsers;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.HashMap;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.TreeMap;
+
+/** Users, ACLs and quotas, the brokers' decisions, and their certificates. */
+final class SecurityViews {
+    private static final int MAX_DENIALS = 100;
+
+    private static final Map<String, Comparator<Acl>> ACL_COLUMNS =
+            Map.of(
+                    "principal", comparing(Acl::principal),
+                    "allow", comparing(Acl::allow),
+                    "operation", comparing(acl -> acl.operation().name()),
+                    "resource", Comparator.naturalOrder(),
+                    "host", comparing(Acl::host));
+
+    private SecurityViews() {}
+
+    record User(String name, List<String> mechanisms) {}
+
+    record Acls(Rows<Acl> acls, boolean inUse) {}
+
+    record Quota(Optional<String> user, Optional<String> clientId, Map<String, Double> limits) {}
+
+    record Denial(String node, boolean trial, DescribeSecurity.Denial denial) {}
+
+    /** A certificate, and the brokers that have it. */
+    record Certificate(DescribeSecurity.Certificate certificate, List<String> nodes) {}
+
+    static Rows<User> users(Visit visit, Query query) {
+        return Rows.of(
+                visit.admin().listUsers().stream()
+                        .filter(user -> query.likes(user.name()))
+                        .toList(),
+                query,
+                Map.of("name", comparing(ListUsers.User::name)),
+                user ->
+                        new User(
+                                user.name(),
+                                user.mechanisms().stream().map(ScramMechanism::saslName).toList()));
+    }
+
+    static Acls acls(Visit visit, Query query) {
+        ListAcls.Response all = visit.admin().listAcls();
+        List<Acl> shown =
+                all.acls().stream()
+                        .filter(acl -> query.likes(acl.principal()) || query.likes(acl.name()))
+                        .sorted(comparing(Acl::principal).thenComparing(Comparator.naturalOrder()))
+                        .toList();
+        return new Acls(Rows.of(shown, query, ACL_COLUMNS, acl -> acl), all.inUse());
+    }
+
+    static Rows<Quota> quotas(Visit visit, Query query) {
+        Map<String, Comparator<ListQuotas.Quota>> columns = new HashMap<>();
+        columns.put("user", comparing(ListQuotas.Quota::entity));
+        columns.put("clientId", comparing(quota -> quota.entity().clientId().orElse("")));
+        for (QuotaKey key : QuotaKey.values()) {
+            columns.put(
+                    key.kafkaName(),
+                    comparing(quota -> quota.limits().getOrDefault(key, Double.MAX_VALUE)));
+        }
+        return Rows.of(visit.admin().listQuotas(), query, columns, SecurityViews::quota);
+    }
+
+    private static Quota quota(ListQuotas.Quota quota) {
+        Map<String, Double> limits = new TreeMap<>();
+        quota.limits().forEach((key, value) -> limits.put(key.kafkaName(), value));
+        return new Quota(quota.entity().user(), quota.entity().clientId(), limits);
+    }
+
+    static CheckAccess.Response check(Visit visit, Query query) {
+        ResourceType type = query.choice("resourceType", ResourceType.values());
+        return visit.admin()
+                .checkAccess(
+                        new CheckAccess.Request(
+                                principal(query),
+                                query.optional("host").map(String::strip),
+                                query.choice("operation", Operation.values()),
+                                type,
+                                resourceName(type, query)));
+    }
+
+    /** The parameter {@code user}, with or without the prefix of a principal. */
+    static String principal(Query query) {
+        String user = query.text("user");
+        return Principals.isWellFormed(user) ? user : Principals.ofUser(user);
+    }
+
+    static String resourceName(ResourceType type, Query query) {
+        return type == ResourceType.CLUSTER ? ResourceType.CLUSTER_NAME : query.text("name");
+    }
+
+    /** The most recent of all brokers, by the minute, so that repeated denials keep their rows. */
+    static List<Denial> denials(Visit visit) {
+        List<Denial> all = new ArrayList<>();
+        visit.inspect()
+                .security()
+                .forEach((node, report) ->
+                        report.denials()
+                                .forEach(each ->
+                                        all.add(
+                                                new Denial(
+                                                        node,
+                                                        report.acls().equals("trial"),
+                                                        each))));
+        return all.stream()
+                .sorted(
+                        comparing((Denial each) -> -each.denial.lastMs() / 60_000)
+                                .thenComparing(each -> each.denial.principal())
+                                .thenComparing(each -> each.denial.name())
+                                .thenComparing(each -> each.denial.operation()))
+                .limit(MAX_DENIALS)
+                .toList();
+    }
+
+    /** Those that expire first come first. */
+    static List<Certificate> certificates(Visit visit) {
+        Map<DescribeSecurity.Certificate, List<String>> nodes = new LinkedHashMap<>();
+        visit.inspect()
+                .security()
+                .forEach((node, report) ->
+                        report.certificates()
+                                .forEach(each ->
+                                        nodes.computeIfAbsent(each, _ -> new ArrayList<>())
+                                                .add(node)));
+        return nodes.entrySet().stream()
+                .map(each -> new Certificate(each.getKey(), each.getValue()))
+                .sorted(comparing(each -> each.certificate.expiresMs()))
+                .toList();
+    }
+}

@@ -1,0 +1,80 @@
+// Whether a user may do something, and what the brokers have recently denied.
+import { html } from './ui.js';
+import { go, here, parameters, securityUrl } from './address.js';
+import { useAnswer } from './api.js';
+import { aclText, AddAcl, OPERATIONS, RemoveAcl, RESOURCE_TYPES, resourceFlag, resourceText, userOf } from './acls.js';
+import { Action, useForm } from './dialog.js';
+import { number, second } from './format.js';
+import { Answered, Choice, Field, Shell } from './parts.js';
+import { mlog } from './shell.js';
+import { Table } from './table.js';
+
+function Decision({ question }) {
+  const { user, operation, resourceType, name, host } = question;
+  const needed = { allow: true, principal: user, operation, resourceType, name, host: '*' };
+  return html`
+    <${Answered} answer=${useAnswer('check-access', question)}>${({ allowed, cause, acl, sentence }) => html`
+      <p class="finding ${allowed ? 'allowed' : 'problem'}" role="status">${sentence}</p>
+      ${acl && html`
+        <div class="buttons"><p>Deciding ACL: <strong>${aclText(acl)}</strong></p><${Action} label="Remove this ACL…" dialog=${RemoveAcl} acl=${acl} /></div>`}
+      ${cause === 'NO_ACL' && html`
+        <div class="buttons">
+          <p>This ACL would allow it: <strong>${aclText(needed)}</strong></p>
+          <${Action} label="Add this ACL…" dialog=${AddAcl} initial=${{ user, operation, resourceType, name }} />
+        </div>`}
+      ${!host && ['ACL', 'NO_ACL'].includes(cause) && html`<p class="quiet">Without a client address, ACLs for specific addresses are ignored.</p>`}
+      <${Shell}>${mlog('acl check', { user, operation, ...resourceFlag(question), host })}<//>`}
+    <//>`;
+}
+
+function Question({ asked }) {
+  const [form, field] = useForm(asked);
+  const operations = OPERATIONS[form.resourceType];
+  const operation = operations.includes(form.operation) ? form.operation : operations[0];
+
+  function submit(event) {
+    event.preventDefault();
+    go(here({ ...form, operation }));
+  }
+
+  return html`
+    <form class="fields" onSubmit=${submit}>
+      <${Field} label="User" required ...${field('user')} />
+      <${Choice} label="Operation" options=${Object.fromEntries(operations.map(each => [each, each]))} ...${field('operation')} value=${operation} />
+      <${Choice} label="Resource" options=${RESOURCE_TYPES} ...${field('resourceType')} />
+      ${form.resourceType !== 'CLUSTER' && html`<${Field} label="Name" required ...${field('name')} />`}
+      <${Field} label="Client address" placeholder="optional" ...${field('host')} />
+      <button class="primary">Check</button>
+    </form>`;
+}
+
+export function CheckAccess() {
+  const { user = '', operation = 'READ', resourceType, name = '', host = '' } = parameters();
+  const asked = { user, operation, resourceType: Object.hasOwn(RESOURCE_TYPES, resourceType) ? resourceType : 'TOPIC', name, host };
+  return html`
+    <h2>Can this user do this?</h2>
+    <${Question} key="form ${location.search}" asked=${asked} />
+    ${user && html`<${Decision} key=${location.search} question=${asked} />`}`;
+}
+
+function ruleLink({ denial: { principal, operation, resourceType, name, host } }) {
+  const address = securityUrl('check', { user: userOf(principal), operation, resourceType, name, host });
+  return html`<a href=${address} title="View the ACL that would allow this">${operation} on ${resourceText({ resourceType, name })}</a>`;
+}
+
+const COLUMNS = [
+  ['Last denied', ({ denial }) => second(denial.lastMs), 'wide whole'],
+  ['User', ({ denial }) => userOf(denial.principal), 'name'],
+  ['Missing permission', row => html`${ruleLink(row)}${row.trial && html` <span class="quiet">(only logged)</span>`}`, 'name'],
+  ['Client address', ({ denial }) => denial.host, 'wide'],
+  ['Broker', ({ node }) => node, 'wide whole'],
+  ['Times', ({ denial }) => number(denial.count), 'number'],
+];
+
+const idOf = ({ node, denial: { principal, host, operation, resourceType, name } }) => JSON.stringify([node, principal, host, operation, resourceType, name]);
+
+export const Denials = () => html`
+  <${Answered} answer=${useAnswer('denials')}>${denials => (denials.length ? html`
+    <p class="quiet">The most recent denials since each broker started. Select a permission to see the ACL that would allow it.</p>
+    <${Table} label="Denials" columns=${COLUMNS} rows=${denials} id=${idOf} />` : html`<p>No operation has been denied since the brokers started.</p>`)}
+  <//>`;

@@ -1,0 +1,26 @@
+// Findings, each with a link to the page on which it can be fixed.
+import { html } from './ui.js';
+import { brokerUrl, groupUrl, topicUrl, transactionsUrl, url } from './address.js';
+
+function remedy({ cause, about, name }) {
+  if (cause === 'OPEN_TRANSACTION') return [transactionsUrl(name), 'View transactions'];
+  if (cause === 'AT_TRANSACTION') return [transactionsUrl(), 'View transactions'];
+  if (['DISK_FULL', 'BALANCE_DISK_FULL', 'BALANCE_NO_ROOM'].includes(cause)) return [url('/topics', { sort: '-bytes' }), 'View largest topics'];
+  if (about === 'topic') return [`${topicUrl(name)}/partitions`, 'View partitions'];
+  if (about === 'group' && cause !== 'LEADER_SILENT') return [groupUrl(name), 'View group'];
+  return about === 'broker' ? [brokerUrl(name), 'View broker'] : [url('/brokers'), 'View brokers'];
+}
+
+function isHere(address) {
+  const target = new URL(address, location.href);
+  return target.pathname === location.pathname && target.searchParams.get('name') === new URLSearchParams(location.search).get('name');
+}
+
+export const Findings = ({ of }) => of.map(finding => {
+  const [address, label] = remedy(finding);
+  return html`
+    <p class="finding ${finding.level}">
+      <span>${finding.sentence}</span>
+      ${!isHere(address) && html`<a href=${address}>${label}</a>`}
+    </p>`;
+});
