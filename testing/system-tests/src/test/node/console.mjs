@@ -5,7 +5,7 @@ import { readFile, writeFile } from 'node:fs/promises';
 import { createServer } from 'node:http';
 import axe from 'axe-core';
 
-const rows = page => page.locator('.records summary');
+const rows = page => page.locator('.records summary.row');
 const top = async page => (await page.locator('dialog[open]').count() ? page.locator('dialog[open]') : page);
 
 export const open = (page, path) => page.goto(path);
@@ -17,7 +17,7 @@ export const unfold = (page, text) => page.locator('summary', { hasText: text })
 export const key = (page, name) => page.keyboard.press(name);
 export const type = (page, text) => page.keyboard.type(text);
 export const tick = (page, label) => page.getByLabel(label).check();
-export const choose = (page, name, option) => page.getByRole('combobox', { name }).selectOption(option);
+export const choose = (page, name, option = '') => page.getByRole('combobox', { name }).selectOption(option);
 /** A line of a schema's differences, which is "added" or "removed". */
 export const changed = (page, how, text) => page.locator(`.diff .${how}`, { hasText: text }).waitFor();
 export const closed = page => page.locator('dialog').waitFor({ state: 'detached' });
@@ -56,6 +56,70 @@ export async function pickFirstBar(page) {
   await page.getByRole('slider').click({ position: { x: 3, y: 20 } });
 }
 
+export const seeMatch = (page, pattern) => see(page, new RegExp(pattern));
+export const seeAlert = page => page.getByRole('alert').first().waitFor();
+export const sortBy = (page, table, name) => page.getByRole('table', { name: table, exact: true }).getByRole('button', { name, exact: true }).click();
+
+export async function noTable(page) {
+  assert.equal(await page.getByRole('table').count(), 0);
+}
+
+/** Waits until the elements that match a selector begin with these texts. */
+const firstTexts = (page, selector, texts) => page.waitForFunction(([all, expected]) =>
+  expected.every((text, at) => document.querySelectorAll(all)[at]?.textContent.trim() === text), [selector, texts]);
+
+export const firstRows = (page, table, ...texts) => firstTexts(page, `table[aria-label="${table}"] td:first-child`, texts);
+export const firstRecords = (page, ...values) => firstTexts(page, '.records summary.row > :last-child', values);
+
+export async function countsOfRecords(page, expected) {
+  const count = /\d (records?|match(es)?|offsets?)\b(?! per)/g;
+  let found = null;
+  // A search that is starting again shows no count.
+  while (!found) {
+    await page.getByText(new RegExp(count.source)).first().waitFor();
+    found = (await page.locator('main').innerText()).match(count);
+  }
+  assert.equal(found.length, Number(expected));
+}
+
+const chart = (page, title) => page.getByRole('figure', { name: title });
+
+/** The chart is drawn, and its legend has a value that matches. */
+export async function chartShows(page, title, pattern) {
+  await chart(page, title).locator('canvas').waitFor();
+  await chart(page, title).getByRole('listitem').filter({ hasText: new RegExp(pattern) }).waitFor();
+}
+
+/** The same for any of the last intervals, which the arrow keys reach. */
+export async function chartHad(page, title, pattern) {
+  await chart(page, title).locator('canvas').waitFor();
+  const slider = chart(page, title).getByRole('slider');
+  for (let step = 0; step < 1000; step++) {
+    await slider.press(step % 20 ? 'ArrowLeft' : 'End');
+    if (new RegExp(pattern).test(await slider.getAttribute('aria-valuetext'))) return;
+  }
+  assert.fail(`${title} never had ${pattern}`);
+}
+
+export async function hoverShowsAnEarlierTime(page, title) {
+  await chart(page, title).locator('.u-over').hover({ position: { x: 20, y: 40 } });
+  await chart(page, title).getByText(/^\d\d-\d\d \d\d:\d0:00$/).waitFor();
+  await chartShows(page, title, '–');
+}
+
+/** At the width of a phone, each word of a table is on one line. */
+export async function noWordIsBroken(page) {
+  await page.setViewportSize({ width: 320, height: 760 });
+  const broken = await page.evaluate(() => [...document.querySelectorAll('th, td')].flatMap(({ firstChild: text }) =>
+    [...text.data.matchAll(/[\w,]+/g)].filter(({ 0: word, index }) => {
+      const range = new Range();
+      range.setStart(text, index);
+      range.setEnd(text, index + word.length);
+      return range.getClientRects().length > 1;
+    }).map(([word]) => word)));
+  assert.deepEqual(broken, []);
+}
+
 export async function noMarkupRan(page) {
   assert.equal(await page.locator('main :is(img, script, b)').count(), 0);
   assert.equal(await page.evaluate(() => window.ran), undefined);
@@ -74,7 +138,7 @@ export async function accessible(page) {
     assert.deepEqual(found, []);
     const overflows = () => [...document.querySelectorAll('html, dialog')].some(box => box.scrollWidth > box.clientWidth);
     assert.equal(await page.evaluate(overflows), false, `wider than ${width} pixels`);
-    if (process.env.CONSOLE_PICTURES) await page.screenshot({ path: `${process.env.CONSOLE_PICTURES}/${Date.now()}-${width}.png` });
+    if (process.env.CONSOLE_PICTURES) await page.screenshot({ path: `${process.env.CONSOLE_PICTURES}/${Date.now()}-${width}.png`, fullPage: true });
   }
 }
 

@@ -35,7 +35,13 @@ import org.junit.jupiter.api.io.TempDir;
 final class ConsoleLoginTest {
     private static final String PASSWORD = "the password of alice";
     private static final Map<String, String> BODIES =
-            Map.of("/api/write", "{\"value\":\"x\"}", "/api/set-offsets", "salaries 0 0");
+            Map.of(
+                    "/api/write",
+                    "{\"value\":\"x\"}",
+                    "/api/set-offsets",
+                    "salaries 0 0",
+                    "/api/set-user",
+                    "a password");
 
     /** They name nothing, and leave out what the user may not see. */
     private static final Set<String> LISTS =
@@ -45,6 +51,7 @@ final class ConsoleLoginTest {
                     "/api/topics",
                     "/api/groups",
                     "/api/schemas",
+                    "/api/history",
                     "/api/registry");
 
     @Test
@@ -98,7 +105,7 @@ final class ConsoleLoginTest {
                                         URI.create(
                                                 site
                                                         + path
-                                                        + "?topic=salaries&group=payroll&offset=0&to=end&partitions=2&node=node-1&subject=salaries-value&id=1"))
+                                                        + "?topic=salaries&group=payroll&offset=0&to=end&partitions=2&node=node-1&subject=salaries-value&id=1&user=bob&operation=READ&resourceType=TOPIC&name=salaries&replicas=1&producer_byte_rate=1&group0=payroll"))
                                 .header("Origin", site)
                                 .POST(
                                         HttpRequest.BodyPublishers.ofString(

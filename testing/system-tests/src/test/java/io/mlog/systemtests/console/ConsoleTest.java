@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.mlog.client.AdminClient;
 import io.mlog.client.SearchProgress;
+import io.mlog.console.Console;
 import io.mlog.console.registry.Registry;
 import io.mlog.console.registry.Schema;
 import io.mlog.fixtures.Await;
@@ -40,6 +41,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.OptionalInt;
+import java.util.OptionalLong;
 import java.util.Set;
 import java.util.stream.IntStream;
 import org.apache.kafka.clients.producer.ProducerRecord;
@@ -124,11 +126,11 @@ class ConsoleTest {
 
     @Test
     void findsARecordByKeyAmongAHundredThousandByKeyboard() throws Exception {
-        visit("/topics/orders").see("\"order\":99999,").see("50 matches so far in");
+        visit("/topics/orders").see("\"order\":99999,").see("50 records so far");
         browser.play("key", "/")
                 .play("type", "customer-17")
                 .play("key", "Enter")
-                .see("Search complete: 20 matches in 100,000 offsets");
+                .see("Search complete: 20 matches");
         browser.play("openSecondRecordByKeys").see("\"order\": 90017").see("\"total\": 57.50");
         browser.play("picture", picture("records"), "dark").accessible();
         assertThat(Files.readAllLines(download("Download matches")))
@@ -139,7 +141,7 @@ class ConsoleTest {
         browser.follow("Permalink")
                 .miss("Search complete")
                 .miss("Search incomplete")
-                .miss("so far in")
+                .miss("so far")
                 .see("partition 1, offset 22504");
     }
 
@@ -148,13 +150,13 @@ class ConsoleTest {
         visit("/topics/orders")
                 .fill("Contains", "ORDER\":4711,")
                 .press("Search")
-                .see("Search complete: 1 match in")
+                .see("Search complete: 1 match")
                 .see("customer-4711");
         browser.fill("Contains", "")
                 .fill("JSON field", "order=12")
                 .press("Search")
                 .see("\"order\":12,")
-                .see("Search complete: 1 match in");
+                .see("Search complete: 1 match");
         browser.fill("JSON field", "")
                 .unfold("More filters")
                 .fill("Header", "trace=ff")
@@ -163,7 +165,7 @@ class ConsoleTest {
                 .accessible();
         browser.open(site + "/topics/orders")
                 .press("Search older records")
-                .see("100 matches so far in");
+                .see("100 records so far");
         long first = admin.inspect().volume("orders", 60).bars().getFirst();
         browser.play("pickFirstBar")
                 .see("\"order\":" + (first - 1) + ",")
@@ -171,7 +173,7 @@ class ConsoleTest {
     }
 
     @Test
-    void everyRecordIsFoundOnceAndTheNewestFirst() {
+    void everyRecordIsFoundOnceInEitherOrder() {
         admin.createTopic("events", Events.PARTITIONS, 1, Map.of());
         Events events = new Events();
         events.write(broker.address());
@@ -196,20 +198,25 @@ class ConsoleTest {
                         .get();
             }
         }
-        List<Integer> found = new ArrayList<>();
-        Map<Integer, String> missed = new HashMap<>();
-        SearchProgress search =
-                admin.inspect().search("huge", OptionalInt.empty(), RecordFilter.ALL);
-        for (int step = 0; step < 20 && !search.done(); step++) {
-            search = admin.inspect().searchOn(search, 10, OptionalInt.empty());
-            search.matches().forEach(match -> found.add(match.partition()));
-            missed.putAll(search.missed());
+        for (boolean oldestFirst : List.of(false, true)) {
+            List<Integer> found = new ArrayList<>();
+            Map<Integer, String> missed = new HashMap<>();
+            SearchProgress search =
+                    admin.inspect()
+                            .search("huge", OptionalInt.empty(), RecordFilter.ALL)
+                            .from(OptionalLong.empty(), oldestFirst);
+            for (int step = 0; step < 20 && !search.done(); step++) {
+                search = admin.inspect().searchOn(search, 10, OptionalInt.empty());
+                search.matches().forEach(match -> found.add(match.partition()));
+                missed.putAll(search.missed());
+            }
+
+            assertThat(found).containsExactlyInAnyOrder(0, 1);
+            assertThat(missed)
+                    .containsOnlyKeys(2)
+                    .asString()
+                    .contains("decompressed record batch exceeds");
         }
-        assertThat(found).containsExactlyInAnyOrder(0, 1);
-        assertThat(missed)
-                .containsOnlyKeys(2)
-                .asString()
-                .contains("decompressed record batch exceeds");
     }
 
     @Test
@@ -361,7 +368,7 @@ class ConsoleTest {
                 .play("tick", "Hexadecimal key")
                 .fill("Key equals", "00ff08")
                 .press("Search")
-                .see("Search complete: 0 matches in 1 offset");
+                .see("Search complete: 0 matches");
         browser.fill("Key equals", "00 ff 07")
                 .press("Search")
                 .unfold("hex 00 ff 07")
@@ -440,15 +447,17 @@ class ConsoleTest {
                     .containsExactly("AT_TRANSACTION");
             visit("/topics/ledger")
                     .see("A transaction has been open")
-                    .see("Search complete: 1 match in 2 offsets");
+                    .see("Whole topic: 1 record")
+                    .play("countsOfRecords", "1");
             producer.abortTransaction();
         }
         Await.until(
                 LIMIT, "the end of the lag", () -> admin.inspect().lag("auditor").records() == 0);
-        browser.press("Search")
-                .see("Search complete: 1 match in 4 offsets")
-                .see("kept")
-                .miss("regretted");
+        browser.press("Search").see("Whole topic: 1 record").see("kept").miss("regretted");
+        browser.play("choose", "Order", "1")
+                .see("Whole topic: 1 record")
+                .miss("regretted")
+                .play("countsOfRecords", "1");
     }
 
     @Test
@@ -500,7 +509,7 @@ class ConsoleTest {
         browser.press("Close").follow("Records").see("Porto");
         browser.fill("JSON field", "ship.city=Lyon")
                 .press("Search")
-                .see("Search complete: 1 match in 3 offsets");
+                .see("Search complete: 1 match");
         assertThat(download("Download matches"))
                 .content(UTF_8)
                 .contains("\"valueBase64\":", "\"decoded\":{\"ship\":{\"city\":\"Lyon\"}}}");
@@ -534,6 +543,15 @@ class ConsoleTest {
                     .see("No issues found")
                     .miss("Create topic…")
                     .play("refused", "/api/create-topic?topic=slip");
+            browser.follow("Security").see("No user has a password").miss("Create user…");
+            browser.follow("Brokers")
+                    .follow("node-1")
+                    .see("retention-ms")
+                    .miss("Decommission…")
+                    .miss("Change…");
+            for (String path : Console.commandPaths()) {
+                browser.play("refused", path);
+            }
         }
     }
 
@@ -557,7 +575,7 @@ class ConsoleTest {
 
     @Test
     void withoutJavaScriptThereIsTheStatusPage() throws Exception {
-        visit("/status").accessible().play("withoutJavaScript", site);
+        visit("/status").accessible().play("noWordIsBroken").play("withoutJavaScript", site);
     }
 
     @Test

@@ -50,6 +50,9 @@ final class Events {
         assertThat(find(admin, RecordFilter.ALL, 137)).isEqualTo(all);
         assertThat(find(admin, RecordFilter.ofKey(Bytes.utf8("key-3")), 41))
                 .isEqualTo(all.stream().filter(number -> number % 7 == 3).toList());
+        assertThat(find(admin, RecordFilter.ALL, 137, true)).isEqualTo(all.reversed());
+        assertThat(find(admin, RecordFilter.ofKey(Bytes.utf8("key-3")), 41, true))
+                .isEqualTo(all.reversed().stream().filter(number -> number % 7 == 3).toList());
         assertThat(admin.inspect().volume("events", 3).bars()).containsExactly(1000L, 1000L, 1000L);
 
         admin.produce(
@@ -65,11 +68,20 @@ final class Events {
                         OptionalLong.of(beginMs + 2000),
                         OptionalLong.of(beginMs + 2003));
         assertThat(find(admin, moment, 1)).containsExactly(2002L, 2001L, 2000L, 2001L);
+        assertThat(find(admin, moment, 1, true)).containsExactly(2000L, 2001L, 2002L, 2001L);
     }
 
     List<Long> find(AdminClient admin, RecordFilter filter, int atOnce) {
+        return find(admin, filter, atOnce, false);
+    }
+
+    private List<Long> find(
+            AdminClient admin, RecordFilter filter, int atOnce, boolean oldestFirst) {
         List<Long> numbers = new ArrayList<>();
-        SearchProgress search = admin.inspect().search("events", OptionalInt.empty(), filter);
+        SearchProgress search =
+                admin.inspect()
+                        .search("events", OptionalInt.empty(), filter)
+                        .from(OptionalLong.empty(), oldestFirst);
         while (!search.done()) {
             search = admin.inspect().searchOn(search, atOnce, OptionalInt.of(10));
             assertThat(search.matches()).hasSizeLessThanOrEqualTo(atOnce);

@@ -52,16 +52,16 @@ final class LargeConsoleTest {
             browser.visit("http://" + large.address())
                     .see("10,000 partitions")
                     .follow("wide")
-                    .see("50 matches so far in")
+                    .see("50 records so far")
                     .press("Search older records")
-                    .see("100 matches so far in");
+                    .see("100 records so far");
             browser.fill("Key equals", "key-7777")
                     .press("Search")
-                    .see("Search complete: 1 match in 10,000 offsets")
+                    .see("Search complete: 1 match")
                     .see("7777@0");
             browser.follow("Partitions and consumers")
                     .follow("Next")
-                    .see("201 to 400 of 10,000")
+                    .see("101 to 200 of 10,000")
                     .follow("reader")
                     .see("Lag: 10,000 records");
         }
