@@ -1,6 +1,6 @@
 #!/bin/sh
-# What the console costs one broker: a search beside a producer, and the overview of 10,000 partitions. Prints a
-# Markdown table. The data, 500 MB, goes to TMPDIR.
+# What the console costs one broker: a search beside a producer, and each page with 10,000 partitions. Prints
+# Markdown tables. The data, 500 MB, goes to TMPDIR.
 # usage: testing/benchmarks/console.sh [ROUNDS]
 set -e
 root=$(CDPATH= cd -- "$(dirname -- "$0")/../.." && pwd)
