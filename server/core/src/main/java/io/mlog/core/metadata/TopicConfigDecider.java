@@ -62,7 +62,8 @@ final class TopicConfigDecider {
             MetadataImage image, TopicImage topic, Map<String, String> wished) {
         Map<String, String> before = new TreeMap<>(topic.configs());
         Map<String, String> after = checked(image, wished, fewestReplicas(topic));
-        List<MetadataRecord> records = new ArrayList<>();
+        List<MetadataRecord> records =
+                new ArrayList<>(RemoteDecider.reconfigure(image, topic, after));
         TreeSet<String> names = new TreeSet<>(before.keySet());
         names.addAll(after.keySet());
         for (String name : names) {

@@ -45,7 +45,8 @@ class TopicConfigsTest {
                                 TimestampType.CREATE_TIME,
                                 1,
                                 Durability.GROUP,
-                                TopicSettings.Validation.OFF));
+                                TopicSettings.Validation.OFF,
+                                new TopicSettings.Remote(false, false, -1, -1, 0, -1)));
     }
 
     @Test

@@ -82,6 +82,7 @@ public final class CommandCodec {
     private static final int UNPIN_PARTITIONS = 26;
     private static final int MARK_LEAVING = 27;
     private static final int SET_BALANCE_PROGRESS = 28;
+    private static final int COMMIT_REMOTE = 29;
 
     private static final int PUT = 0;
     private static final int RESET = 1;
@@ -200,6 +201,10 @@ public final class CommandCodec {
                 out.putByte(UNPIN_PARTITIONS);
                 out.putList(c.partitions(), out::putPartition);
             }
+            case MetadataCommand.CommitRemote c -> {
+                out.putByte(COMMIT_REMOTE);
+                RemoteFields.put(c, out);
+            }
             case MarkLeaving c -> {
                 out.putByte(MARK_LEAVING);
                 out.putInt(c.brokerId());
@@ -276,6 +281,7 @@ public final class CommandCodec {
                     case MOVE_PARTITIONS -> BalanceFields.takeMoves(in);
                     case UNPIN_PARTITIONS ->
                             new UnpinPartitions(ClusterCommandFields.takePartitions(in));
+                    case COMMIT_REMOTE -> RemoteFields.takeCommit(in);
                     case MARK_LEAVING -> new MarkLeaving(in.takeInt(), in.takeFlag());
                     case SET_BALANCE_PROGRESS ->
                             new SetBalanceProgress(BalanceFields.takeProgress(in));

@@ -10,6 +10,7 @@ import io.mlog.core.metadata.image.MetadataFormatException;
 import io.mlog.core.metadata.image.MetadataImage;
 import io.mlog.core.metadata.image.MetadataLevel;
 import io.mlog.core.metadata.image.PartitionImage;
+import io.mlog.core.metadata.image.RemoteImage;
 import io.mlog.core.metadata.image.ReplicaLog;
 import io.mlog.core.metadata.image.TopicImage;
 import java.nio.ByteBuffer;
@@ -33,7 +34,7 @@ import java.util.zip.CRC32C;
  * <tr><td>32</td><td></td><td>cluster id, next broker id (4), next producer id (8), brokers,
  * topics, the number of groups, 0, from level 6 on the configs of brokers and groups, and from
  * level 8 on {@link AccessFields users, ACLs and quotas}, and from level 9 on the {@link BalanceFields
- * state of the balancer}; see
+ * state of the balancer}, and from level 10 on the {@link RemoteFields remote logs}; see
  * {@link FieldWriter}</td></tr>
  * </table>
  *
@@ -147,6 +148,9 @@ public final class ImageCodec {
             out.putByte(image.balance().sinceBootstrap() ? 1 : 0);
             BalanceFields.put(image.balance().progress(), out);
         }
+        if (image.level() >= MetadataLevel.TIERED_STORAGE) {
+            RemoteFields.put(image.remote(), out);
+        }
         return out.bytes();
     }
 
@@ -175,6 +179,10 @@ public final class ImageCodec {
                 level >= MetadataLevel.BALANCING
                         ? new BalanceImage(in.takeFlag(), BalanceFields.takeProgress(in))
                         : BalanceImage.EMPTY;
+        RemoteImage remote =
+                level >= MetadataLevel.TIERED_STORAGE
+                        ? RemoteFields.takeImage(in)
+                        : RemoteImage.EMPTY;
         in.end();
         return new MetadataImage(
                 appliedIndex,
@@ -188,7 +196,8 @@ public final class ImageCodec {
                 nextProducerId,
                 configs,
                 access,
-                balance);
+                balance,
+                remote);
     }
 
     /** A group has a name, and by partition an offset and the time of its commit. */

@@ -6,6 +6,7 @@ import io.mlog.core.metadata.image.BalanceProgress;
 import io.mlog.core.metadata.image.ConfigEdit;
 import io.mlog.core.metadata.image.ConfigOwner;
 import io.mlog.core.metadata.image.MetadataLevel;
+import io.mlog.core.metadata.image.RemoteLog;
 import io.mlog.core.metadata.image.ReplicaLog;
 import io.mlog.core.replication.IsrProposal;
 import io.mlog.model.HostPort;
@@ -284,6 +285,44 @@ public sealed interface MetadataCommand {
      * leaving broker. From {@link MetadataLevel} 9 on.
      */
     record MarkLeaving(int brokerId, boolean leaving) implements MetadataCommand {}
+
+    /**
+     * Changes remote logs, at the request of their leaders. A change that does not apply is
+     * ignored, so the submitter reads the result from the image. From {@link MetadataLevel} 10 on.
+     *
+     * @param changes at most {@link io.mlog.core.metadata.image.MetadataLimits#CHANGES_AT_ONCE},
+     *     applied in this order
+     */
+    record CommitRemote(List<RemoteChange> changes) implements MetadataCommand {
+        public CommitRemote {
+            changes = List.copyOf(changes);
+        }
+    }
+
+    /** One change of a {@link CommitRemote}. It applies only in the present leader epoch. */
+    sealed interface RemoteChange {
+        TopicIdPartition partition();
+
+        int leaderEpoch();
+
+        /** A new manifest is in the store. Applies only if it has the next sequence. */
+        record Uploaded(TopicIdPartition partition, RemoteLog log) implements RemoteChange {
+            @Override
+            public int leaderEpoch() {
+                return log.version().leaderEpoch();
+            }
+        }
+
+        /** The records below {@code start} are deleted. Needs no access to the store. */
+        record Deleted(TopicIdPartition partition, int leaderEpoch, long start)
+                implements RemoteChange {}
+
+        /**
+         * The leader has rebuilt its log from the store. It serves the partition from the next
+         * leader epoch on, which also makes coordinators load the log.
+         */
+        record Rebuilt(TopicIdPartition partition, int leaderEpoch) implements RemoteChange {}
+    }
 
     /** Records the work that the balancer has begun. From {@link MetadataLevel} 9 on. */
     record SetBalanceProgress(BalanceProgress progress) implements MetadataCommand {}

@@ -38,6 +38,7 @@ public final class ImageReplay {
     private long nextProducerId;
     private AccessImage access;
     private BalanceImage balance;
+    private final RemoteDraft remote;
     private final CopyOnWriteMap<ConfigOwner, Map<String, String>> configs;
     private final Map<String, TopicDraft> drafts = new HashMap<>();
 
@@ -52,6 +53,7 @@ public final class ImageReplay {
         nextProducerId = before.nextProducerId();
         access = before.access();
         balance = before.balance();
+        remote = new RemoteDraft(before.remote());
         configs = new CopyOnWriteMap<>(before.configs());
     }
 
@@ -105,7 +107,10 @@ public final class ImageReplay {
             case TopicDeleted deleted -> {
                 topicsByName.remove(deleted.name());
                 topicNames.remove(deleted.id());
+                remote.remove(deleted.id());
             }
+            case MetadataRecord.RemoteLogChanged changed ->
+                    remote.put(changed.partition(), changed.log());
             case ProducerIdsAllocated allocated -> nextProducerId = allocated.nextProducerId();
             case MetadataRecord.AccessChanged changed -> access = access.with(changed.edits());
             case ConfigsReplaced replaced -> {
@@ -132,7 +137,8 @@ public final class ImageReplay {
                 nextProducerId,
                 configs.map(),
                 access,
-                balance);
+                balance,
+                remote.image());
     }
 
     private BrokerImage broker(int id) {

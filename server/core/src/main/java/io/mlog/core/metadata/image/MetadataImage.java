@@ -36,7 +36,8 @@ public record MetadataImage(
         long nextProducerId,
         Map<ConfigOwner, Map<String, String>> configs,
         AccessImage access,
-        BalanceImage balance) {
+        BalanceImage balance,
+        RemoteImage remote) {
     /** Nothing applied yet. Broker ids start at 1. */
     public static final MetadataImage EMPTY =
             new MetadataImage(
@@ -49,7 +50,7 @@ public record MetadataImage(
         configs = Map.copyOf(configs);
     }
 
-    /** An image without any state of the balancer. */
+    /** An image without any state of the balancer or the remote store. */
     public MetadataImage(
             long appliedIndex,
             long commandCount,
@@ -74,7 +75,8 @@ public record MetadataImage(
                 nextProducerId,
                 configs,
                 access,
-                BalanceImage.EMPTY);
+                BalanceImage.EMPTY,
+                RemoteImage.EMPTY);
     }
 
     /** The configs that were set for this owner. */
@@ -143,6 +145,7 @@ public record MetadataImage(
                 nextProducerId,
                 configs,
                 access,
-                balance);
+                balance,
+                remote);
     }
 }

@@ -23,6 +23,7 @@ import java.util.regex.Pattern;
  * <tr><td>8</td><td>users, ACLs and quotas; every broker can seal its Raft connections</td></tr>
  * <tr><td>9</td><td>the balancer: pinned assignments, automatic moves and leaving brokers; new
  * topics are placed evenly per topic</td></tr>
+ * <tr><td>10</td><td>tiered storage: remote logs, and restoring a cluster</td></tr>
  * </table>
  *
  * <p>A broker registers with the newest level it knows as build metadata of its version: {@code
@@ -31,7 +32,7 @@ import java.util.regex.Pattern;
  */
 public final class MetadataLevel {
     /** The newest level that this build knows; a cluster founded by this build begins with it. */
-    public static final int NEWEST = 9;
+    public static final int NEWEST = 10;
 
     /** From this level on replicas report their logs while a partition has no leader. */
     public static final int LONGEST_LOG_LEADS = 3;
@@ -63,6 +64,9 @@ public final class MetadataLevel {
 
     /** From this level on every broker serves share groups, and their state topic is internal. */
     public static final int SHARE_GROUPS = 9;
+
+    /** From this level on partitions may have records in the remote store. */
+    public static final int TIERED_STORAGE = 10;
 
     /** The level that builds know whose version does not name one. */
     private static final int UNTOLD = 2;

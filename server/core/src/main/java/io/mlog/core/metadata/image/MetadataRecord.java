@@ -2,6 +2,7 @@ package io.mlog.core.metadata.image;
 
 import io.mlog.core.access.AccessEdit;
 import io.mlog.model.TopicId;
+import io.mlog.model.TopicIdPartition;
 import io.mlog.model.TopicPartition;
 import java.util.List;
 import java.util.Map;
@@ -43,6 +44,9 @@ public sealed interface MetadataRecord {
 
     /** The balancer began or finished a part of its work. */
     record BalanceProgressed(BalanceProgress progress) implements MetadataRecord {}
+
+    /** A partition's part in the remote store changed. */
+    record RemoteLogChanged(TopicIdPartition partition, RemoteLog log) implements MetadataRecord {}
 
     /** A broker is forgotten. */
     record BrokerUnregistered(int brokerId) implements MetadataRecord {}

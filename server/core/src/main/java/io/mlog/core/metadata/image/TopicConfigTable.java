@@ -10,7 +10,6 @@ import java.util.List;
  */
 final class TopicConfigTable {
     private static final long MOST = Long.MAX_VALUE;
-    private static final String NO_TIERS = "Has no effect: mlog has no tiered storage.";
 
     static final List<TopicConfig> ALL =
             List.of(
@@ -112,17 +111,17 @@ final class TopicConfigTable {
                             "* or PARTITION:BROKER, separated by commas",
                             "Has no effect: use the broker setting reassignment-bytes-per-second to throttle reassignments."),
                     since5(
-                            "local.retention.bytes",
+                            TopicConfigs.LOCAL_RETENTION_BYTES,
                             new Values.Int64(-2, MOST),
                             "-2",
                             "-2 to 9223372036854775807 bytes",
-                            NO_TIERS),
+                            "Local partition size above which uploaded segments are deleted from the local disk. -2 means retention.bytes, and -1 no limit."),
                     since5(
-                            "local.retention.ms",
+                            TopicConfigs.LOCAL_RETENTION_MS,
                             new Values.Int64(-2, MOST),
                             "-2",
                             "-2 to 9223372036854775807 ms",
-                            NO_TIERS),
+                            "Age at which an uploaded segment is deleted from the local disk. -2 means retention.ms, and -1 no limit."),
                     new TopicConfig(
                             TopicConfigs.MAX_COMPACTION_LAG_MS,
                             new Values.Int64(1, MOST),
@@ -186,35 +185,35 @@ final class TopicConfigTable {
                             "true or false",
                             "Has no effect: segments grow as records are appended."),
                     since5(
-                            "remote.copy.lag.bytes",
+                            TopicConfigs.REMOTE_COPY_LAG_BYTES,
                             new Values.Int64(-1, MOST),
                             "-1",
                             "-1 to 9223372036854775807 bytes",
-                            NO_TIERS),
+                            "A delayed upload also starts when this many bytes are waiting. -1 means the local retention size."),
                     since5(
-                            "remote.copy.lag.ms",
+                            TopicConfigs.REMOTE_COPY_LAG_MS,
                             new Values.Int64(-1, MOST),
                             "0",
                             "-1 to 9223372036854775807 ms",
-                            NO_TIERS),
+                            "If neither this nor remote.copy.lag.bytes is 0, uploads wait until the oldest waiting record has this age. -1 means the local retention time."),
                     since5(
-                            "remote.log.copy.disable",
+                            TopicConfigs.REMOTE_LOG_COPY_DISABLE,
                             new Values.Flag(),
                             "false",
                             "true or false",
-                            NO_TIERS),
+                            "Stops uploads. The records in the remote store stay readable."),
                     since5(
-                            "remote.log.delete.on.disable",
+                            TopicConfigs.REMOTE_LOG_DELETE_ON_DISABLE,
                             new Values.Flag(),
                             "false",
                             "true or false",
-                            NO_TIERS),
+                            "Allows remote.storage.enable=false, which deletes the records in the remote store."),
                     since5(
-                            "remote.storage.enable",
+                            TopicConfigs.REMOTE_STORAGE_ENABLE,
                             new Values.Flag(),
                             "false",
                             "true or false",
-                            NO_TIERS),
+                            "Whether committed records are uploaded to the remote store. Has no effect unless the brokers have the setting remote-store."),
                     new TopicConfig(
                                     TopicConfigs.RETENTION_BYTES,
                                     new Values.Int64(Long.MIN_VALUE, MOST),

@@ -82,6 +82,27 @@ public final class TopicConfigs {
     /** Whether produced values must have a registered schema. */
     public static final String SCHEMA_VALIDATION = "schema.validation";
 
+    /** Whether committed records are uploaded to the remote store. */
+    public static final String REMOTE_STORAGE_ENABLE = "remote.storage.enable";
+
+    /** Age at which uploaded segments leave the local disk. */
+    public static final String LOCAL_RETENTION_MS = "local.retention.ms";
+
+    /** Local size above which uploaded segments leave the local disk. */
+    public static final String LOCAL_RETENTION_BYTES = "local.retention.bytes";
+
+    /** How long uploads are delayed. */
+    public static final String REMOTE_COPY_LAG_MS = "remote.copy.lag.ms";
+
+    /** How many bytes may wait for a delayed upload. */
+    public static final String REMOTE_COPY_LAG_BYTES = "remote.copy.lag.bytes";
+
+    /** Whether uploads are stopped. */
+    public static final String REMOTE_LOG_COPY_DISABLE = "remote.log.copy.disable";
+
+    /** Whether disabling tiering may delete the remote records. */
+    public static final String REMOTE_LOG_DELETE_ON_DISABLE = "remote.log.delete.on.disable";
+
     /** When a record counts as durable. */
     public static final String FLUSH = "flush";
 

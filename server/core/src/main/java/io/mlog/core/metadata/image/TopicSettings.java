@@ -34,7 +34,26 @@ public record TopicSettings(
         TimestampType timestampType,
         int minInsyncReplicas,
         Durability flush,
-        Validation validation) {
+        Validation validation,
+        Remote remote) {
+
+    /**
+     * How the topic uses the remote store. Kafka's values for "as another config" are resolved, and
+     * -1 means no limit.
+     *
+     * @param localRetentionMs age at which uploaded segments leave the local disk
+     * @param localRetentionBytes local size above which they do
+     * @param lagMs age at which a delayed upload starts; 0 if uploads are not delayed
+     * @param lagBytes waiting bytes at which a delayed upload starts; 0 if uploads are not delayed
+     */
+    public record Remote(
+            boolean enabled,
+            boolean copyDisabled,
+            long localRetentionMs,
+            long localRetentionBytes,
+            long lagMs,
+            long lagBytes) {}
+
     /** What the leader checks of a produced value. */
     public enum Validation {
         OFF,
@@ -151,7 +170,30 @@ public record TopicSettings(
                             : TimestampType.CREATE_TIME,
                     Math.toIntExact(number(TopicConfigs.MIN_INSYNC_REPLICAS)),
                     flush(),
-                    validation());
+                    validation(),
+                    remote());
+        }
+
+        private Remote remote() {
+            long localMs =
+                    resolved(
+                            TopicConfigs.LOCAL_RETENTION_MS, -2, number(TopicConfigs.RETENTION_MS));
+            long localBytes =
+                    resolved(
+                            TopicConfigs.LOCAL_RETENTION_BYTES,
+                            -2,
+                            number(TopicConfigs.RETENTION_BYTES));
+            return new Remote(
+                    text(TopicConfigs.REMOTE_STORAGE_ENABLE).equals("true"),
+                    text(TopicConfigs.REMOTE_LOG_COPY_DISABLE).equals("true"),
+                    localMs,
+                    localBytes,
+                    resolved(TopicConfigs.REMOTE_COPY_LAG_MS, -1, localMs),
+                    resolved(TopicConfigs.REMOTE_COPY_LAG_BYTES, -1, localBytes));
+        }
+
+        private long resolved(String name, long placeholder, long other) {
+            return number(name) == placeholder ? other : number(name);
         }
 
         /** An earlier release may have stored any value. */

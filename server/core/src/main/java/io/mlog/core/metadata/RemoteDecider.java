@@ -1,0 +1,130 @@
+package io.mlog.core.metadata;
+
+import io.mlog.core.metadata.command.MetadataCommand.CommitRemote;
+import io.mlog.core.metadata.command.MetadataCommand.RemoteChange;
+import io.mlog.core.metadata.image.MetadataImage;
+import io.mlog.core.metadata.image.MetadataLevel;
+import io.mlog.core.metadata.image.MetadataRecord;
+import io.mlog.core.metadata.image.MetadataRecord.RemoteLogChanged;
+import io.mlog.core.metadata.image.PartitionImage;
+import io.mlog.core.metadata.image.RemoteLog;
+import io.mlog.core.metadata.image.TopicConfigs;
+import io.mlog.core.metadata.image.TopicImage;
+import io.mlog.model.ErrorCode;
+import io.mlog.model.InternalTopics;
+import io.mlog.model.MlogException;
+import io.mlog.model.TopicIdPartition;
+import io.mlog.model.TopicPartition;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.TreeMap;
+
+/**
+ * Decides changes of remote logs. The metadata log is the only fence of the remote store: a deposed
+ * leader can write objects, but cannot make any manifest refer to them.
+ */
+final class RemoteDecider {
+    private RemoteDecider() {}
+
+    static Decision commit(MetadataImage image, CommitRemote command) {
+        LevelDecider.require(image, MetadataLevel.TIERED_STORAGE);
+        Map<TopicIdPartition, RemoteLog> changed = new HashMap<>();
+        Set<TopicIdPartition> rebuilt = new HashSet<>();
+        List<MetadataRecord> records = new ArrayList<>();
+        for (RemoteChange change : command.changes()) {
+            TopicIdPartition partition = change.partition();
+            RemoteLog present = changed.getOrDefault(partition, image.remote().of(partition));
+            if (!isOfLeader(image, change) || rebuilt.contains(partition)) {
+                continue;
+            }
+            if (change instanceof RemoteChange.Rebuilt) {
+                rebuilt.add(partition);
+                records.add(nextEpoch(image, partition));
+            }
+            RemoteLog next = after(present, change);
+            if (!next.equals(present)) {
+                changed.put(partition, next);
+                records.add(new RemoteLogChanged(partition, next));
+            }
+        }
+        return Decision.accept(records);
+    }
+
+    private static boolean isOfLeader(MetadataImage image, RemoteChange change) {
+        int index = change.partition().partition();
+        return image.topic(change.partition().topicId())
+                .filter(topic -> index < topic.partitions().size())
+                .filter(topic ->
+                        topic.partitions().get(index).leaderEpoch() == change.leaderEpoch())
+                .isPresent();
+    }
+
+    private static MetadataRecord nextEpoch(MetadataImage image, TopicIdPartition id) {
+        TopicImage topic = image.topic(id.topicId()).orElseThrow();
+        PartitionImage partition = topic.partitions().get(id.partition());
+        return new MetadataRecord.LeaderChange(
+                new TopicPartition(topic.name(), id.partition()),
+                partition.leader(),
+                partition.leaderEpoch() + 1,
+                partition.partitionEpoch() + 1);
+    }
+
+    private static RemoteLog after(RemoteLog present, RemoteChange change) {
+        return switch (change) {
+            case RemoteChange.Rebuilt _ -> present;
+            case RemoteChange.Deleted deleted -> present.startingAt(deleted.start());
+            case RemoteChange.Uploaded uploaded -> {
+                RemoteLog next = uploaded.log().startingAt(present.start());
+                boolean continues = next.version().sequence() == present.version().sequence() + 1;
+                yield continues && next.end() >= present.end() ? next : present;
+            }
+        };
+    }
+
+    /**
+     * Checks a change of a topic's configs against its records in the store, and returns the
+     * records that delete them if the change disables tiering.
+     */
+    static List<MetadataRecord> reconfigure(
+            MetadataImage image, TopicImage topic, Map<String, String> after) {
+        Map<Integer, RemoteLog> logs = new TreeMap<>(image.remote().of(topic.id()));
+        boolean stored = logs.values().stream().anyMatch(log -> !log.isEmpty());
+        if (stored
+                && isCompacted(after)
+                && !isCompacted(topic.configs())
+                && !InternalTopics.contains(topic.name())) {
+            throw new MlogException(
+                    ErrorCode.INVALID_CONFIG,
+                    "topic '%s' has records in the remote store, so it cannot become a compacted topic: create a compacted topic and copy the records"
+                            .formatted(topic.name()));
+        }
+        if (!isSet(topic.configs(), TopicConfigs.REMOTE_STORAGE_ENABLE)
+                || isSet(after, TopicConfigs.REMOTE_STORAGE_ENABLE)) {
+            return List.of();
+        }
+        if (stored && !isSet(after, TopicConfigs.REMOTE_LOG_DELETE_ON_DISABLE)) {
+            throw new MlogException(
+                    ErrorCode.INVALID_CONFIG,
+                    "disabling remote.storage.enable deletes the remote records of topic '%s': also set remote.log.delete.on.disable=true to confirm that, or set remote.log.copy.disable=true to stop uploads and keep the records"
+                            .formatted(topic.name()));
+        }
+        List<MetadataRecord> records = new ArrayList<>();
+        logs.forEach((index, log) ->
+                records.add(
+                        new RemoteLogChanged(
+                                new TopicIdPartition(topic.id(), index), log.cleared())));
+        return records;
+    }
+
+    private static boolean isCompacted(Map<String, String> configs) {
+        return configs.getOrDefault(TopicConfigs.CLEANUP_POLICY, "").contains("compact");
+    }
+
+    private static boolean isSet(Map<String, String> configs, String flag) {
+        return "true".equals(configs.get(flag));
+    }
+}

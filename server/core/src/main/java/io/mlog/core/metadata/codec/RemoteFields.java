@@ -1,0 +1,117 @@
+package io.mlog.core.metadata.codec;
+
+import io.mlog.core.metadata.command.MetadataCommand.CommitRemote;
+import io.mlog.core.metadata.command.MetadataCommand.RemoteChange;
+import io.mlog.core.metadata.image.RemoteImage;
+import io.mlog.core.metadata.image.RemoteLog;
+import io.mlog.model.TopicId;
+import io.mlog.model.TopicIdPartition;
+import java.util.Comparator;
+import java.util.Map;
+
+/** The fields of remote logs and their commands, from metadata version 10 on. */
+final class RemoteFields {
+    private static final int LOG_BYTES = 8 * Long.BYTES + 4 * Integer.BYTES;
+    private static final int LEAST_CHANGE_BYTES = 2 * Long.BYTES + 2 * Integer.BYTES + 1;
+    private static final int DELETED = 0;
+    private static final int UPLOADED = 1;
+    private static final int REBUILT = 2;
+    private static final int LEAST_TOPIC_BYTES = 2 * Long.BYTES + Integer.BYTES;
+    private static final Comparator<TopicId> BY_BITS =
+            Comparator.comparingLong(TopicId::mostSignificantBits)
+                    .thenComparingLong(TopicId::leastSignificantBits);
+
+    private RemoteFields() {}
+
+    static void put(RemoteImage remote, FieldWriter out) {
+        out.putList(
+                remote.logs().keySet().stream().sorted(BY_BITS).toList(),
+                topic -> {
+                    out.putTopicId(topic);
+                    out.putMap(
+                            remote.of(topic),
+                            (partition, log) -> {
+                                out.putInt(partition);
+                                put(log, out);
+                            });
+                });
+    }
+
+    static RemoteImage takeImage(FieldReader in) {
+        return new RemoteImage(
+                in.takeMap(
+                        LEAST_TOPIC_BYTES,
+                        in::takeTopicId,
+                        () ->
+                                Map.copyOf(
+                                        in.takeMap(
+                                                Integer.BYTES + LOG_BYTES,
+                                                in::takeInt,
+                                                () -> takeLog(in)))));
+    }
+
+    static void put(CommitRemote command, FieldWriter out) {
+        out.putList(
+                command.changes(),
+                change -> {
+                    out.putPartitionId(change.partition());
+                    switch (change) {
+                        case RemoteChange.Uploaded uploaded -> {
+                            out.putByte(UPLOADED);
+                            put(uploaded.log(), out);
+                        }
+                        case RemoteChange.Deleted deleted -> {
+                            out.putByte(DELETED);
+                            out.putInt(deleted.leaderEpoch());
+                            out.putLong(deleted.start());
+                        }
+                        case RemoteChange.Rebuilt rebuilt -> {
+                            out.putByte(REBUILT);
+                            out.putInt(rebuilt.leaderEpoch());
+                        }
+                    }
+                });
+    }
+
+    static CommitRemote takeCommit(FieldReader in) {
+        return new CommitRemote(in.takeList(LEAST_CHANGE_BYTES, () -> takeChange(in)));
+    }
+
+    private static RemoteChange takeChange(FieldReader in) {
+        TopicIdPartition partition = in.takePartitionId();
+        int kind = in.takeByte();
+        return switch (kind) {
+            case DELETED -> new RemoteChange.Deleted(partition, in.takeInt(), in.takeLong());
+            case UPLOADED -> new RemoteChange.Uploaded(partition, takeLog(in));
+            case REBUILT -> new RemoteChange.Rebuilt(partition, in.takeInt());
+            default -> throw in.damaged("an unknown change of a remote log " + kind);
+        };
+    }
+
+    static void put(RemoteLog log, FieldWriter out) {
+        out.putLong(log.start());
+        out.putLong(log.end());
+        out.putInt(log.lastEpoch());
+        out.putLong(log.bytes());
+        out.putLong(log.maxTimestampMs());
+        out.putLong(log.uploadedMs());
+        out.putInt(log.version().sequence());
+        out.putInt(log.version().leaderEpoch());
+        out.putLong(log.version().nonce());
+        out.putLong(log.oldest().end());
+        out.putInt(log.oldest().bytes());
+        out.putLong(log.oldest().ageFromMs());
+    }
+
+    static RemoteLog takeLog(FieldReader in) {
+        return new RemoteLog(
+                in.takeLong(),
+                in.takeLong(),
+                in.takeInt(),
+                in.takeLong(),
+                in.takeLong(),
+                in.takeLong(),
+                new RemoteLog.Version(in.takeInt(), in.takeInt(), in.takeLong()),
+                new RemoteLog.Oldest(in.takeLong(), in.takeInt(), in.takeLong()));
+    }
+}

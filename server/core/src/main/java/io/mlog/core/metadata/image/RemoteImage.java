@@ -1,0 +1,33 @@
+package io.mlog.core.metadata.image;
+
+import io.mlog.model.TopicId;
+import io.mlog.model.TopicIdPartition;
+import java.util.Map;
+
+/**
+ * What the metadata knows about the remote store. It is separate from the topics, so an upload
+ * neither raises a partition epoch nor makes brokers reapply a partition.
+ *
+ * @param logs by topic and partition number; only partitions that have used the store
+ */
+public record RemoteImage(Map<TopicId, Map<Integer, RemoteLog>> logs) {
+    public static final RemoteImage EMPTY = new RemoteImage(Map.of());
+
+    public RemoteImage {
+        logs = Map.copyOf(logs);
+    }
+
+    /** The remote logs of a topic, by partition number. */
+    public Map<Integer, RemoteLog> of(TopicId topic) {
+        return logs.getOrDefault(topic, Map.of());
+    }
+
+    /** The remote log of a partition, or {@link RemoteLog#NONE}. */
+    public RemoteLog of(TopicId topic, int partition) {
+        return logs.isEmpty() ? RemoteLog.NONE : of(topic).getOrDefault(partition, RemoteLog.NONE);
+    }
+
+    public RemoteLog of(TopicIdPartition partition) {
+        return of(partition.topicId(), partition.partition());
+    }
+}

@@ -1,0 +1,78 @@
+package io.mlog.core.metadata.image;
+
+/**
+ * The part of a partition that is in the remote store: a pointer of fixed size to the manifest that
+ * lists its objects. Start and end never fall, until tiering is disabled for the topic.
+ *
+ * @param start the first offset that is not deleted; also applies to the local logs
+ * @param end the first offset that is not uploaded, at least {@code start}
+ * @param lastEpoch leader epoch of the record before {@code end}; -1 if it is not known
+ * @param bytes size of the batches in the listed objects
+ * @param maxTimestampMs no uploaded record has a larger timestamp
+ * @param uploadedMs time of the last upload, in ms since the epoch
+ * @param oldest lets retention decide without reading the manifest
+ */
+public record RemoteLog(
+        long start,
+        long end,
+        int lastEpoch,
+        long bytes,
+        long maxTimestampMs,
+        long uploadedMs,
+        Version version,
+        Oldest oldest) {
+    /** Of a partition that has never uploaded anything. */
+    public static final RemoteLog NONE =
+            new RemoteLog(0, 0, -1, 0, -1, 0, new Version(0, -1, 0), Oldest.NONE);
+
+    /**
+     * One attempt to change a remote log. It names the manifest and the other objects of that
+     * attempt.
+     *
+     * @param sequence rises by one with each committed manifest
+     * @param leaderEpoch of the leader that wrote the objects; -1 if there is no manifest
+     * @param nonce random, so that two attempts never write the same key
+     */
+    public record Version(int sequence, int leaderEpoch, long nonce) {}
+
+    /**
+     * The first object that the manifest lists.
+     *
+     * @param end the offset after its last record
+     * @param bytes 0 if the manifest lists no object
+     * @param ageFromMs the time from which retention counts its age
+     */
+    public record Oldest(long end, int bytes, long ageFromMs) {
+        public static final Oldest NONE = new Oldest(0, 0, 0);
+    }
+
+    /** Whether no record can be read from the store. */
+    public boolean isEmpty() {
+        return start >= end;
+    }
+
+    public boolean hasManifest() {
+        return version.leaderEpoch >= 0;
+    }
+
+    /** Without the records below {@code offset}. An offset above the end also moves the end. */
+    public RemoteLog startingAt(long offset) {
+        return offset <= start
+                ? this
+                : new RemoteLog(
+                        offset,
+                        Math.max(end, offset),
+                        offset > end ? -1 : lastEpoch,
+                        bytes,
+                        maxTimestampMs,
+                        uploadedMs,
+                        version,
+                        oldest);
+    }
+
+    /** Without any object. The sequence rises, so that no upload in progress can be committed. */
+    public RemoteLog cleared() {
+        return new RemoteLog(
+                0, 0, -1, 0, -1, 0, new Version(version.sequence + 1, -1, 0), Oldest.NONE);
+    }
+}

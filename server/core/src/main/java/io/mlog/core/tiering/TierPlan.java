@@ -1,0 +1,163 @@
+package io.mlog.core.tiering;
+
+import io.mlog.core.metadata.image.RemoteLog;
+import io.mlog.core.metadata.image.TopicSettings;
+
+/** Decides what the leader of a partition does next in the remote store. */
+public final class TierPlan {
+    /** The size of a full object. Objects of this size need no multipart upload. */
+    public static final int OBJECT_BYTES = 64 << 20;
+
+    /** A smaller backup is not worth rewriting. */
+    private static final long LEAST_REWRITE_BYTES = 1 << 20;
+
+    /**
+     * The year 2000. Earlier timestamps are mistakes of producers, and do not count for retention.
+     */
+    private static final long FIRST_CREDIBLE_MS = 946_684_800_000L;
+
+    private TierPlan() {}
+
+    /** The next step. */
+    public enum Step {
+        WAIT,
+        /**
+         * Deletes the whole remote log through the metadata alone, which works while the store is
+         * down.
+         */
+        DELETE_ALL,
+        /** Writes a manifest without the objects that are deleted or beyond retention. */
+        EXPIRE,
+        /** Uploads the next records, and also does what {@link #EXPIRE} does. */
+        UPLOAD,
+        /** Replaces a backup with the compacted local log. */
+        REWRITE
+    }
+
+    /**
+     * The leader's local log.
+     *
+     * @param stableEnd the last stable offset; only records below it are uploaded
+     * @param cleanedOffset the first offset that was not compacted
+     * @param waitingBytes an estimate of the bytes after the remote end
+     * @param waitingMs how long the oldest record that can be uploaded has waited
+     */
+    public record Local(
+            long start,
+            long stableEnd,
+            long cleanedOffset,
+            long bytes,
+            long waitingBytes,
+            long waitingMs) {}
+
+    public static Step next(TierPolicy policy, RemoteLog remote, Local local, long nowMs) {
+        if (isAllExpired(policy, remote, local, nowMs)) {
+            return Step.DELETE_ALL;
+        }
+        if (policy.uploads() && policy.keptLocally() && needsRewrite(remote, local)) {
+            return Step.REWRITE;
+        }
+        if (hasHole(policy, remote, local) || (policy.uploads() && isDue(policy, remote, local))) {
+            return Step.UPLOAD;
+        }
+        RemoteLog.Oldest oldest = remote.oldest();
+        boolean expired =
+                oldest.bytes() > 0
+                        && isExpired(
+                                policy,
+                                oldest,
+                                remote.start(),
+                                remote.bytes() + local.waitingBytes(),
+                                nowMs);
+        return expired || startsEarlier(policy, remote, local) ? Step.EXPIRE : Step.WAIT;
+    }
+
+    /**
+     * Whether the first object of a remote log is deleted or beyond retention.
+     *
+     * @param totalBytes the remote bytes, that object's included, and the local bytes after them
+     */
+    public static boolean isExpired(
+            TierPolicy policy, RemoteLog.Oldest oldest, long start, long totalBytes, long nowMs) {
+        return oldest.end() <= start
+                || policy.isOverAge(oldest.ageFromMs(), nowMs)
+                || policy.isEnough(totalBytes - oldest.bytes());
+    }
+
+    /** The time from which records age. A timestamp in the future does not delay their deletion. */
+    public static long ageFromMs(long maxTimestampMs, long uploadedMs) {
+        return maxTimestampMs < FIRST_CREDIBLE_MS
+                ? uploadedMs
+                : Math.min(maxTimestampMs, uploadedMs);
+    }
+
+    /** The first offset that the next upload reads from the local log. */
+    public static long firstWaiting(RemoteLog remote, long localStart) {
+        return Math.max(remote.end(), localStart);
+    }
+
+    /**
+     * The size counts only after a hole, where the waiting bytes are the whole local log and no
+     * estimate.
+     */
+    private static boolean isAllExpired(
+            TierPolicy policy, RemoteLog remote, Local local, long nowMs) {
+        return !remote.isEmpty()
+                && (policy.isOverAge(ageFromMs(remote.maxTimestampMs(), remote.uploadedMs()), nowMs)
+                        || (local.start() > remote.end() && policy.isEnough(local.bytes())));
+    }
+
+    /**
+     * Whether records left the local log before their upload, for example because an operator
+     * removed segment files. The next upload covers their offsets with a gap, so the older records
+     * survive.
+     */
+    private static boolean hasHole(TierPolicy policy, RemoteLog remote, Local local) {
+        return !policy.keptLocally() && !remote.isEmpty() && local.start() > remote.end();
+    }
+
+    /**
+     * A backup drops what its log has deleted only when it has everything that replaces those
+     * records.
+     */
+    private static boolean startsEarlier(TierPolicy policy, RemoteLog remote, Local local) {
+        return policy.keptLocally()
+                && !remote.isEmpty()
+                && local.start() > remote.start()
+                && local.stableEnd() <= firstWaiting(remote, local.start());
+    }
+
+    /**
+     * A log that was compacted beyond its backup may have lost tombstones that the backup needs.
+     */
+    private static boolean needsRewrite(RemoteLog remote, Local local) {
+        boolean outdated = local.cleanedOffset() > firstWaiting(remote, local.start());
+        boolean tooLarge = remote.bytes() > 2 * local.bytes() + LEAST_REWRITE_BYTES;
+        return (outdated || tooLarge)
+                && local.stableEnd() > local.start()
+                && local.stableEnd() >= Math.max(remote.end(), local.cleanedOffset());
+    }
+
+    private static boolean isDue(TierPolicy policy, RemoteLog remote, Local local) {
+        if (local.stableEnd() <= firstWaiting(remote, local.start())) {
+            return false;
+        }
+        long dueMs = dueMs(policy);
+        long dueBytes = isDelayed(policy) ? policy.topic().remote().lagBytes() : OBJECT_BYTES;
+        return (dueMs >= 0 && local.waitingMs() >= dueMs)
+                || (dueBytes >= 0 && local.waitingBytes() >= dueBytes);
+    }
+
+    /**
+     * The age at which an upload starts, which leaves time to finish it; -1 if only the size starts
+     * one.
+     */
+    public static long dueMs(TierPolicy policy) {
+        return isDelayed(policy) ? policy.topic().remote().lagMs() : policy.uploadMs() / 5 * 4;
+    }
+
+    private static boolean isDelayed(TierPolicy policy) {
+        TopicSettings.Remote remote = policy.topic().remote();
+        return !policy.keptLocally() && remote.lagMs() != 0 && remote.lagBytes() != 0;
+    }
+}

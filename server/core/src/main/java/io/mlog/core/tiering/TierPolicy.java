@@ -1,0 +1,72 @@
+package io.mlog.core.tiering;
+
+import io.mlog.core.metadata.image.TopicSettings;
+import io.mlog.model.InternalTopics;
+
+/**
+ * How one topic uses the remote store on one broker.
+ *
+ * @param uploads whether new records are uploaded
+ * @param keptLocally whether the local log stays complete, so that the store is only its backup
+ * @param uploadMs the age by which a committed record is uploaded, unless the topic delays uploads
+ */
+public record TierPolicy(TopicSettings topic, boolean uploads, boolean keptLocally, long uploadMs) {
+    /** The cluster's own state, and its metadata, are backed up at least this often. */
+    public static final long STATE_UPLOAD_MS = 60_000;
+
+    /**
+     * The policy of a topic.
+     *
+     * @param hasStore whether the broker has a remote store and the metadata version allows its use
+     * @param schemasTopic the name of the schema registry's topic
+     */
+    public static TierPolicy of(
+            String name,
+            TopicSettings topic,
+            boolean hasStore,
+            String schemasTopic,
+            long uploadMs) {
+        // A restore starts with no transactions, so their state is not backed up.
+        boolean isState = InternalTopics.contains(name) || name.equals(schemasTopic);
+        boolean wanted =
+                isState
+                        ? !name.equals(InternalTopics.TRANSACTION_STATE)
+                        : topic.remote().enabled() && !topic.remote().copyDisabled();
+        return new TierPolicy(
+                topic,
+                hasStore && wanted,
+                isKeptLocally(name, topic),
+                isState ? Math.min(uploadMs, STATE_UPLOAD_MS) : uploadMs);
+    }
+
+    /** Compaction and the coordinators need the whole log on the local disk. */
+    public static boolean isKeptLocally(String name, TopicSettings topic) {
+        return topic.compact() || InternalTopics.contains(name);
+    }
+
+    /** Whether an object, or a run of them, with this age is beyond the retention time. */
+    public boolean isOverAge(long ageFromMs, long nowMs) {
+        return expires() && topic.retentionMs() >= 0 && nowMs - ageFromMs > topic.retentionMs();
+    }
+
+    /** Whether older records may be deleted because this many newer bytes remain. */
+    public boolean isEnough(long remainingBytes) {
+        return expires() && topic.retentionBytes() >= 0 && remainingBytes >= topic.retentionBytes();
+    }
+
+    /** A backup follows the start of its local log instead. */
+    private boolean expires() {
+        return topic.delete() && !keptLocally;
+    }
+
+    /**
+     * Over what time small uploads may be merged. Retention removes whole objects, so a merge
+     * delays it.
+     */
+    public long mergeSpanMs() {
+        long span = topic.segments().ms();
+        return expires() && topic.retentionMs() >= 0
+                ? Math.min(span, topic.retentionMs() / 4)
+                : span;
+    }
+}
