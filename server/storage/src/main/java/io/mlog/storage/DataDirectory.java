@@ -398,6 +398,11 @@ public final class DataDirectory implements AutoCloseable {
         return replay.wasCorrupt();
     }
 
+    /** The files of this directory, for data beside the logs. */
+    public FileStore files() {
+        return store;
+    }
+
     public Journal journal() {
         return journal;
     }

@@ -3,6 +3,7 @@ package io.mlog.storage.file;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.file.Path;
+import java.util.Optional;
 import java.util.zip.CRC32C;
 
 /**
@@ -88,7 +89,8 @@ public final class CheckedFile {
         store.rename(temporary, path);
     }
 
-    private static ByteBuffer encode(FileKind kind, ByteBuffer body) {
+    /** The header and the body, for a file that is stored elsewhere. */
+    public static ByteBuffer encode(FileKind kind, ByteBuffer body) {
         ByteBuffer bytes = ByteBuffer.allocate(HEADER_BYTES + body.remaining());
         bytes.putInt(MAGIC).putShort(kind.id()).putShort(VERSION).putInt(body.remaining());
         bytes.putInt(0).put(body.duplicate()).flip();
@@ -108,6 +110,17 @@ public final class CheckedFile {
         return first.limit() < SMALL_BYTES && isWhole(first, kind)
                 ? first.position(HEADER_BYTES).slice()
                 : readInWindows(store, path, kind);
+    }
+
+    /**
+     * The body of the bytes from position to limit; empty if they are not an intact file of that
+     * kind.
+     */
+    public static Optional<ByteBuffer> decode(FileKind kind, ByteBuffer bytes) {
+        ByteBuffer file = bytes.slice();
+        return isWhole(file, kind)
+                ? Optional.of(file.position(HEADER_BYTES).slice())
+                : Optional.empty();
     }
 
     private static boolean isWhole(ByteBuffer file, FileKind kind) {

@@ -13,7 +13,11 @@ public enum FileKind {
     CLEANER_OFFSETS(9),
     TRANSACTION_INDEX(10),
     JOURNAL_STATE(11),
-    SYNCED_MARK(12);
+    SYNCED_MARK(12),
+    REMOTE_MANIFEST(13),
+    REMOTE_PAGE(14),
+    REMOTE_FOOTER(15),
+    CLUSTER_BACKUP(16);
 
     private final short id;
 

@@ -67,6 +67,10 @@ final class CheckpointDump {
             case TRANSACTION_INDEX -> "transaction index";
             case JOURNAL_STATE -> "journal state";
             case SYNCED_MARK -> "synced mark";
+            case REMOTE_MANIFEST -> "remote manifest";
+            case REMOTE_PAGE -> "remote page";
+            case REMOTE_FOOTER -> "remote footer";
+            case CLUSTER_BACKUP -> "cluster backup";
         };
     }
 
@@ -80,6 +84,7 @@ final class CheckpointDump {
                     sink.accept(partition("partition", PartitionName.take(body)));
             case LEADER_EPOCHS -> leaderEpochs(LeaderEpochs.decode(body));
             case PRODUCERS -> producers(file, body);
+            case REMOTE_MANIFEST, REMOTE_PAGE, REMOTE_FOOTER, CLUSTER_BACKUP -> {}
             case CLEANER_OFFSETS -> CleanerOffsetsFile.decode(body).forEach(this::cleanerOffset);
             case TRANSACTION_INDEX -> transactions(SegmentTransactions.decode(body));
             case JOURNAL_STATE -> journalState(JournalState.read(store, file));

@@ -1,5 +1,6 @@
 package io.mlog.storage.log;
 
+import io.mlog.storage.segment.BatchBoundary;
 import io.mlog.storage.segment.Segment;
 import java.util.Arrays;
 import java.util.List;
@@ -113,6 +114,21 @@ final class LogSegments {
         long total = 0;
         for (Segment segment : segments) {
             total += segment.end().position();
+        }
+        return total;
+    }
+
+    /**
+     * The bytes of the segment that contains {@code offset} are shared out by the number of
+     * offsets.
+     */
+    static long estimateBytesFrom(Segment[] segments, long offset) {
+        long total = 0;
+        for (int i = Math.max(0, floor(segments, offset)); i < segments.length; i++) {
+            BatchBoundary end = segments[i].end();
+            long all = end.offset() - segments[i].baseOffset();
+            long wanted = Math.min(all, end.offset() - offset);
+            total += wanted <= 0 ? 0 : (long) ((double) end.position() * wanted / all);
         }
         return total;
     }

@@ -20,6 +20,7 @@ import io.mlog.storage.recovery.LogRecovery;
 import io.mlog.storage.recovery.RecoveryPoint;
 import io.mlog.storage.segment.BatchBoundary;
 import io.mlog.storage.segment.FoundBatch;
+import io.mlog.storage.segment.LeaderEpochs;
 import io.mlog.storage.segment.LogConfig;
 import io.mlog.storage.segment.LogContext;
 import io.mlog.storage.segment.Segment;
@@ -170,6 +171,39 @@ public final class PartitionLog {
     }
 
     /**
+     * As {@link #restartAt(long)}, for a log that continues records in the remote store.
+     *
+     * @param lastEpoch leader epoch of the record before {@code offset}; -1 if it is not known
+     * @param snapshot the producer state at {@code offset}; empty if it is not known
+     */
+    public void restartAt(long offset, int lastEpoch, ByteBuffer snapshot) {
+        log.health().check();
+        cut(
+                "resetting the log to offset " + offset,
+                () -> {
+                    truncator.restartAt(offset);
+                    if (snapshot.hasRemaining()) {
+                        saveSnapshot(offset, snapshot);
+                    }
+                });
+        log.health().whole();
+        if (lastEpoch >= 0 && offset > 0) {
+            log.epochs(LeaderEpochs.EMPTY.with(lastEpoch, offset - 1));
+            flush.flush();
+        }
+    }
+
+    private void saveSnapshot(long offset, ByteBuffer snapshot) throws IOException {
+        try {
+            flush.exclusively(() -> snapshots.writeDurably(offset, snapshot));
+        } catch (NoSpaceException full) {
+            LOGGER.warn(
+                    "the disk is full, so {} starts without the state of its earlier producers",
+                    topicPartition());
+        }
+    }
+
+    /**
      * Copies the records from {@code offset} on to a file in the log's directory, before they are
      * truncated; only {@code mlog dump} reads that file. Blocks on the disk.
      *
@@ -288,6 +322,11 @@ public final class PartitionLog {
     /** Bytes of all segments. */
     public long sizeBytes() {
         return LogSegments.sizeBytes(log.segments().list());
+    }
+
+    /** An estimate of the bytes from {@code offset} to the log end, which needs no I/O. */
+    public long estimateBytesFrom(long offset) {
+        return LogSegments.estimateBytesFrom(log.segments().list(), offset);
     }
 
     /** Number of segments, the active one included. */

@@ -89,6 +89,14 @@ public final class ProducerSnapshots {
         }
     }
 
+    /** Saves a state that no local batch can rebuild. No flush may be in progress. */
+    void writeDurably(long offset, ByteBuffer state) throws IOException {
+        ByteBuffer body = ByteBuffer.allocate(Long.BYTES + state.remaining());
+        body.putLong(offset).put(state.duplicate()).flip();
+        CheckedFile.replace(store, path(offset), FileKind.PRODUCERS, body);
+        saved.add(offset);
+    }
+
     /** The lowest offset from which a saved state may be brought up to date. */
     long oldestOffset() {
         return saved.stream().findFirst().orElse(Long.MAX_VALUE);

@@ -1,0 +1,148 @@
+package io.mlog.storage.remote;
+
+import io.mlog.storage.file.CheckedFile;
+import io.mlog.storage.file.FileStore;
+import io.mlog.storage.file.StoreFile;
+import java.io.IOException;
+import java.nio.ByteBuffer;
+import java.nio.channels.ReadableByteChannel;
+import java.nio.file.DirectoryNotEmptyException;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.Objects;
+
+/** An {@link ObjectStore} in a directory, such as a mounted network file system. */
+public final class DirectoryObjectStore implements ObjectStore {
+    private static final int COPY_BYTES = 256 << 10;
+    private static final int MOST_NAMES = 10_000;
+
+    private final FileStore files;
+    private final Path root;
+
+    public DirectoryObjectStore(FileStore files, Path root) {
+        this.files = files;
+        this.root = root;
+    }
+
+    @Override
+    public void put(String key, Content content) throws IOException {
+        Path file = path(key);
+        Path directory = Objects.requireNonNull(file.getParent());
+        createDurably(directory);
+        Path temporary = file.resolveSibling(file.getFileName() + CheckedFile.TEMPORARY);
+        files.delete(temporary);
+        try (StoreFile out = files.open(temporary, FileStore.Open.CREATE)) {
+            ByteBuffer piece = ByteBuffer.allocate((int) Math.min(COPY_BYTES, content.size()));
+            for (long at = 0; at < content.size(); at += piece.limit()) {
+                content.read(at, piece.clear());
+                out.write(piece.flip(), at);
+            }
+            out.force();
+        } catch (IOException | RuntimeException failure) {
+            files.delete(temporary);
+            throw failure;
+        }
+        files.rename(temporary, file);
+        files.syncDirectory(directory);
+    }
+
+    private void createDurably(Path directory) throws IOException {
+        if (!directory.equals(root) && !files.isDirectory(directory)) {
+            Path parent = Objects.requireNonNull(directory.getParent());
+            createDurably(parent);
+            files.createDirectories(directory);
+            files.syncDirectory(parent);
+        }
+    }
+
+    @Override
+    public ReadableByteChannel get(String key, long position, long length) throws IOException {
+        return new Range(
+                files.open(path(key), FileStore.Open.READ),
+                position,
+                length < 0 ? Long.MAX_VALUE : position + length);
+    }
+
+    /** A bucket has no empty directories, so they are removed too. */
+    @Override
+    public void delete(String key) throws IOException {
+        try {
+            for (Path next = path(key);
+                    !next.equals(root);
+                    next = Objects.requireNonNull(next.getParent())) {
+                files.delete(next);
+            }
+        } catch (DirectoryNotEmptyException inUse) {
+            // Other objects remain in that directory.
+        }
+    }
+
+    @Override
+    public List<String> list(String directory, String after) throws IOException {
+        Path path = path(directory);
+        if (!files.isDirectory(path)) {
+            return List.of();
+        }
+        return files.list(path).stream()
+                .map(child -> child.getFileName() + (files.isDirectory(child) ? "/" : ""))
+                .filter(name -> name.compareTo(after) > 0)
+                .sorted()
+                .limit(MOST_NAMES)
+                .toList();
+    }
+
+    /** The root is never created: if it is missing, its file system is probably not mounted. */
+    private Path path(String key) throws IOException {
+        if (!files.isDirectory(root)) {
+            throw new IOException("the directory " + root + " does not exist: create or mount it");
+        }
+        Path path = root.resolve(key);
+        if (!path.normalize().startsWith(root.normalize())) {
+            throw new IOException("the key " + key + " is outside " + root);
+        }
+        return path;
+    }
+
+    @Override
+    public void close() {}
+
+    private static final class Range implements ReadableByteChannel {
+        private final StoreFile file;
+        private final long end;
+        private long position;
+        private boolean open = true;
+
+        Range(StoreFile file, long position, long end) {
+            this.file = file;
+            this.position = position;
+            this.end = end;
+        }
+
+        @Override
+        public int read(ByteBuffer target) throws IOException {
+            if (!target.hasRemaining()) {
+                return 0;
+            }
+            int count =
+                    file.read(
+                            target.slice(
+                                    target.position(),
+                                    (int) Math.min(target.remaining(), end - position)),
+                            position);
+            target.position(target.position() + count);
+            position += count;
+            return count == 0 ? -1 : count;
+        }
+
+        @Override
+        public boolean isOpen() {
+            return open;
+        }
+
+        @Override
+        public void close() throws IOException {
+            open = false;
+            file.close();
+        }
+    }
+}

@@ -1,0 +1,44 @@
+package io.mlog.storage.remote;
+
+import java.util.List;
+
+/**
+ * A range of offsets in the remote store: a data object, or a page that lists data objects.
+ *
+ * @param owner ID of the cluster under whose prefix the object is; another one after a restore
+ * @param name of the object in its partition's directory
+ * @param end the offset after the last batch
+ * @param bytes size of the batches; a data object's footer follows them
+ * @param footerBytes 0 for a page
+ * @param firstUploadMs when the first of these records was uploaded, before any merge
+ * @param uploadedMs when the last of these records was uploaded
+ */
+public record Extent(
+        String owner,
+        String name,
+        long base,
+        long end,
+        long bytes,
+        int footerBytes,
+        long maxTimestampMs,
+        long firstUploadMs,
+        long uploadedMs) {
+
+    /**
+     * The index of the first extent that ends after {@code offset}; the size of the list if there
+     * is none.
+     */
+    public static int firstAfter(List<Extent> extents, long offset) {
+        int low = 0;
+        int high = extents.size();
+        while (low < high) {
+            int middle = (low + high) >>> 1;
+            if (extents.get(middle).end <= offset) {
+                low = middle + 1;
+            } else {
+                high = middle;
+            }
+        }
+        return low;
+    }
+}

@@ -1,0 +1,81 @@
+package io.mlog.storage.remote;
+
+import java.io.Closeable;
+import java.io.IOException;
+import java.nio.ByteBuffer;
+import java.nio.channels.ReadableByteChannel;
+import java.util.List;
+
+/**
+ * A bucket, or a prefix in one. Keys are relative to it, and consist of names that are separated by
+ * slashes. No key is ever written with two different contents.
+ *
+ * <p>Any thread. Every call blocks, and fails with an {@link IOException} within a bounded time.
+ * The message names the key and the cause, and never a secret. A failed call may still take effect
+ * later. Callers retry and verify checksums; they never interrupt a call.
+ */
+public interface ObjectStore extends Closeable {
+    /** The bytes of an object that is to be stored. They can be read several times. */
+    interface Content {
+        long size();
+
+        /** Fills {@code target} from {@code position} on, until it is full or the content ends. */
+        void read(long position, ByteBuffer target) throws IOException;
+
+        /** The bytes from position to limit. */
+        static Content of(ByteBuffer bytes) {
+            ByteBuffer all = bytes.slice();
+            return new Content() {
+                @Override
+                public long size() {
+                    return all.limit();
+                }
+
+                @Override
+                public void read(long position, ByteBuffer target) {
+                    int from = (int) position;
+                    target.put(all.slice(from, Math.min(target.remaining(), all.limit() - from)));
+                }
+            };
+        }
+    }
+
+    /** Stores an object. It is durable when the call returns, and never visible in part. */
+    void put(String key, Content content) throws IOException;
+
+    /**
+     * Opens a range of an object. The caller closes the channel.
+     *
+     * @param length at least 1, or -1 with position 0 for the whole object
+     * @throws java.nio.file.NoSuchFileException if the object does not exist
+     */
+    ReadableByteChannel get(String key, long position, long length) throws IOException;
+
+    /** Deletes an object; does nothing if it does not exist. */
+    void delete(String key) throws IOException;
+
+    /**
+     * The next names directly in a directory, in ascending order; empty when there are no more. The
+     * name of a subdirectory ends with a slash.
+     *
+     * @param directory empty, or ends with a slash
+     * @param after the last name of the previous call; empty at first
+     */
+    List<String> list(String directory, String after) throws IOException;
+
+    /** Receives the names of {@link #forEach}. */
+    interface Visitor {
+        void visit(String name) throws IOException;
+    }
+
+    /** Visits all names directly in a directory. The visitor may delete them. */
+    default void forEach(String directory, Visitor visitor) throws IOException {
+        for (List<String> names = list(directory, "");
+                !names.isEmpty();
+                names = list(directory, names.getLast())) {
+            for (String name : names) {
+                visitor.visit(name);
+            }
+        }
+    }
+}
