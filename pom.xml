@@ -28,6 +28,7 @@
     <module>server/metrics</module>
     <module>server/services</module>
     <module>server/partitions</module>
+    <module>server/tiering</module>
     <module>server/groups</module>
     <module>api/protocol</module>
     <module>server/kafka</module>
@@ -233,6 +234,7 @@
       <dependency><groupId>io.mlog</groupId><artifactId>mlog-protocol</artifactId><version>${project.version}</version></dependency>
       <dependency><groupId>io.mlog</groupId><artifactId>mlog-groups</artifactId><version>${project.version}</version></dependency>
       <dependency><groupId>io.mlog</groupId><artifactId>mlog-shares</artifactId><version>${project.version}</version></dependency>
+      <dependency><groupId>io.mlog</groupId><artifactId>mlog-tiering</artifactId><version>${project.version}</version></dependency>
       <dependency><groupId>io.mlog</groupId><artifactId>mlog-kafka</artifactId><version>${project.version}</version></dependency>
       <dependency><groupId>io.mlog</groupId><artifactId>mlog-cluster</artifactId><version>${project.version}</version></dependency>
       <dependency><groupId>io.mlog</groupId><artifactId>mlog-client</artifactId><version>${project.version}</version></dependency>

@@ -38,6 +38,7 @@ import io.mlog.broker.security.StoredAccess;
 import io.mlog.broker.shares.ShareGroups;
 import io.mlog.broker.threads.BrokerThreads;
 import io.mlog.broker.threads.ScheduledTimer;
+import io.mlog.broker.tiering.BrokerTiering;
 import io.mlog.broker.topics.ClientTopics;
 import io.mlog.broker.topics.DamagedLeads;
 import io.mlog.broker.topics.InitialTopics;
@@ -78,6 +79,7 @@ import io.mlog.services.ValueValidation;
 import io.mlog.storage.DataDirectory;
 import io.mlog.storage.file.FileCache;
 import io.mlog.storage.file.FileStore;
+import io.mlog.tiering.Tiering;
 import java.io.IOException;
 import java.security.SecureRandom;
 import java.time.Clock;
@@ -163,7 +165,8 @@ final class BrokerStart {
             ConsumerGroups groups,
             BrokerTransactions transactions,
             ProducerIds producerIds,
-            Balancing balancing) {}
+            Balancing balancing,
+            Tiering tiering) {}
 
     private BrokerStart(Surroundings given) {
         this.given = given;
@@ -237,7 +240,9 @@ final class BrokerStart {
         BrokerTransactions transactions =
                 features.add(new BrokerTransactions(broker, groups, producerIds));
         Balancing balancing = features.add(new Balancing(broker));
-        return new Providers(replication, shares, groups, transactions, producerIds, balancing);
+        Tiering tiering = features.add(BrokerTiering.of(broker));
+        return new Providers(
+                replication, shares, groups, transactions, producerIds, balancing, tiering);
     }
 
     /** The features that use open partitions. They are closed before the partitions stop. */
@@ -370,7 +375,8 @@ final class BrokerStart {
                                 config.replication().isrLagMs()),
                         new IsrProposalSender(broker.self(), log, timer),
                         providers.replication().followers(),
-                        providers.transactions().enlister());
+                        providers.transactions().enlister(),
+                        providers.tiering());
         Reconciler reconciler;
         try (recovery) {
             reconciler =

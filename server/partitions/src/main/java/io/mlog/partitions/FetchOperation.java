@@ -11,7 +11,9 @@ import io.mlog.services.Timer;
 import io.mlog.services.WaitingFetch;
 import java.io.IOException;
 import java.util.ArrayList;
+import java.util.BitSet;
 import java.util.List;
+import java.util.Objects;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -23,7 +25,7 @@ import org.slf4j.LoggerFactory;
  * calls partitions; partitions never call it under their locks. The answer is delivered outside the
  * monitor.
  */
-final class FetchOperation implements WaitingFetch, AdvanceListener {
+final class FetchOperation implements WaitingFetch, AdvanceListener, RemoteWait {
     private static final Logger LOG = LoggerFactory.getLogger(FetchOperation.class);
 
     /**
@@ -37,6 +39,13 @@ final class FetchOperation implements WaitingFetch, AdvanceListener {
     /** The heap of one partition in the request, the command and the sets of watchers. */
     private static final int WAITING_PARTITION_BYTES = 200;
 
+    /**
+     * A fetch that has found nothing waits this much longer for a download from the remote store.
+     * An empty result would mean the end of the log to a reader that does not wait. Clients time
+     * out later.
+     */
+    private static final long DOWNLOAD_WAIT_MS = 5000;
+
     private final HostedPartitions partitions;
     private final MemoryBudget memory;
     private final FetchCommand command;
@@ -49,9 +58,28 @@ final class FetchOperation implements WaitingFetch, AdvanceListener {
     private final long[] seen;
 
     private Timer.@Nullable Cancellable timeout;
+    private @Nullable Timer timer;
+    private Phase phase = Phase.WAITING;
+
+    /** The index of the partition that is being read. */
+    private int reading;
+
+    /** The partitions of the last read that wait for a download; null until the first one does. */
+    private @Nullable BitSet downloading;
+
+    /** The number of errors in the last read that a later download may end. */
+    private int remoteFailures;
+
     private boolean watching;
     private boolean finished;
     private long countedBytes;
+
+    private enum Phase {
+        WAITING,
+        /** The client's wait is over, and only downloads are awaited. */
+        DOWNLOADING,
+        OVER
+    }
 
     FetchOperation(
             HostedPartitions partitions,
@@ -81,7 +109,9 @@ final class FetchOperation implements WaitingFetch, AdvanceListener {
                 continue;
             }
             int maxBytes = Math.min(command.maxBytes(), wanted.maxBytes());
-            if (++asked > MOST_ASKED || !partition.log().isAtHand(wanted.offset(), maxBytes)) {
+            if (++asked > MOST_ASKED
+                    || wanted.offset() < partition.log().logStartOffset()
+                    || !partition.log().isAtHand(wanted.offset(), maxBytes)) {
                 return false;
             }
         }
@@ -112,17 +142,27 @@ final class FetchOperation implements WaitingFetch, AdvanceListener {
     }
 
     private void start(Timer timer, boolean loading) {
-        attempt(command.maxWaitMs() <= 0, loading);
         synchronized (this) {
-            if (!finished) {
-                timeout = timer.after(command.maxWaitMs(), () -> attempt(true, false));
-            }
+            this.timer = timer;
         }
+        attempt(command.maxWaitMs() <= 0 ? Phase.DOWNLOADING : Phase.WAITING, loading);
     }
 
     @Override
     public void advanced() {
-        WakeUps.fetch(() -> attempt(false, false));
+        WakeUps.fetch(() -> attempt(Phase.WAITING, false));
+    }
+
+    @Override
+    public void missed(RemoteTier.Read read) {
+        if (read instanceof RemoteTier.Read.Failed) {
+            remoteFailures++;
+            return;
+        }
+        if (downloading == null) {
+            downloading = new BitSet();
+        }
+        downloading.set(reading);
     }
 
     @Override
@@ -132,20 +172,26 @@ final class FetchOperation implements WaitingFetch, AdvanceListener {
         }
     }
 
-    private void attempt(boolean last, boolean loading) {
+    private void attempt(Phase reached, boolean loading) {
         List<PartitionFetched> found;
         synchronized (this) {
+            if (reached.compareTo(phase) > 0) {
+                phase = reached;
+                timeout = null;
+            }
             do {
                 if (finished) {
                     return;
                 }
                 found = read();
-                if (last || satisfies(found) || !hasMemoryToWait()) {
+                if (isOver(found) || !hasMemoryToWait()) {
+                    failDownloads(found);
                     finish();
                     break;
                 }
             } while (!watchAll(found));
             if (!finished) {
+                timePhase();
                 return;
             }
         }
@@ -153,6 +199,43 @@ final class FetchOperation implements WaitingFetch, AdvanceListener {
             found.forEach(FetchOperation::load);
         }
         answer.accept(found);
+    }
+
+    private boolean isOver(List<PartitionFetched> found) {
+        return switch (phase) {
+            case WAITING -> satisfies(found);
+            case DOWNLOADING -> satisfies(found) || !hasOnlyDownloads(found);
+            case OVER -> true;
+        };
+    }
+
+    private boolean hasOnlyDownloads(List<PartitionFetched> found) {
+        return downloading != null
+                && !downloading.isEmpty()
+                && found.stream().allMatch(each -> each.records().sizeBytes() == 0);
+    }
+
+    private void timePhase() {
+        if (timeout == null && timer != null) {
+            timeout =
+                    phase == Phase.WAITING
+                            ? timer.after(
+                                    command.maxWaitMs(), () -> attempt(Phase.DOWNLOADING, false))
+                            : timer.after(DOWNLOAD_WAIT_MS, () -> attempt(Phase.OVER, false));
+        }
+    }
+
+    private void failDownloads(List<PartitionFetched> found) {
+        if (downloading != null && phase == Phase.OVER) {
+            downloading.stream()
+                    .forEach(i ->
+                            found.set(
+                                    i,
+                                    Objects.requireNonNull(readers[i])
+                                            .remoteFailure(
+                                                    command.partitions().get(i).offset(),
+                                                    "its download has not finished; retry")));
+        }
     }
 
     private static void load(PartitionFetched found) {
@@ -169,16 +252,25 @@ final class FetchOperation implements WaitingFetch, AdvanceListener {
         List<PartitionFetched> found = new ArrayList<>(command.partitions().size());
         int left = command.maxBytes();
         boolean first = true;
+        remoteFailures = 0;
+        if (downloading != null) {
+            downloading.clear();
+        }
         for (PartitionFetch wanted : command.partitions()) {
             Partition partition = partitions.find(wanted.partition());
             ReplicaReader reader = partition == null ? null : partition.reader();
+            reading = found.size();
             readers[found.size()] = reader;
             seen[found.size()] = reader == null ? 0 : reader.changes();
             PartitionFetched next =
                     reader == null
                             ? partitions.absent(wanted.partition())
                             : reader.read(
-                                    wanted, command, Math.min(left, wanted.maxBytes()), first);
+                                    wanted,
+                                    command,
+                                    Math.min(left, wanted.maxBytes()),
+                                    first,
+                                    this);
             int bytes = next.records().sizeBytes();
             first = first && bytes == 0;
             left = Math.max(0, left - bytes);
@@ -187,15 +279,18 @@ final class FetchOperation implements WaitingFetch, AdvanceListener {
         return found;
     }
 
+    /**
+     * An error is returned at once, except one of the remote store: the client would repeat the
+     * fetch without a pause.
+     */
     private boolean satisfies(List<PartitionFetched> found) {
         long bytes = 0;
+        int errors = 0;
         for (PartitionFetched each : found) {
-            if (each.message() != null) {
-                return true; // an error is answered at once
-            }
+            errors += each.message() == null ? 0 : 1;
             bytes += each.records().sizeBytes();
         }
-        return bytes >= Math.max(1, command.minBytes());
+        return errors > remoteFailures || bytes >= Math.max(1, command.minBytes());
     }
 
     /**

@@ -1,5 +1,6 @@
 package io.mlog.partitions;
 
+import io.mlog.core.metadata.image.RemoteLog;
 import io.mlog.core.replication.DiskTrust.Verdict;
 import io.mlog.core.replication.FollowerRules;
 import io.mlog.core.replication.PartitionView;
@@ -7,6 +8,7 @@ import io.mlog.model.ErrorCode;
 import io.mlog.model.MlogException;
 import io.mlog.model.OffsetAndEpoch;
 import io.mlog.records.CopiedRun;
+import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.util.Optional;
 import java.util.OptionalLong;
@@ -45,6 +47,9 @@ final class FollowerReplica implements Role {
 
     /** The log start offset taken from the leader; nothing is fetched until it is durable (R13). */
     private long takenLogStart;
+
+    /** Why the remote store could not be read for this replica; empty if it could. */
+    private volatile String remoteProblem = "";
 
     /**
      * Begins to follow the leader of {@code view}.
@@ -205,13 +210,81 @@ final class FollowerReplica implements Role {
 
     /** Appends the answer, unless the log must be truncated first: then returns the truncation. */
     private @Nullable FollowerTruncation take(ReplicaData data, CopiedRun run) {
+        RemoteLog remote = replica.tiered().remote();
+        if (skipsTo(remote, data)) {
+            paused = true;
+            replica.defer(() -> replica.tiered().tier().background().execute(() -> skip(remote)));
+            return null;
+        }
         FollowerTruncation cut = cutFor(data);
         if (cut != null) {
             cutting = true;
         } else if (data.error() == ErrorCode.NONE) {
             append(data, run);
+            remoteProblem = "";
         }
         return cut;
+    }
+
+    /**
+     * Whether this replica continues at the end of the remote log instead of copying what the store
+     * has (R14). If the store fails, the replica copies from the leader, unless the leader's log
+     * starts too late: the producer state of the records in between would be missing.
+     */
+    private boolean skipsTo(RemoteLog remote, ReplicaData data) {
+        long logEnd = replica.log().logEndOffset();
+        if (logEnd >= remote.end() || !replica.tiered().isReadable(remote)) {
+            return false;
+        }
+        if (data.error() == ErrorCode.OFFSET_OUT_OF_RANGE) {
+            return logEnd < data.logStartOffset() && data.logStartOffset() <= remote.end();
+        }
+        return data.error() == ErrorCode.NONE
+                && replica.log().logStartOffset() == logEnd
+                && remoteProblem.isEmpty();
+    }
+
+    /** Blocks on the store and on the disk, without the lock. The replica is paused meanwhile. */
+    private void skip(RemoteLog remote) {
+        ByteBuffer producers;
+        try {
+            producers = replica.tiered().tier().producers(replica.tiered().id(), remote);
+        } catch (IOException | MlogException failure) {
+            if (remoteProblem.isEmpty()) {
+                LOG.warn(
+                        "the replica of {} cannot start after the remote log: {}",
+                        replica.name(),
+                        failure.getMessage());
+            }
+            remoteProblem =
+                    "the replica cannot start after the remote log: " + failure.getMessage();
+            replica.locked(this::pause);
+            return;
+        }
+        if (beginCut()) {
+            LOG.info(
+                    "resetting the log of {} to offset {}, the end of its remote log",
+                    replica.name(),
+                    remote.end());
+            carryOut(FollowerTruncation.after(remote, producers));
+        }
+        replica.locked(this::resume);
+    }
+
+    private boolean beginCut() {
+        replica.lock();
+        try {
+            boolean begins = replica.stopped() == null && replica.role() == this && !cutting;
+            cutting |= begins;
+            return begins;
+        } finally {
+            replica.unlock();
+        }
+    }
+
+    /** Any thread. */
+    String remoteProblem() {
+        return remoteProblem;
     }
 
     /** The truncation needed before anything can be copied, null when none is. */
@@ -318,15 +391,13 @@ final class FollowerReplica implements Role {
 
     // ---- cutting
 
-    /**
-     * Whether the log is being truncated: no other thread may write to it, and the role must stay.
-     */
-    boolean isCutting() {
+    @Override
+    public boolean isCutting() {
         return cutting;
     }
 
-    /** Releases the lock and waits until no truncation is in progress. */
-    void awaitCut() {
+    @Override
+    public void awaitCut() {
         while (cutting) {
             cutEnded.awaitUninterruptibly();
         }

@@ -1,7 +1,9 @@
 package io.mlog.partitions;
 
+import io.mlog.core.metadata.image.RemoteLog;
 import io.mlog.model.ErrorCode;
 import io.mlog.model.MlogException;
+import java.nio.ByteBuffer;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -15,7 +17,15 @@ import org.slf4j.LoggerFactory;
  *     lacks none that are known here
  */
 record FollowerTruncation(
-        long offset, boolean restarts, @Nullable ReplicaData rest, long committedEnd) {
+        long offset,
+        boolean restarts,
+        @Nullable ReplicaData rest,
+        long committedEnd,
+        @Nullable RemoteEnd remoteEnd) {
+
+    /** What the remote store knows about the records before a restarted log. */
+    record RemoteEnd(int lastEpoch, ByteBuffer producers) {}
+
     private static final Logger LOG = LoggerFactory.getLogger(Partition.class);
     private static final long NO_LOSS = -1;
 
@@ -24,22 +34,28 @@ record FollowerTruncation(
      * replica knows.
      */
     static FollowerTruncation at(long offset, long highWatermark) {
-        return new FollowerTruncation(offset, false, null, lossAbove(offset, highWatermark));
+        return new FollowerTruncation(offset, false, null, lossAbove(offset, highWatermark), null);
     }
 
     /** Removes everything, to restart at {@code offset}, where the leader's log starts. */
     static FollowerTruncation anew(long offset, long highWatermark) {
-        return new FollowerTruncation(offset, true, null, lossAbove(offset, highWatermark));
+        return new FollowerTruncation(offset, true, null, lossAbove(offset, highWatermark), null);
     }
 
     /** Removes everything, to copy it from the leader again, so nothing is lost. */
     static FollowerTruncation anew(long offset) {
-        return new FollowerTruncation(offset, true, null, NO_LOSS);
+        return new FollowerTruncation(offset, true, null, NO_LOSS, null);
     }
 
     /** Restarts an empty log with the first batch of {@code rest}. */
     static FollowerTruncation toBeginWith(ReplicaData rest, long offset) {
-        return new FollowerTruncation(offset, true, rest, NO_LOSS);
+        return new FollowerTruncation(offset, true, rest, NO_LOSS, null);
+    }
+
+    /** Removes everything, to continue after the records in the remote store. */
+    static FollowerTruncation after(RemoteLog remote, ByteBuffer producers) {
+        return new FollowerTruncation(
+                remote.end(), true, null, NO_LOSS, new RemoteEnd(remote.lastEpoch(), producers));
     }
 
     private static long lossAbove(long offset, long highWatermark) {
@@ -55,7 +71,9 @@ record FollowerTruncation(
         if (committedEnd != NO_LOSS) {
             keepLost(replica);
         }
-        if (restarts) {
+        if (remoteEnd != null) {
+            replica.log().restartAt(offset, remoteEnd.lastEpoch(), remoteEnd.producers());
+        } else if (restarts) {
             replica.log().restartAt(offset);
         } else {
             replica.log().truncateTo(offset);

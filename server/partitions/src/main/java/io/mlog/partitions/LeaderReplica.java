@@ -72,7 +72,7 @@ final class LeaderReplica implements Role {
                         replica.highWatermark(),
                         replica.context().isrLimits(),
                         replica.nowMs());
-        leadership.deletedBefore(replica.log().logStartOffset());
+        leadership.deletedBefore(replica.tiered().startOffset());
         replica.flushUnlessSafe();
         logMoved();
     }
@@ -300,7 +300,7 @@ final class LeaderReplica implements Role {
                 baseOffset,
                 endOffset - 1,
                 stamp,
-                replica.log().logStartOffset(),
+                replica.tiered().startOffset(),
                 replica.highWatermark().value() >= endOffset);
     }
 
@@ -353,8 +353,8 @@ final class LeaderReplica implements Role {
                     "%d requests are already waiting to delete records of %s; retry later"
                             .formatted(ProduceWaiters.LIMIT, replica.name()));
         }
-        replica.log().advanceLogStart(deletable(offset));
-        long start = replica.log().logStartOffset();
+        replica.log().advanceLogStart(Math.max(deletable(offset), remoteStart()));
+        long start = replica.tiered().startOffset();
         leadership.deletedBefore(start);
         deletions.add(start, timeoutMs, whenDurable);
         replica.saveLogStartSoon();
@@ -363,7 +363,12 @@ final class LeaderReplica implements Role {
         return start;
     }
 
-    private long deletable(long offset) {
+    private long remoteStart() {
+        return Math.min(replica.tiered().remote().start(), replica.highWatermark().value());
+    }
+
+    /** The offset that a DeleteRecords request means. Throws if it is not committed. */
+    long deletable(long offset) {
         long end = replica.highWatermark().value();
         boolean mayBeCommitted =
                 offset == -1 || (offset > end && offset <= leadership.epochStart());
@@ -385,7 +390,7 @@ final class LeaderReplica implements Role {
     /** As {@link #expire}, for DeleteRecords requests; the message names the missing brokers. */
     private static void expireDeletions(ReplicaState replica) {
         if (replica.role() instanceof LeaderReplica present && present.deletions != null) {
-            long start = replica.log().logStartOffset();
+            long start = replica.tiered().startOffset();
             List<Integer> missing =
                     new ArrayList<>(present.leadership.followersStartingBelow(start));
             if (replica.log().durableLogStartOffset() < start) {

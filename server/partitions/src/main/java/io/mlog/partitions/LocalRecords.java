@@ -33,7 +33,6 @@ import io.mlog.services.Timer;
 import io.mlog.services.ValueValidation;
 import io.mlog.services.WaitingFetch;
 import io.mlog.services.WorkMemory;
-import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.time.InstantSource;
 import java.util.HashMap;
@@ -55,14 +54,13 @@ public final class LocalRecords implements RecordService {
     /** A produce request runs on an event loop, so it waits only briefly for memory. */
     static final long PRODUCE_WAIT_MS = 200;
 
-    private static final long LOOKUP_WAIT_MS = 20_000;
-
     private final MemoryBudget memory;
     private final HostedPartitions partitions;
     private final Timer timer;
     private final Executor scans;
     private final InstantSource clock;
     private final HeldBatches held;
+    private final OffsetLookups lookups;
     private volatile @Nullable ValidatedBatches validated;
 
     /**
@@ -78,6 +76,7 @@ public final class LocalRecords implements RecordService {
             MemoryBudget memory) {
         this.memory = memory;
         this.held = new HeldBatches(memory);
+        this.lookups = new OffsetLookups(scans, memory);
         this.partitions = partitions;
         this.timer = timer;
         this.scans = scans;
@@ -327,40 +326,8 @@ public final class LocalRecords implements RecordService {
             return CompletableFuture.failedFuture(partitions.refusal(name));
         }
         return CommittedEnd.reached(partition, timer)
-                .thenCompose(committed -> find(partition, wanted, Isolation.READ_UNCOMMITTED));
-    }
-
-    private CompletableFuture<OffsetFound> find(
-            Partition partition, OffsetWanted wanted, Isolation isolation) {
-        return switch (wanted) {
-            case OffsetWanted.Stable(OffsetWanted stable) ->
-                    find(partition, stable, Isolation.READ_COMMITTED);
-            case OffsetWanted.Earliest() ->
-                    CompletableFuture.completedFuture(
-                            new OffsetFound(
-                                    partition.log().logStartOffset(), -1, partition.leaderEpoch()));
-            case OffsetWanted.Latest() -> latest(partition, isolation);
-            case OffsetWanted.MaxTimestamp() ->
-                    scan(() -> lookup(partition, isolation).maxTimestamp());
-            case OffsetWanted.AtOrAfter(long timestampMs) ->
-                    scan(() -> lookup(partition, isolation).atOrAfter(timestampMs));
-        };
-    }
-
-    private TimeLookup lookup(Partition partition, Isolation isolation) {
-        return TimeLookup.onLeader(partition, isolation, new WorkMemory(memory, LOOKUP_WAIT_MS));
-    }
-
-    private static CompletableFuture<OffsetFound> latest(Partition partition, Isolation isolation) {
-        try {
-            return CompletableFuture.completedFuture(
-                    new OffsetFound(
-                            partition.reader().latestOffset(isolation),
-                            -1,
-                            partition.leaderEpoch()));
-        } catch (MlogException refusal) {
-            return CompletableFuture.failedFuture(refusal);
-        }
+                .thenCompose(
+                        committed -> lookups.find(partition, wanted, Isolation.READ_UNCOMMITTED));
     }
 
     @Override
@@ -377,15 +344,33 @@ public final class LocalRecords implements RecordService {
     public CompletableFuture<Long> deleteRecords(
             TopicPartition name, long beforeOffset, long timeoutMs) {
         Partition partition = partitions.find(name);
-        return partition == null
-                ? CompletableFuture.failedFuture(partitions.refusal(name))
-                : scan(
-                                () -> {
-                                    InternalTopics.refuse(
-                                            name.topic(), "records cannot be deleted from it");
-                                    return partition.writer().deleteBefore(beforeOffset, timeoutMs);
-                                })
-                        .thenCompose(durable -> durable);
+        if (partition == null) {
+            return CompletableFuture.failedFuture(partitions.refusal(name));
+        }
+        return OffsetLookups.on(
+                        scans,
+                        () -> {
+                            InternalTopics.refuse(
+                                    name.topic(), "records cannot be deleted from it");
+                            return partition.tiered().isInUse()
+                                    ? deleteInBothLogs(partition, beforeOffset, timeoutMs)
+                                    : partition.writer().deleteBefore(beforeOffset, timeoutMs);
+                        })
+                .thenCompose(durable -> durable);
+    }
+
+    /**
+     * The metadata comes first. Otherwise the records would be served from the remote store again.
+     */
+    private CompletableFuture<Long> deleteInBothLogs(
+            Partition partition, long beforeOffset, long timeoutMs) {
+        return partition
+                .tiered()
+                .deleteRemoteBefore(beforeOffset)
+                .thenCompose(offset ->
+                        OffsetLookups.on(
+                                scans, () -> partition.writer().deleteBefore(offset, timeoutMs)))
+                .thenCompose(durable -> durable);
     }
 
     @Override
@@ -418,36 +403,6 @@ public final class LocalRecords implements RecordService {
                     });
         }
         return lags;
-    }
-
-    private interface Scan<T> {
-        T run() throws IOException;
-    }
-
-    private <T> CompletableFuture<T> scan(Scan<T> scan) {
-        CompletableFuture<T> result = new CompletableFuture<>();
-        try {
-            scans.execute(() -> complete(result, scan));
-        } catch (RejectedExecutionException full) {
-            result.completeExceptionally(
-                    new MlogException(
-                            ErrorCode.REQUEST_TIMED_OUT,
-                            "too many offset lookups are waiting for the disk; retry later"));
-        }
-        return result;
-    }
-
-    private static <T> void complete(CompletableFuture<T> result, Scan<T> scan) {
-        try {
-            result.complete(scan.run());
-        } catch (IOException failure) {
-            result.completeExceptionally(
-                    new MlogException(
-                            ErrorCode.STORAGE_ERROR,
-                            "the log cannot be read: " + failure.getMessage()));
-        } catch (RuntimeException refusal) {
-            result.completeExceptionally(refusal);
-        }
     }
 
     private Partition hosted(TopicPartition name) {

@@ -82,6 +82,11 @@ public final class Partition implements FetchTarget {
         return replica.log();
     }
 
+    /** The log together with its part in the remote store. */
+    public TieredLog tiered() {
+        return replica.tiered();
+    }
+
     /** Reads for consumers, and for the followers of this broker. */
     ReplicaReader reader() {
         return reader;
@@ -117,9 +122,7 @@ public final class Partition implements FetchTarget {
      */
     public void apply(PartitionView view) {
         replica.locked(() -> {
-            if (replica.role() instanceof FollowerReplica follower) {
-                follower.awaitCut();
-            }
+            replica.role().awaitCut();
             Role before = replica.role();
             boolean older =
                     view.leaderEpoch() < before.leaderEpoch()
@@ -153,8 +156,8 @@ public final class Partition implements FetchTarget {
         if (leads(view)) {
             if (sameEpoch && leader != null) {
                 leader.changed(view);
-            } else {
-                replica.become(new LeaderReplica(replica, view, leader));
+            } else if (!(sameEpoch && before instanceof RebuildingLeader)) {
+                lead(view, leader);
             }
         } else if (view.leader() == PartitionView.NO_LEADER) {
             stopLeading(leader, new LeaderlessReplica(view.leaderEpoch(), view.partitionEpoch()));
@@ -164,6 +167,16 @@ public final class Partition implements FetchTarget {
             FollowerReplica follower = new FollowerReplica(replica, this, view);
             stopLeading(leader, follower);
             follower.begin(view);
+        }
+    }
+
+    private void lead(PartitionView view, @Nullable LeaderReplica former) {
+        if (replica.tiered().isBehind(replica.tiered().remote())) {
+            RebuildingLeader rebuilding = new RebuildingLeader(replica, view);
+            stopLeading(former, rebuilding);
+            replica.defer(rebuilding::begin);
+        } else {
+            replica.become(new LeaderReplica(replica, view, former));
         }
     }
 
@@ -281,7 +294,7 @@ public final class Partition implements FetchTarget {
      * the disk.
      */
     public long skipHidden(long offset) throws IOException {
-        return HiddenBatches.skip(replica, offset);
+        return tiered().isOnlyRemote(offset) ? offset : HiddenBatches.skip(replica, offset);
     }
 
     /** What clients have produced and consumed here. */
@@ -360,7 +373,7 @@ public final class Partition implements FetchTarget {
         long highWatermark = highWatermark();
         return new PartitionStatus(
                 name(),
-                log().logStartOffset(),
+                tiered().startOffset(),
                 highWatermark,
                 log().logEndOffset(),
                 log().flushedOffset(),
@@ -370,18 +383,22 @@ public final class Partition implements FetchTarget {
                 why == null,
                 why == null ? maintenance.problem() : why.message(),
                 replica.refusals().all(),
-                stability(highWatermark));
+                stability(highWatermark),
+                tiered().status());
     }
 
     /** Any thread; does not take the partition's lock. */
     LogSummary summary() {
         return new LogSummary(
-                log().logStartOffset(),
+                tiered().startOffset(),
                 highWatermark(),
                 log().sizeBytes(),
                 replica.stopped() == null
                         && replica.firstTransactional() == Long.MAX_VALUE
-                        && maintenance.problem().isEmpty());
+                        && maintenance.problem().isEmpty()
+                        && tiered().status()
+                                .map(remote -> !remote.overdue() && remote.problem().isEmpty())
+                                .orElse(true));
     }
 
     private Optional<PartitionStatus.Stability> stability(long highWatermark) {

@@ -22,4 +22,28 @@ public record PartitionContext(
         IsrLimits isrLimits,
         IsrProposals proposals,
         FollowerListener followers,
-        Enlister enlister) {}
+        Enlister enlister,
+        RemoteTier remote) {
+
+    /** Without a remote store. */
+    public PartitionContext(
+            IsrMember self,
+            Flusher flusher,
+            Timer timer,
+            InstantSource clock,
+            IsrLimits isrLimits,
+            IsrProposals proposals,
+            FollowerListener followers,
+            Enlister enlister) {
+        this(
+                self,
+                flusher,
+                timer,
+                clock,
+                isrLimits,
+                proposals,
+                followers,
+                enlister,
+                RemoteTier.NONE);
+    }
+}

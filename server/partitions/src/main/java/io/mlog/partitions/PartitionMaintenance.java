@@ -141,6 +141,8 @@ public final class PartitionMaintenance implements FlushTarget {
                                                 replica.highWatermark().value()),
                                         nowMs,
                                         replica.context().timer().nowMs());
+                dropped[0] +=
+                        replica.tiered().deleteUploaded(nowMs, replica.context().timer().nowMs());
                 now.compaction().ifPresent(how -> closeOldSegment(how, nowMs));
             }
         });
@@ -180,7 +182,8 @@ public final class PartitionMaintenance implements FlushTarget {
         Optional<CompactionConfig> how = replica.settings().compaction();
         return how.isEmpty() || replica.stopped() != null
                 ? CompactionBacklog.NONE
-                : replica.log().dirtiness(how.get(), replica.nowMs(), replica.stableEnd());
+                : replica.log()
+                        .dirtiness(how.get(), replica.nowMs(), replica.tiered().compactableEnd());
     }
 
     /** Whether a compaction is due, and the disk has space for it. Takes no lock. */
@@ -204,7 +207,7 @@ public final class PartitionMaintenance implements FlushTarget {
                             .compaction(
                                     how.get(),
                                     replica.nowMs(),
-                                    replica.stableEnd(),
+                                    replica.tiered().compactableEnd(),
                                     replica.allInSync())
                     : Optional.empty();
         } finally {

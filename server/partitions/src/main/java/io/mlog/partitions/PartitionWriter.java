@@ -103,15 +103,8 @@ public final class PartitionWriter implements CoordinatorLog {
         long start;
         replica.lock();
         try {
-            replica.requireLeader();
-            if (!replica.settings().topic().delete()) {
-                throw new MlogException(
-                        ErrorCode.POLICY_VIOLATION,
-                        "records of %s cannot be deleted because its cleanup.policy does not include 'delete'"
-                                .formatted(replica.name()));
-            }
             start =
-                    ((LeaderReplica) replica.role())
+                    replica.leaderForDeletion()
                             .deleteBefore(offset, timeoutMs, CommitWaiter.completing(durable));
         } finally {
             replica.unlock();

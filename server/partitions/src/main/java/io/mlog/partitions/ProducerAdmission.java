@@ -187,7 +187,7 @@ final class ProducerAdmission {
                             baseOffset,
                             lastOffset,
                             -1,
-                            replica.log().logStartOffset(),
+                            replica.tiered().startOffset(),
                             replica.highWatermark().value() > lastOffset);
             case SequenceOutcome.Refuse(ErrorCode error, String message) ->
                     new AppendOutcome.Refused(error, replica.name() + ": " + message);

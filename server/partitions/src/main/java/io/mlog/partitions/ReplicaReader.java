@@ -40,8 +40,17 @@ final class ReplicaReader implements FetchSource {
 
     /** Reads for a consumer, and counts refusals. */
     PartitionFetched read(
-            PartitionFetch wanted, FetchCommand command, int maxBytes, boolean atLeastOneBatch) {
-        PartitionFetched fetched = readable(wanted, command, maxBytes, atLeastOneBatch);
+            PartitionFetch wanted,
+            FetchCommand command,
+            int maxBytes,
+            boolean atLeastOneBatch,
+            RemoteWait wait) {
+        PartitionFetched fetched = readable(wanted, command, maxBytes, atLeastOneBatch, wait);
+        if (fetched.error() == ErrorCode.OFFSET_OUT_OF_RANGE
+                && replica.tiered().isOnlyRemote(wanted.offset())) {
+            // Local retention has removed the segment during the read.
+            fetched = readable(wanted, command, maxBytes, atLeastOneBatch, wait);
+        }
         if (fetched.error() != ErrorCode.NONE) {
             replica.countRefusal(fetched.error(), String.valueOf(fetched.message()));
         }
@@ -49,7 +58,11 @@ final class ReplicaReader implements FetchSource {
     }
 
     private PartitionFetched readable(
-            PartitionFetch wanted, FetchCommand command, int maxBytes, boolean atLeastOneBatch) {
+            PartitionFetch wanted,
+            FetchCommand command,
+            int maxBytes,
+            boolean atLeastOneBatch,
+            RemoteWait wait) {
         PartitionFetched refusal = refusal(wanted, command.allowFollower());
         if (refusal != null) {
             return refusal;
@@ -59,9 +72,41 @@ final class ReplicaReader implements FetchSource {
         if (wanted.offset() >= limit || (maxBytes <= 0 && !atLeastOneBatch)) {
             return found(RecordsSlice.EMPTY);
         }
+        if (wanted.offset() < replica.log().logStartOffset()
+                && replica.tiered().isOnlyRemote(wanted.offset())) {
+            return readRemote(wanted.offset(), maxBytes, atLeastOneBatch, committed, wait);
+        }
         return committed
                 ? readStable(wanted.offset(), maxBytes, limit, atLeastOneBatch)
                 : read(wanted.offset(), maxBytes, limit, atLeastOneBatch);
+    }
+
+    private PartitionFetched readRemote(
+            long offset,
+            int maxBytes,
+            boolean atLeastOneBatch,
+            boolean committed,
+            RemoteWait wait) {
+        return switch (replica.tiered().read(offset, maxBytes, atLeastOneBatch)) {
+            case RemoteTier.Read.Ready ready ->
+                    found(ready.records(), committed ? ready.aborted() : List.of());
+            case RemoteTier.Read.Pending pending -> {
+                wait.missed(pending);
+                yield found(RecordsSlice.EMPTY);
+            }
+            case RemoteTier.Read.Failed failed -> {
+                wait.missed(failed);
+                yield remoteFailure(offset, failed.problem());
+            }
+        };
+    }
+
+    /** A retriable error. OFFSET_OUT_OF_RANGE would make consumers reset their offsets. */
+    PartitionFetched remoteFailure(long offset, String problem) {
+        return failed(
+                ErrorCode.STORAGE_ERROR,
+                "offset %d of %s cannot be read from the remote store at present: %s"
+                        .formatted(offset, replica.name(), problem));
     }
 
     /**
@@ -108,7 +153,7 @@ final class ReplicaReader implements FetchSource {
                     "this replica of %s is not in the ISR; read from the leader"
                             .formatted(replica.name()));
         }
-        long start = replica.log().logStartOffset();
+        long start = replica.tiered().startOffset();
         long end = replica.log().logEndOffset();
         if (wanted.offset() >= start && wanted.offset() <= end) {
             return null;
@@ -238,8 +283,7 @@ final class ReplicaReader implements FetchSource {
             case LogComparison.Diverged(OffsetAndEpoch end) ->
                     answer(ErrorCode.NONE, null, Optional.of(end));
             case LogComparison.OutOfRange() ->
-                    failed(
-                            ErrorCode.OFFSET_OUT_OF_RANGE,
+                    notInLocalLog(
                             "offset %d after leader epoch %d is not in the log of %s, which has offsets %d to %d"
                                     .formatted(
                                             ask.fetchOffset(),
@@ -262,10 +306,13 @@ final class ReplicaReader implements FetchSource {
         long start = replica.log().logStartOffset();
         long end = replica.log().logEndOffset();
         if (offset < start || offset > end) {
-            return outOfRange(offset, start, end);
+            return notInLocalLog(rangeMessage(offset, start, end));
         }
         long limit = Math.min(end, offset + maxRecords);
         PartitionFetched few = read(offset, maxBytes, limit, atLeastOneBatch);
+        if (few.error() == ErrorCode.OFFSET_OUT_OF_RANGE) {
+            return notInLocalLog(String.valueOf(few.message()));
+        }
         if (limit == end || few.message() != null || few.records().sizeBytes() > 0) {
             return few;
         }
@@ -288,7 +335,7 @@ final class ReplicaReader implements FetchSource {
         try {
             boolean waits =
                     wrongLeadership(leaderEpoch) == null
-                            && replica.log().logStartOffset() <= seenLogStart
+                            && replica.tiered().startOffset() <= seenLogStart
                             && replica.log().logEndOffset() <= seenLogEnd
                             && replica.toldHighWatermark() <= toldHighWatermark;
             if (waits && replica.role() instanceof LeaderReplica leader) {
@@ -365,17 +412,37 @@ final class ReplicaReader implements FetchSource {
                 null,
                 told,
                 Math.min(told, replica.stableEnd()),
-                replica.log().logStartOffset(),
+                replica.tiered().startOffset(),
                 Optional.empty(),
                 records,
                 aborted);
     }
 
     private PartitionFetched outOfRange(long offset, long start, long end) {
-        return failed(
+        return failed(ErrorCode.OFFSET_OUT_OF_RANGE, rangeMessage(offset, start, end));
+    }
+
+    private String rangeMessage(long offset, long start, long end) {
+        return "offset %d of %s is out of range: the log has offsets %d to %d"
+                .formatted(offset, replica.name(), start, end);
+    }
+
+    /**
+     * Followers copy only the local log, so this error has its start instead of the log start
+     * offset.
+     */
+    private PartitionFetched notInLocalLog(String message) {
+        long told = replica.toldHighWatermark();
+        return new PartitionFetched(
+                replica.name(),
                 ErrorCode.OFFSET_OUT_OF_RANGE,
-                "offset %d of %s is out of range: the log has offsets %d to %d"
-                        .formatted(offset, replica.name(), start, end));
+                message,
+                told,
+                Math.min(told, replica.stableEnd()),
+                replica.log().logStartOffset(),
+                Optional.empty(),
+                RecordsSlice.EMPTY,
+                List.of());
     }
 
     private PartitionFetched failed(ErrorCode error, String message) {
@@ -391,7 +458,7 @@ final class ReplicaReader implements FetchSource {
                 message,
                 told,
                 Math.min(told, replica.stableEnd()),
-                replica.log().logStartOffset(),
+                replica.tiered().startOffset(),
                 divergence,
                 RecordsSlice.EMPTY,
                 List.of());

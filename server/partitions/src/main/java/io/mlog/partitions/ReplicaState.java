@@ -38,6 +38,7 @@ final class ReplicaState {
     private final RefusalCounters refusals = new RefusalCounters();
     private final AtomicLong lostRecords = new AtomicLong();
     private final Traffic traffic = new Traffic();
+    private final TieredLog tiered = new TieredLog(this);
     private final FetchWaiters consumers = new FetchWaiters(actions);
     private final HighWatermark highWatermark;
     private volatile Role role = LeaderlessReplica.FOR_METADATA;
@@ -113,6 +114,10 @@ final class ReplicaState {
 
     PartitionLog log() {
         return log;
+    }
+
+    TieredLog tiered() {
+        return tiered;
     }
 
     ProducerStates producers() {
@@ -199,11 +204,9 @@ final class ReplicaState {
         allInSync = now;
     }
 
-    /**
-     * Whether a follower truncates the log, and rebuilds the producers' state, without the lock.
-     */
+    /** Whether the log is truncated, and the producers' state rebuilt, without the lock. */
     boolean isCutting() {
-        return role instanceof FollowerReplica follower && follower.isCutting();
+        return role.isCutting();
     }
 
     /** Why the replica is not served any more; null while it is. Any thread. */
@@ -248,6 +251,18 @@ final class ReplicaState {
         }
     }
 
+    /** The leader's role, or the error for a DeleteRecords request. */
+    LeaderReplica leaderForDeletion() {
+        requireLeader();
+        if (!settings.topic().delete()) {
+            throw new MlogException(
+                    ErrorCode.POLICY_VIOLATION,
+                    "records of %s cannot be deleted because its cleanup.policy does not include 'delete'"
+                            .formatted(name));
+        }
+        return (LeaderReplica) role;
+    }
+
     /** The refusal for a producer here. Any thread. */
     AppendOutcome.Refused refusal() {
         Stopped why = stopped;
@@ -265,6 +280,7 @@ final class ReplicaState {
                             "the leader is broker " + context.self().brokerId();
                     case FollowerReplica follower -> "the leader is broker " + follower.leaderId();
                     case LeaderlessReplica leaderless -> "there is no leader";
+                    case RebuildingLeader _ -> "it first rebuilds its log from the remote store";
                 };
         return "this broker is not the leader of %s: %s in leader epoch %d"
                 .formatted(name, who, now.leaderEpoch());
@@ -337,7 +353,7 @@ final class ReplicaState {
         switch (role) {
             case LeaderReplica leader -> leader.logMoved();
             case FollowerReplica follower -> follower.logFlushed();
-            case LeaderlessReplica leaderless -> {}
+            case LeaderlessReplica _, RebuildingLeader _ -> {}
         }
     }
 

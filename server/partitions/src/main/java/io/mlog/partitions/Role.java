@@ -14,10 +14,21 @@ package io.mlog.partitions;
  *
  * An image older than the present one changes nothing.
  */
-sealed interface Role permits LeaderReplica, FollowerReplica, LeaderlessReplica {
+sealed interface Role permits LeaderReplica, FollowerReplica, LeaderlessReplica, RebuildingLeader {
     /** The leader epoch of this role. */
     int leaderEpoch();
 
     /** The partition epoch of the last image that gave this role. */
     int partitionEpoch();
+
+    /**
+     * Whether the log is being changed without the lock: no other thread may write to it, and the
+     * role must stay.
+     */
+    default boolean isCutting() {
+        return false;
+    }
+
+    /** Releases the lock and waits until {@link #isCutting} is false. */
+    default void awaitCut() {}
 }

@@ -1,5 +1,6 @@
 package io.mlog.partitions;
 
+import io.mlog.records.BatchHeader;
 import io.mlog.records.RawRecords;
 import io.mlog.records.RecordsCheck;
 import io.mlog.records.RecordsSlice;
@@ -18,13 +19,15 @@ import java.util.function.LongPredicate;
  * its records. Blocks on the disk; any thread.
  */
 final class TimeLookup {
-    private static final OffsetFound NOTHING = new OffsetFound(-1, -1, -1);
+    static final OffsetFound NOTHING = new OffsetFound(-1, -1, -1);
 
     private final Room room;
     private final PartitionLog log;
+    private final long startOffset;
     private final long limitOffset;
 
-    private TimeLookup(PartitionLog log, long limitOffset, Room room) {
+    private TimeLookup(PartitionLog log, long startOffset, long limitOffset, Room room) {
+        this.startOffset = startOffset;
         this.room = room;
         this.log = log;
         this.limitOffset = limitOffset;
@@ -37,12 +40,16 @@ final class TimeLookup {
      *     does not lead, or does not know its high watermark, might miss the record
      */
     static TimeLookup onLeader(Partition partition, Isolation isolation, Room room) {
-        return new TimeLookup(partition.log(), partition.reader().latestOffset(isolation), room);
+        return new TimeLookup(
+                partition.log(),
+                partition.tiered().startOffset(),
+                partition.reader().latestOffset(isolation),
+                room);
     }
 
     /** The first readable record with a timestamp at or after {@code timestampMs}. */
     OffsetFound atOrAfter(long timestampMs) throws IOException {
-        long from = log.logStartOffset();
+        long from = Math.max(startOffset, log.logStartOffset());
         while (true) {
             Optional<FoundBatch> batch = log.offsetForTimestamp(timestampMs, from, limitOffset);
             if (batch.isEmpty()) {
@@ -59,7 +66,7 @@ final class TimeLookup {
 
     /** The first readable record with the largest timestamp. */
     OffsetFound maxTimestamp() throws IOException {
-        long start = log.logStartOffset();
+        long start = Math.max(startOffset, log.logStartOffset());
         FoundBatch batch = log.maxTimestampOffset(start, limitOffset).orElse(null);
         if (batch == null) {
             return NOTHING;
@@ -97,22 +104,33 @@ final class TimeLookup {
         long from = Math.max(batch.baseOffset(), fromOffset);
         RecordsSlice slice = log.read(from, 1, limitOffset, true);
         try {
-            room.take(slice.sizeBytes());
-            ByteBuffer bytes = ByteBuffer.allocate(slice.sizeBytes());
-            slice.read(0, bytes);
+            return inBatch(slice, 0, slice.sizeBytes(), from, wanted, room);
+        } finally {
+            slice.release();
+        }
+    }
+
+    /** The same for the batch at position {@code at} of a slice. */
+    static OffsetFound inBatch(
+            RecordsSlice slice, int at, int size, long fromOffset, LongPredicate wanted, Room room)
+            throws IOException {
+        try {
+            room.take(size);
+            ByteBuffer bytes = ByteBuffer.allocate(size);
+            slice.read(at, bytes);
+            int leaderEpoch = BatchHeader.leaderEpoch(bytes, 0);
             try (RawRecords records =
                     RawRecords.open(bytes.flip(), 0, RecordsCheck.MAX_DECOMPRESSED_BYTES, room)) {
                 while (records.next()) {
-                    if (records.offset() >= from && wanted.test(records.timestampMs())) {
+                    if (records.offset() >= fromOffset && wanted.test(records.timestampMs())) {
                         return new OffsetFound(
-                                records.offset(), records.timestampMs(), batch.leaderEpoch());
+                                records.offset(), records.timestampMs(), leaderEpoch);
                     }
                 }
             }
             return NOTHING;
         } finally {
             room.giveBackAll();
-            slice.release();
         }
     }
 }

@@ -52,7 +52,8 @@ class RefusalCountersTest {
                                 leader.partition.name(), 7, 100, FetchCommand.NO_EPOCH),
                         FetchCommand.ofConsumer(0, 0, 100, List.of()),
                         100,
-                        true);
+                        true,
+                        missed -> {});
 
         assertThat(leader.partition.status().refusals())
                 .extracting(Refusals::code, Refusals::count)

@@ -30,12 +30,15 @@ public enum MemoryKind {
     /** Fetch sessions of consumers. */
     FETCH_SESSIONS(3, "fetch sessions", "run fewer consumers"),
     /** Requests that wait for their response, and responses that wait for earlier ones. */
-    WAITING_REQUESTS(5, "waiting requests", "run fewer clients"),
+    WAITING_REQUESTS(4, "waiting requests", "run fewer clients"),
     /** The table of keys of the partition that is being compacted. */
     COMPACTION(3, "compaction keys", "lower compaction-memory-bytes"),
 
     /** The measurements of the last day that the console draws. */
     HISTORY(1, "the history of topics and groups", "delete unused topics and groups"),
+    /** The indexes of objects in the remote store, and of their cached chunks. */
+    REMOTE_INDEXES(1, "indexes of the remote store", "read fewer tiered partitions at once"),
+
     /** Short-lived work on records; see {@link WorkMemory}. */
     WORK(8, "decompressing and encoding records", "send smaller records"),
     /** Requests that have not arrived completely. Outside the heap. */

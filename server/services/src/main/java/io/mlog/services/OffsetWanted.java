@@ -5,6 +5,15 @@ public sealed interface OffsetWanted {
     /** The log start offset. */
     record Earliest() implements OffsetWanted {}
 
+    /** The first offset on the leader's disk. */
+    record EarliestLocal() implements OffsetWanted {}
+
+    /** The last offset that is in the remote store; -1 if there is none. */
+    record LatestUploaded() implements OffsetWanted {}
+
+    /** The first offset that is still to be uploaded; -1 if the topic is not tiered. */
+    record EarliestPending() implements OffsetWanted {}
+
     /** The high watermark. */
     record Latest() implements OffsetWanted {}
 

@@ -29,7 +29,60 @@ public record PartitionStatus(
         boolean online,
         String problem,
         List<Refusals> refusals,
-        Optional<Stability> stability) {
+        Optional<Stability> stability,
+        Optional<Remote> remote) {
+
+    /** Of a partition that does not use the remote store. */
+    public PartitionStatus(
+            TopicPartition partition,
+            long logStartOffset,
+            long highWatermark,
+            long logEndOffset,
+            long flushedOffset,
+            long sizeBytes,
+            int segments,
+            List<FollowerStatus> followers,
+            boolean online,
+            String problem,
+            List<Refusals> refusals,
+            Optional<Stability> stability) {
+        this(
+                partition,
+                logStartOffset,
+                highWatermark,
+                logEndOffset,
+                flushedOffset,
+                sizeBytes,
+                segments,
+                followers,
+                online,
+                problem,
+                refusals,
+                stability,
+                Optional.empty());
+    }
+
+    /**
+     * The partition's use of the remote store. Only the leader reports waiting records.
+     *
+     * @param localStartOffset the first offset on this broker's disk
+     * @param endOffset the first offset that is not uploaded
+     * @param bytes size of the records in the store
+     * @param waitingBytes an estimate of the bytes that are not uploaded
+     * @param waitingMs how long the oldest committed record has waited for its upload; 0 if none
+     *     waits
+     * @param overdue whether that is longer than the settings allow
+     * @param problem why the last use of the store failed; empty if it did not
+     */
+    public record Remote(
+            long localStartOffset,
+            long endOffset,
+            long bytes,
+            long waitingBytes,
+            long waitingMs,
+            boolean overdue,
+            String problem) {}
+
     public PartitionStatus {
         followers = List.copyOf(followers);
         refusals = List.copyOf(refusals);

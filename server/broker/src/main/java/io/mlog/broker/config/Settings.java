@@ -559,6 +559,7 @@ public final class Settings {
                             BalanceSettings.ALL,
                             SchemaSettings.ALL,
                             ShareSettings.ALL,
+                            RemoteSettings.ALL,
                             SecuritySettings.ALL)
                     .flatMap(List::stream)
                     .toList();

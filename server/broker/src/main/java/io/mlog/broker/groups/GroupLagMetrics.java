@@ -154,6 +154,8 @@ public final class GroupLagMetrics implements MetricSource {
     }
 
     private double ageOf(Partition partition, long offset) {
+        // For a record that is only in the remote store, the first local record gives a lower
+        // bound.
         long from = Math.max(offset, partition.log().logStartOffset());
         try {
             RecordsSlice slice = partition.log().read(from, 1, partition.highWatermark(), true);

@@ -126,7 +126,7 @@ final class LagWalk {
         sum.expect(position);
         Partition replica = sources.broker().hosted().find(position.partition());
         if (replica != null && partition.isr().contains(sources.broker().self().brokerId())) {
-            long start = replica.log().logStartOffset();
+            long start = replica.tiered().startOffset();
             long end = replica.highWatermark();
             sum.found(
                     position,

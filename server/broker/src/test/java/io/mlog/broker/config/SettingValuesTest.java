@@ -188,6 +188,7 @@ final class SettingValuesTest {
                         65
                                 + SchemaSettings.ALL.size()
                                 + ShareSettings.ALL.size()
+                                + RemoteSettings.ALL.size()
                                 + SecuritySettings.ALL.size());
         assertThat(Settings.all()).extracting(Setting::name).doesNotHaveDuplicates();
         for (Setting<?> setting : Settings.all()) {

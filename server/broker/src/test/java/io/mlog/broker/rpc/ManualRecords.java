@@ -134,7 +134,10 @@ final class ManualRecords implements RecordService {
         return CompletableFuture.completedFuture(
                 switch (wanted) {
                     case OffsetWanted.Stable(OffsetWanted any) -> findOffset(partition, any).join();
-                    case OffsetWanted.Earliest() -> new OffsetFound(0, -1, 3);
+                    case OffsetWanted.LatestUploaded _, OffsetWanted.EarliestPending _ ->
+                            new OffsetFound(-1, -1, -1);
+                    case OffsetWanted.Earliest _, OffsetWanted.EarliestLocal _ ->
+                            new OffsetFound(0, -1, 3);
                     case OffsetWanted.Latest() -> new OffsetFound(log.endOffset(), -1, 3);
                     case OffsetWanted.MaxTimestamp() -> new OffsetFound(-1, -1, -1);
                     case OffsetWanted.AtOrAfter(long timestampMs) ->

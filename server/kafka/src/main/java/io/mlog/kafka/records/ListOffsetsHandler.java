@@ -31,10 +31,7 @@ import org.apache.kafka.common.message.ListOffsetsResponseData.ListOffsetsTopicR
 import org.apache.kafka.common.protocol.ApiKeys;
 import org.apache.kafka.common.protocol.Readable;
 
-/**
- * ListOffsets: an offset by place or time. There is no tiered storage, so the earliest local offset
- * is the log start offset, and requests for tiered offsets are answered with -1, "none".
- */
+/** ListOffsets: an offset by its position in the local or remote log, or by time. */
 public final class ListOffsetsHandler implements ApiHandler<ListOffsetsRequestData> {
     private static final int FIRST_WITH_EPOCHS = 4;
     private static final int NO_EPOCH = -1;
@@ -120,9 +117,6 @@ public final class ListOffsetsHandler implements ApiHandler<ListOffsetsRequestDa
             return done(index, refusal);
         }
         long at = wanted.timestamp();
-        if (at == LATEST_TIERED || at == EARLIEST_PENDING_UPLOAD) {
-            return done(index, ErrorCode.NONE);
-        }
         Optional<OffsetWanted> offset =
                 offsetWanted(at).map(any -> stable ? new OffsetWanted.Stable(any) : any);
         return offset.isEmpty()
@@ -138,7 +132,13 @@ public final class ListOffsetsHandler implements ApiHandler<ListOffsetsRequestDa
             return Optional.of(new OffsetWanted.AtOrAfter(at));
         } else if (at == LATEST) {
             return Optional.of(new OffsetWanted.Latest());
-        } else if (at == EARLIEST || at == EARLIEST_LOCAL) {
+        } else if (at == EARLIEST_LOCAL) {
+            return Optional.of(new OffsetWanted.EarliestLocal());
+        } else if (at == LATEST_TIERED) {
+            return Optional.of(new OffsetWanted.LatestUploaded());
+        } else if (at == EARLIEST_PENDING_UPLOAD) {
+            return Optional.of(new OffsetWanted.EarliestPending());
+        } else if (at == EARLIEST) {
             return Optional.of(new OffsetWanted.Earliest());
         } else if (at == MAX_TIMESTAMP) {
             return Optional.of(new OffsetWanted.MaxTimestamp());

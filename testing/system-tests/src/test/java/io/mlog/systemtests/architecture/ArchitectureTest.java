@@ -60,6 +60,16 @@ final class ArchitectureTest {
                                     "protocol",
                                     "inspection")),
                     Map.entry("protocol", List.of("model")),
+                    Map.entry(
+                            "tiering",
+                            List.of(
+                                    "model",
+                                    "records",
+                                    "storage",
+                                    "core",
+                                    "metrics",
+                                    "services",
+                                    "partitions")),
                     Map.entry("formats", List.of("services")),
                     Map.entry(
                             "schemas",
@@ -97,7 +107,8 @@ final class ArchitectureTest {
                                     "inspection",
                                     "rpc",
                                     "schemas",
-                                    "shares")),
+                                    "shares",
+                                    "tiering")),
                     Map.entry(
                             "cli",
                             List.of(
@@ -124,6 +135,7 @@ final class ArchitectureTest {
                                     "core",
                                     "services",
                                     "partitions",
+                                    "tiering",
                                     "broker")));
 
     private static final JavaClasses CLASSES =

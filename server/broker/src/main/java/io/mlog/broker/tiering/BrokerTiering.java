@@ -1,0 +1,122 @@
+package io.mlog.broker.tiering;
+
+import io.mlog.broker.config.BrokerConfig;
+import io.mlog.broker.config.RemoteSettings;
+import io.mlog.broker.config.SchemaSettings;
+import io.mlog.broker.config.SettingValues;
+import io.mlog.broker.feature.FeatureContext;
+import io.mlog.broker.threads.BrokerThreads;
+import io.mlog.broker.threads.ScheduledTimer;
+import io.mlog.storage.DataDirectory;
+import io.mlog.storage.file.DiskSpace;
+import io.mlog.storage.file.RealFileStore;
+import io.mlog.tiering.Tiering;
+import io.mlog.tiering.TieringContext;
+import io.mlog.tiering.TieringSettings;
+import io.mlog.tiering.backup.Collector;
+import io.mlog.tiering.objects.TransferBuffers;
+import io.mlog.tiering.read.ChunkCache;
+import io.mlog.tiering.read.RemoteReader;
+import io.mlog.tiering.write.Uploader;
+import java.nio.ByteBuffer;
+import java.security.SecureRandom;
+import java.time.InstantSource;
+import java.util.List;
+import java.util.Optional;
+import java.util.Random;
+import java.util.concurrent.ExecutorService;
+import java.util.concurrent.LinkedBlockingQueue;
+import java.util.concurrent.ThreadPoolExecutor;
+import java.util.concurrent.TimeUnit;
+import java.util.function.Consumer;
+
+/** Creates a broker's {@link Tiering}. */
+public final class BrokerTiering {
+    private static final String CACHE_DIRECTORY = "remote-cache";
+    private static final int LOOKUP_THREADS = 16;
+    private static final int MAX_WAITING_LOOKUPS = 10_000;
+
+    private BrokerTiering() {}
+
+    /** Starts no thread and loads no client before the store is used. */
+    public static Tiering of(FeatureContext broker) {
+        SettingValues values = broker.config().settings();
+        TieringSettings settings =
+                new TieringSettings(
+                        values.find(RemoteSettings.STORE).isPresent(),
+                        values.of(RemoteSettings.UPLOAD_MS),
+                        values.of(RemoteSettings.UPLOAD_BYTES_PER_SECOND),
+                        values.of(RemoteSettings.DELETE_DELAY_MS),
+                        broker.config().storage().producerIdExpirationMs(),
+                        values.of(SchemaSettings.SCHEMAS_TOPIC));
+        return new Tiering(settings, broker.log(), broker.timer(), () -> context(broker));
+    }
+
+    private static TieringContext context(FeatureContext broker) {
+        BrokerConfig config = broker.config();
+        DataDirectory directory = broker.directory();
+        DiskSpace space = directory.diskSpace();
+        Optional<String> self = Optional.of(config.node().nodeId());
+        return new TieringContext(
+                () -> ObjectStores.open(config.settings(), new RealFileStore()),
+                broker.hosted(),
+                () -> broker.log().leadership().leaderNodeId().equals(self),
+                threads(broker.fatal()),
+                new ChunkCache.Disk(
+                        directory.files(),
+                        directory.root().resolve(CACHE_DIRECTORY),
+                        config.settings().of(RemoteSettings.CACHE_BYTES),
+                        () ->
+                                space.full()
+                                        ? 0
+                                        : space.capacity().usableBytes()
+                                                - config.storage().diskReserveBytes()),
+                new TransferBuffers(() -> ByteBuffer.allocateDirect(TransferBuffers.BYTES)),
+                broker.memory(),
+                InstantSource.system(),
+                new Random(new SecureRandom().nextLong()));
+    }
+
+    private static TieringContext.Threads threads(Consumer<Throwable> fatal) {
+        ScheduledTimer timer = new ScheduledTimer("mlog-tiering", fatal);
+        ExecutorService uploads = pool("mlog-upload", Uploader.THREADS, fatal);
+        ExecutorService downloads = pool("mlog-download", RemoteReader.THREADS, fatal);
+        ExecutorService lookups =
+                BrokerThreads.onDemand("mlog-remote-lookup-", LOOKUP_THREADS, MAX_WAITING_LOOKUPS);
+        ExecutorService collection = pool("mlog-collect", Collector.THREADS, fatal);
+        return new TieringContext.Threads(
+                timer,
+                uploads,
+                downloads,
+                lookups,
+                collection,
+                () -> {
+                    timer.finish();
+                    List.of(uploads, downloads, lookups, collection)
+                            .forEach(ExecutorService::shutdown);
+                });
+    }
+
+    /**
+     * Its users bound the number of waiting tasks. Tasks that arrive after the shutdown are
+     * dropped.
+     */
+    private static ExecutorService pool(String name, int count, Consumer<Throwable> fatal) {
+        ThreadPoolExecutor pool =
+                new ThreadPoolExecutor(
+                        count,
+                        count,
+                        10,
+                        TimeUnit.SECONDS,
+                        new LinkedBlockingQueue<>(),
+                        task -> {
+                            Thread thread = new Thread(task, name);
+                            thread.setDaemon(true);
+                            thread.setUncaughtExceptionHandler((failed, bug) -> fatal.accept(bug));
+                            return thread;
+                        },
+                        new ThreadPoolExecutor.DiscardPolicy());
+        pool.allowCoreThreadTimeOut(true);
+        return pool;
+    }
+}

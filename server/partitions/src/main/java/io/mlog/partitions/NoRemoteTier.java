@@ -1,0 +1,73 @@
+package io.mlog.partitions;
+
+import io.mlog.core.metadata.command.MetadataCommand.RemoteChange;
+import io.mlog.core.metadata.image.RemoteLog;
+import io.mlog.core.metadata.image.TopicSettings;
+import io.mlog.core.tiering.TierPolicy;
+import io.mlog.model.TopicId;
+import io.mlog.model.TopicIdPartition;
+import io.mlog.storage.remote.Footer;
+import java.nio.ByteBuffer;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.Executor;
+import java.util.function.Consumer;
+
+/** A tier in which every remote log is empty, so that no partition ever reads from it. */
+final class NoRemoteTier implements RemoteTier {
+    @Override
+    public RemoteLog log(TopicId topic, int partition) {
+        return RemoteLog.NONE;
+    }
+
+    @Override
+    public TierPolicy policy(String topic, TopicSettings settings) {
+        return TierPolicy.of(topic, settings, false, "", 0);
+    }
+
+    @Override
+    public CompletableFuture<Void> commit(RemoteChange change) {
+        throw unused();
+    }
+
+    @Override
+    public Read read(Range range, Runnable wake) {
+        throw unused();
+    }
+
+    @Override
+    public Executor lookups() {
+        throw unused();
+    }
+
+    @Override
+    public Executor background() {
+        throw unused();
+    }
+
+    @Override
+    public Optional<Footer.Chunk> findChunk(
+            TopicIdPartition partition, RemoteLog log, long offset, long timestampMs) {
+        throw unused();
+    }
+
+    @Override
+    public long maxTimestamp(TopicIdPartition partition, RemoteLog log, long offset) {
+        throw unused();
+    }
+
+    @Override
+    public ByteBuffer producers(TopicIdPartition partition, RemoteLog log) {
+        throw unused();
+    }
+
+    @Override
+    public void download(TopicIdPartition partition, RemoteLog log, Consumer<ByteBuffer> sink) {
+        throw unused();
+    }
+
+    private static IllegalStateException unused() {
+        return new IllegalStateException(
+                "a partition without a remote log has used the remote store");
+    }
+}

@@ -1,0 +1,200 @@
+package io.mlog.partitions;
+
+import io.mlog.core.metadata.command.MetadataCommand.RemoteChange;
+import io.mlog.core.metadata.image.RemoteLog;
+import io.mlog.core.replication.PartitionView;
+import io.mlog.model.MlogException;
+import io.mlog.records.BatchHeader;
+import io.mlog.storage.log.PartitionLog;
+import java.io.IOException;
+import java.nio.ByteBuffer;
+import java.util.concurrent.locks.Condition;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * The role of an elected replica whose log is behind the remote store (R14). It serves nothing, and
+ * replaces its log by the end of the remote log, or by all of a backup. It then asks for the next
+ * leader epoch, in which it leads. Guarded by the partition's lock, which is not held while the log
+ * changes.
+ */
+final class RebuildingLeader implements Role {
+    private static final Logger LOG = LoggerFactory.getLogger(Partition.class);
+    private static final long RETRY_MS = 1000;
+
+    private final ReplicaState replica;
+    private final PartitionView view;
+    private final Condition cutEnded;
+    private boolean cutting;
+    private volatile String problem = "";
+
+    /** Ends the work of a role that was replaced. */
+    private static final class Replaced extends RuntimeException {
+        private static final long serialVersionUID = 1L;
+    }
+
+    RebuildingLeader(ReplicaState replica, PartitionView view) {
+        this.replica = replica;
+        this.view = view;
+        this.cutEnded = replica.newCondition();
+    }
+
+    @Override
+    public String toString() {
+        return "is rebuilt from the remote store to lead after epoch " + leaderEpoch();
+    }
+
+    @Override
+    public int leaderEpoch() {
+        return view.leaderEpoch();
+    }
+
+    @Override
+    public int partitionEpoch() {
+        return view.partitionEpoch();
+    }
+
+    @Override
+    public boolean isCutting() {
+        return cutting;
+    }
+
+    @Override
+    public void awaitCut() {
+        while (cutting) {
+            cutEnded.awaitUninterruptibly();
+        }
+    }
+
+    /** Why the last attempt failed; empty if none did. Any thread. */
+    String problem() {
+        return problem;
+    }
+
+    /** Any thread. */
+    void begin() {
+        replica.tiered().tier().background().execute(this::attempt);
+    }
+
+    private void attempt() {
+        RemoteLog remote = replica.tiered().remote();
+        // If a later leader has uploaded, the image that ends this role is about to arrive.
+        if (!isPresent() || remote.version().leaderEpoch() > leaderEpoch()) {
+            return;
+        }
+        try {
+            if (replica.tiered().isBehind(remote)) {
+                rebuild(remote);
+            }
+            problem = "";
+            var _ =
+                    replica.tiered()
+                            .tier()
+                            .commit(new RemoteChange.Rebuilt(replica.tiered().id(), leaderEpoch()))
+                            .whenComplete((done, failure) -> later());
+        } catch (Replaced replaced) {
+            LOG.debug("the rebuild of {} ends with its leadership", replica.name());
+        } catch (IOException | MlogException failure) {
+            failed(failure);
+        }
+    }
+
+    private void rebuild(RemoteLog remote) throws IOException {
+        TieredLog tiered = replica.tiered();
+        PartitionLog log = replica.log();
+        long endBefore = log.logEndOffset();
+        if (remote.isEmpty()) {
+            change(() -> log.restartAt(remote.end()));
+        } else if (tiered.isKeptLocally()) {
+            download(remote);
+        } else {
+            ByteBuffer producers = tiered.tier().producers(tiered.id(), remote);
+            change(() -> log.restartAt(remote.end(), remote.lastEpoch(), producers));
+        }
+        LOG.info(
+                "the log of {}, which ended at offset {}, was rebuilt from the remote store and continues at offset {}",
+                replica.name(),
+                endBefore,
+                remote.end());
+    }
+
+    private void download(RemoteLog remote) throws IOException {
+        PartitionLog log = replica.log();
+        boolean[] begun = {false};
+        replica.tiered()
+                .tier()
+                .download(
+                        replica.tiered().id(),
+                        remote,
+                        batches ->
+                                change(() -> {
+                                    if (!begun[0]) {
+                                        log.restartAt(
+                                                BatchHeader.baseOffset(
+                                                        batches, batches.position()));
+                                        begun[0] = true;
+                                    }
+                                    log.appendCopied(batches, replica.nowMs());
+                                }));
+        change(() -> {
+            log.advanceLogStart(remote.start());
+            log.flush();
+        });
+    }
+
+    /**
+     * Changes the log without the lock. The role stays, and no other thread writes to the log
+     * meanwhile.
+     */
+    private void change(Runnable step) {
+        replica.locked(() -> {
+            if (!isPresent()) {
+                throw new Replaced();
+            }
+            cutting = true;
+        });
+        try {
+            step.run();
+        } finally {
+            replica.locked(() -> {
+                cutting = false;
+                cutEnded.signalAll();
+                replica.highWatermark().truncated(replica.log().logEndOffset());
+                replica.highWatermark().raise(replica.log().logStartOffset());
+                replica.publishToConsumers(replica.everTold());
+            });
+        }
+    }
+
+    private void failed(Exception failure) {
+        if (failure instanceof MlogException refusal && replica.log().offlineReason().isPresent()) {
+            replica.locked(() -> replica.goneOffline(refusal));
+            return;
+        }
+        if (problem.isEmpty()) {
+            LOG.warn(
+                    "{} cannot be served until its log is rebuilt from the remote store (will retry): {}",
+                    replica.name(),
+                    failure.getMessage());
+        }
+        problem =
+                "the leader's log cannot be rebuilt from the remote store: " + failure.getMessage();
+        later();
+    }
+
+    private void later() {
+        replica.context()
+                .timer()
+                .after(
+                        RETRY_MS,
+                        () -> {
+                            if (isPresent()) {
+                                begin();
+                            }
+                        });
+    }
+
+    private boolean isPresent() {
+        return replica.stopped() == null && replica.role() == this;
+    }
+}

@@ -1,0 +1,91 @@
+package io.mlog.partitions;
+
+import io.mlog.core.metadata.command.MetadataCommand.RemoteChange;
+import io.mlog.core.metadata.image.RemoteLog;
+import io.mlog.core.metadata.image.TopicSettings;
+import io.mlog.core.tiering.TierPolicy;
+import io.mlog.model.TopicId;
+import io.mlog.model.TopicIdPartition;
+import io.mlog.records.AbortedTransaction;
+import io.mlog.records.RecordsSlice;
+import io.mlog.storage.remote.Footer;
+import java.io.IOException;
+import java.nio.ByteBuffer;
+import java.util.List;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.Executor;
+import java.util.function.Consumer;
+
+/** The remote store, as the partitions of a broker use it. Any thread. */
+public interface RemoteTier {
+    /** For partitions that are not part of a broker. Nothing is ever uploaded. */
+    RemoteTier NONE = new NoRemoteTier();
+
+    /**
+     * The partition's remote log in the newest metadata, which is never older than the partition's
+     * role.
+     */
+    RemoteLog log(TopicId topic, int partition);
+
+    TierPolicy policy(String topic, TopicSettings settings);
+
+    /** Completes when {@link #log} shows the outcome. A change that does not apply is ignored. */
+    CompletableFuture<Void> commit(RemoteChange change);
+
+    /** A read of the remote store that never waits for it. */
+    sealed interface Read {
+        /** Batches from one chunk. The caller releases them. */
+        record Ready(RecordsSlice records, List<AbortedTransaction> aborted) implements Read {}
+
+        /** A download is in progress, or waits for its turn. */
+        record Pending() implements Read {}
+
+        /** The last download failed. It is repeated for a later read. */
+        record Failed(String problem) implements Read {}
+    }
+
+    /**
+     * The batches that a consumer wants.
+     *
+     * @param limitOffset no batch that begins at or after it is returned or read ahead
+     * @param atLeastOneBatch returns the first batch even if it is larger than {@code maxBytes}
+     */
+    record Range(
+            TopicIdPartition partition,
+            long offset,
+            long limitOffset,
+            int maxBytes,
+            boolean atLeastOneBatch) {}
+
+    /**
+     * Reads from the cache, and starts the download of what is missing there.
+     *
+     * @param wake called once, without a lock, when a read that was not ready is worth repeating
+     */
+    Read read(Range range, Runnable wake);
+
+    /** Runs work that blocks on the store for a client; rejects it when too much is waiting. */
+    Executor lookups();
+
+    /** Runs other work that blocks on the store, at most one task for each partition. */
+    Executor background();
+
+    /**
+     * The first chunk that ends after {@code offset} and has a timestamp at or after {@code
+     * timestampMs}. Blocks.
+     */
+    Optional<Footer.Chunk> findChunk(
+            TopicIdPartition partition, RemoteLog log, long offset, long timestampMs)
+            throws IOException;
+
+    /** The largest timestamp in the chunks that end after {@code offset}. Blocks. */
+    long maxTimestamp(TopicIdPartition partition, RemoteLog log, long offset) throws IOException;
+
+    /** The producer snapshot at the end of a remote log that is not empty. Blocks. */
+    ByteBuffer producers(TopicIdPartition partition, RemoteLog log) throws IOException;
+
+    /** Passes all batches of a remote log to {@code sink}, in order and in pieces. Blocks. */
+    void download(TopicIdPartition partition, RemoteLog log, Consumer<ByteBuffer> sink)
+            throws IOException;
+}

@@ -1,0 +1,151 @@
+package io.mlog.partitions;
+
+import io.mlog.core.metadata.image.RemoteLog;
+import io.mlog.records.BatchHeader;
+import io.mlog.records.RecordsSlice;
+import io.mlog.records.Room;
+import io.mlog.services.OffsetFound;
+import io.mlog.storage.remote.Footer;
+import java.io.IOException;
+import java.nio.ByteBuffer;
+import java.util.concurrent.Semaphore;
+import java.util.concurrent.TimeUnit;
+import java.util.function.LongPredicate;
+
+/**
+ * Finds records by their timestamps in a remote log and then in the local log. One use; blocks on
+ * the store, so it runs on {@link RemoteTier#lookups}.
+ */
+final class RemoteTimeLookup {
+    private static final long DOWNLOAD_WAIT_MS = 10_000;
+
+    private final TieredLog tiered;
+    private final RemoteLog remote;
+    private final TimeLookup local;
+    private final long localStart;
+    private final Room room;
+
+    RemoteTimeLookup(Partition partition, TimeLookup local, Room room) {
+        this.tiered = partition.tiered();
+        this.localStart = partition.log().logStartOffset();
+        this.remote = tiered.remote();
+        this.local = local;
+        this.room = room;
+    }
+
+    /** Whether a record at or after this time may be only in the remote store. */
+    static boolean isNeeded(Partition partition, long timestampMs) {
+        TieredLog tiered = partition.tiered();
+        return tiered.isOnlyRemote(tiered.startOffset())
+                && timestampMs <= tiered.remote().maxTimestampMs();
+    }
+
+    OffsetFound atOrAfter(long timestampMs) throws IOException {
+        OffsetFound found = remoteAtOrAfter(timestampMs);
+        return found.offset() >= 0 ? found : local.atOrAfter(timestampMs);
+    }
+
+    OffsetFound maxTimestamp() throws IOException {
+        OffsetFound inLocal = local.maxTimestamp();
+        OffsetFound inRemote = remoteAtOrAfter(largestRemote());
+        return inRemote.offset() >= 0 && inRemote.timestampMs() >= inLocal.timestampMs()
+                ? inRemote
+                : inLocal;
+    }
+
+    /** The first chunk is read, because its record with the largest timestamp may be deleted. */
+    private long largestRemote() throws IOException {
+        Footer.Chunk first =
+                tiered.tier()
+                        .findChunk(tiered.id(), remote, remote.start(), Long.MIN_VALUE)
+                        .orElse(null);
+        if (first == null || first.base() >= remote.start()) {
+            return tiered.tier().maxTimestamp(tiered.id(), remote, remote.start());
+        }
+        long[] largest = {tiered.tier().maxTimestamp(tiered.id(), remote, first.end())};
+        search(
+                first,
+                largest[0],
+                recordMs -> {
+                    largest[0] = Math.max(largest[0], recordMs);
+                    return false;
+                });
+        return largest[0];
+    }
+
+    private OffsetFound remoteAtOrAfter(long timestampMs) throws IOException {
+        long from = remote.start();
+        while (from < localStart) {
+            Footer.Chunk chunk =
+                    tiered.tier().findChunk(tiered.id(), remote, from, timestampMs).orElse(null);
+            if (chunk == null || chunk.base() >= localStart) {
+                break;
+            }
+            OffsetFound found = search(chunk, timestampMs, recordMs -> recordMs >= timestampMs);
+            if (found.offset() >= 0) {
+                return found;
+            }
+            from = chunk.end();
+        }
+        return TimeLookup.NOTHING;
+    }
+
+    /**
+     * The first wanted record of the chunk, among the batches with a timestamp of at least {@code
+     * leastMs}.
+     */
+    private OffsetFound search(Footer.Chunk chunk, long leastMs, LongPredicate wanted)
+            throws IOException {
+        long end = Math.min(chunk.end(), localStart);
+        long offset = Math.max(chunk.base(), remote.start());
+        ByteBuffer header = ByteBuffer.allocate(BatchHeader.SIZE);
+        while (offset < end) {
+            RecordsSlice batches = await(offset, end);
+            try {
+                for (int at = 0; at < batches.sizeBytes(); at += BatchHeader.sizeBytes(header, 0)) {
+                    batches.read(at, header.clear());
+                    if (BatchHeader.maxTimestamp(header, 0) >= leastMs) {
+                        OffsetFound found =
+                                TimeLookup.inBatch(
+                                        batches,
+                                        at,
+                                        BatchHeader.sizeBytes(header, 0),
+                                        offset,
+                                        wanted,
+                                        room);
+                        if (found.offset() >= 0) {
+                            return found;
+                        }
+                    }
+                    offset = BatchHeader.lastOffset(header, 0) + 1;
+                }
+            } finally {
+                batches.release();
+            }
+        }
+        return TimeLookup.NOTHING;
+    }
+
+    private RecordsSlice await(long offset, long end) throws IOException {
+        RemoteTier.Range range =
+                new RemoteTier.Range(tiered.id(), offset, end, Integer.MAX_VALUE, true);
+        Semaphore woken = new Semaphore(0);
+        Runnable wake = woken::release;
+        long deadline = System.nanoTime() + TimeUnit.MILLISECONDS.toNanos(DOWNLOAD_WAIT_MS);
+        try {
+            do {
+                RemoteTier.Read read = tiered.tier().read(range, wake);
+                if (read instanceof RemoteTier.Read.Ready ready) {
+                    return ready.records();
+                }
+                if (read instanceof RemoteTier.Read.Failed failed) {
+                    throw new IOException(failed.problem());
+                }
+            } while (woken.tryAcquire(deadline - System.nanoTime(), TimeUnit.NANOSECONDS));
+        } catch (InterruptedException stopping) {
+            Thread.currentThread().interrupt();
+        }
+        throw new IOException(
+                "offset " + offset + " was not downloaded from the remote store in time; retry");
+    }
+}

@@ -1,0 +1,259 @@
+package io.mlog.partitions;
+
+import io.mlog.core.metadata.command.MetadataCommand.RemoteChange;
+import io.mlog.core.metadata.image.RemoteLog;
+import io.mlog.core.metadata.image.TopicSettings;
+import io.mlog.core.tiering.TierPlan;
+import io.mlog.core.tiering.TierPolicy;
+import io.mlog.model.ErrorCode;
+import io.mlog.model.MlogException;
+import io.mlog.model.TopicIdPartition;
+import io.mlog.services.OffsetFound;
+import io.mlog.services.PartitionStatus;
+import io.mlog.storage.log.PartitionLog;
+import io.mlog.storage.log.RetentionLimits;
+import io.mlog.storage.log.StableReader;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * A replica's local log together with the partition's remote log. The local log's start offset is
+ * only the start of what this disk has; clients see {@link #startOffset}. Any thread; takes no lock
+ * unless a method says so.
+ */
+public final class TieredLog {
+    private final ReplicaState replica;
+
+    /**
+     * One object, so that a download keeps one entry for this replica however often it is asked.
+     */
+    private volatile @Nullable Runnable wake;
+
+    private volatile Uploads uploads = Uploads.IDLE;
+    private volatile boolean rewriting;
+
+    /** What the uploader reports; see {@link PartitionStatus.Remote}. */
+    public record Uploads(long waitingMs, boolean overdue, String problem) {
+        public static final Uploads IDLE = new Uploads(0, false, "");
+    }
+
+    TieredLog(ReplicaState replica) {
+        this.replica = replica;
+    }
+
+    RemoteTier tier() {
+        return replica.context().remote();
+    }
+
+    public TopicIdPartition id() {
+        return new TopicIdPartition(replica.topicId(), replica.name().partition());
+    }
+
+    public RemoteLog remote() {
+        return tier().log(replica.topicId(), replica.name().partition());
+    }
+
+    public TierPolicy policy() {
+        return tier().policy(replica.name().topic(), replica.settings().topic());
+    }
+
+    /** Whether the partition uploads records, or has done so. */
+    public boolean isInUse() {
+        return !remote().equals(RemoteLog.NONE) || policy().uploads();
+    }
+
+    /** The log start offset: the first offset that can be read, from either log. */
+    public long startOffset() {
+        long localStart = replica.log().logStartOffset();
+        RemoteLog remote = remote();
+        return isReadable(remote) ? remote.start() : Math.max(localStart, remote.start());
+    }
+
+    /** Whether consumers read from this remote log, which is then more than a backup. */
+    boolean isReadable(RemoteLog remote) {
+        return !remote.isEmpty() && !isKeptLocally();
+    }
+
+    boolean isKeptLocally() {
+        return TierPolicy.isKeptLocally(replica.name().topic(), replica.settings().topic());
+    }
+
+    /** Whether a consumer gets this offset from the remote store. */
+    public boolean isOnlyRemote(long offset) {
+        return offset < replica.log().logStartOffset() && offset >= startOffset();
+    }
+
+    /**
+     * Reads an offset for which {@link #isOnlyRemote} is true. Waiting consumers are woken when it
+     * is worth repeating.
+     */
+    RemoteTier.Read read(long offset, int maxBytes, boolean atLeastOneBatch) {
+        Runnable waking = wake;
+        if (waking == null) {
+            waking = () -> replica.locked(replica::wakeConsumers);
+            wake = waking;
+        }
+        return tier().read(
+                        new RemoteTier.Range(
+                                id(),
+                                offset,
+                                replica.log().logStartOffset(),
+                                maxBytes,
+                                atLeastOneBatch),
+                        waking);
+    }
+
+    /**
+     * Whether the local log lacks the last uploaded record, or has another one at its offset. That
+     * happens after an unclean election, a lost disk or a restore.
+     */
+    boolean isBehind(RemoteLog remote) {
+        PartitionLog log = replica.log();
+        if (log.logEndOffset() < remote.end()) {
+            return true;
+        }
+        boolean comparable = remote.lastEpoch() >= 0 && remote.end() > log.logStartOffset();
+        int epoch = comparable ? log.epochForOffset(remote.end() - 1) : -1;
+        return epoch >= 0 && epoch != remote.lastEpoch();
+    }
+
+    // ---- deleting
+
+    /** Drops the local segments that the store makes unnecessary. The partition's lock is held. */
+    int deleteUploaded(long nowMs, long uptimeMs) {
+        RemoteLog remote = remote();
+        long committed = replica.highWatermark().value();
+        if (replica.leads()) {
+            replica.log().advanceLogStart(Math.min(remote.start(), committed));
+        }
+        TopicSettings topic = replica.settings().topic();
+        if (!isReadable(remote) || !topic.remote().enabled() || !topic.delete()) {
+            return 0;
+        }
+        long uploaded = Math.min(committed, remote.end());
+        return replica.log()
+                .deleteExpired(
+                        new RetentionLimits(
+                                topic.remote().localRetentionMs(),
+                                topic.remote().localRetentionBytes(),
+                                uploaded),
+                        nowMs,
+                        uptimeMs);
+    }
+
+    /**
+     * Records a DeleteRecords request in the metadata, which hides the remote records. Takes the
+     * lock.
+     *
+     * @return the offset to which the local log is then to be deleted
+     * @throws MlogException as {@link PartitionWriter#deleteBefore}
+     */
+    CompletableFuture<Long> deleteRemoteBefore(long offset) {
+        RemoteChange.Deleted change;
+        replica.lock();
+        try {
+            LeaderReplica leader = replica.leaderForDeletion();
+            change = new RemoteChange.Deleted(id(), leader.leaderEpoch(), leader.deletable(offset));
+        } finally {
+            replica.unlock();
+        }
+        return tier().commit(change)
+                .handle((done, failure) -> {
+                    if (remote().start() < change.start()) {
+                        throw failure == null
+                                ? new MlogException(
+                                        ErrorCode.NOT_LEADER,
+                                        "the leader of "
+                                                + replica.name()
+                                                + " has changed; repeat the request")
+                                : new MlogException(
+                                        ErrorCode.REQUEST_TIMED_OUT,
+                                        "the deletion of records of %s was not recorded in the metadata (%s); repeat the request"
+                                                .formatted(
+                                                        replica.name(),
+                                                        MlogException.causeOf(failure)
+                                                                .getMessage()));
+                    }
+                    return change.start();
+                });
+    }
+
+    // ---- uploading
+
+    /** Compaction stays below this offset, so that tombstones and markers reach the backup. */
+    long compactableEnd() {
+        if (!policy().uploads()) {
+            return replica.stableEnd();
+        }
+        return rewriting ? 0 : Math.min(replica.stableEnd(), remote().end());
+    }
+
+    /** No compaction begins while the backup is rewritten. */
+    public void rewriting(boolean now) {
+        rewriting = now;
+    }
+
+    /**
+     * Local batches below {@code limitOffset}, which is at most the last stable offset. Blocks on
+     * the disk.
+     */
+    public StableReader.Read readLocal(long offset, int maxBytes, long limitOffset) {
+        return replica.log()
+                .stable()
+                .read(offset, maxBytes, limitOffset, true, replica.firstTransactional());
+    }
+
+    public void report(Uploads now) {
+        uploads = now;
+    }
+
+    public Optional<PartitionStatus.Remote> status() {
+        RemoteLog remote = remote();
+        boolean uploading = policy().uploads();
+        if (remote.isEmpty() && !uploading) {
+            return Optional.empty();
+        }
+        Uploads now = replica.leads() ? uploads : Uploads.IDLE;
+        String problem =
+                switch (replica.role()) {
+                    case RebuildingLeader rebuilding -> rebuilding.problem();
+                    case FollowerReplica follower -> follower.remoteProblem();
+                    case LeaderReplica _, LeaderlessReplica _ -> now.problem();
+                };
+        return Optional.of(
+                new PartitionStatus.Remote(
+                        replica.log().logStartOffset(),
+                        remote.end(),
+                        remote.isEmpty() ? 0 : remote.bytes(),
+                        uploading && replica.leads()
+                                ? replica.log().estimateBytesFrom(remote.end())
+                                : 0,
+                        now.waitingMs(),
+                        now.overdue(),
+                        problem));
+    }
+
+    // ---- ListOffsets
+
+    OffsetFound earliestLocal() {
+        long start = Math.max(replica.log().logStartOffset(), startOffset());
+        return new OffsetFound(start, -1, replica.role().leaderEpoch());
+    }
+
+    OffsetFound latestUploaded() {
+        RemoteLog remote = remote();
+        return remote.isEmpty()
+                ? new OffsetFound(-1, -1, -1)
+                : new OffsetFound(remote.end() - 1, -1, remote.lastEpoch());
+    }
+
+    OffsetFound earliestPending() {
+        RemoteLog remote = remote();
+        if (remote.isEmpty() && !policy().uploads()) {
+            return new OffsetFound(-1, -1, -1);
+        }
+        long pending = TierPlan.firstWaiting(remote, replica.log().logStartOffset());
+        return new OffsetFound(pending, -1, replica.log().epochForOffset(pending));
+    }
+}

@@ -1,0 +1,148 @@
+package io.mlog.tiering;
+
+import io.mlog.core.metadata.command.MetadataLog;
+import io.mlog.core.metadata.image.MetadataLevel;
+import io.mlog.core.tiering.TierPolicy;
+import io.mlog.metrics.Samples;
+import io.mlog.services.MemoryKind;
+import io.mlog.tiering.backup.Collector;
+import io.mlog.tiering.backup.MetadataBackups;
+import io.mlog.tiering.objects.RemoteObjects;
+import io.mlog.tiering.objects.RemotePointers;
+import io.mlog.tiering.read.ChunkCache;
+import io.mlog.tiering.read.RemoteIndex;
+import io.mlog.tiering.read.RemoteReader;
+import io.mlog.tiering.write.Uploader;
+import java.io.IOException;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/** The parts of tiered storage on a broker that uses it, and their periodic work. */
+final class RunningTier {
+    private static final Logger LOG = LoggerFactory.getLogger(RunningTier.class);
+    private static final long LEAST_TICK_MS = 20;
+    private static final long MOST_TICK_MS = 1000;
+
+    final TieringContext context;
+    final RemoteObjects objects;
+    final RemoteIndex index;
+    final RemoteReader reader;
+    final MetadataBackups backups;
+    private final TieringSettings settings;
+    private final RemotePointers pointers;
+    private final ChunkCache cache;
+    private final Uploader uploader;
+    private final Collector collector;
+    private volatile boolean closed;
+
+    RunningTier(
+            TieringSettings settings,
+            TieringContext context,
+            MetadataLog log,
+            RemotePointers pointers) {
+        TieringContext.Threads threads = context.threads();
+        long heapBytes = context.memory().shareBytes(MemoryKind.REMOTE_INDEXES) / 2;
+        this.settings = settings;
+        this.context = context;
+        this.pointers = pointers;
+        this.objects =
+                new RemoteObjects(context.store(), pointers.image().clusterId(), context.buffers());
+        this.index = new RemoteIndex(objects, heapBytes);
+        this.cache = new ChunkCache(context.cache(), heapBytes, threads.timer());
+        this.reader =
+                new RemoteReader(
+                        pointers, objects, index, cache, threads.downloads(), threads.timer());
+        this.uploader =
+                new Uploader(
+                        new Uploader.Context(
+                                context.hosted(),
+                                pointers,
+                                objects,
+                                threads.timer(),
+                                threads.uploads(),
+                                context.clock(),
+                                context.random(),
+                                settings.uploadBytesPerSecond(),
+                                settings.producerExpirationMs()));
+        this.backups = new MetadataBackups(objects, threads.uploads(), context.clock());
+        this.collector =
+                new Collector(
+                        objects,
+                        log,
+                        threads.collection(),
+                        context.clock(),
+                        settings.deleteDelayMs());
+    }
+
+    void start() {
+        context.memory()
+                .measure(MemoryKind.REMOTE_INDEXES, () -> index.heapBytes() + cache.heapBytes());
+        context.threads().downloads().execute(this::prepareCache);
+        long stateMs = Math.min(settings.uploadMs(), TierPolicy.STATE_UPLOAD_MS);
+        long tickMs = Math.clamp(stateMs / 10, LEAST_TICK_MS, MOST_TICK_MS);
+        repeat(tickMs, tickMs, uploader::tick);
+        repeat(MOST_TICK_MS, MOST_TICK_MS, cache::shrink);
+        repeat(tickMs, stateMs, this::backUp);
+        repeat(
+                Math.min(stateMs, settings.deleteDelayMs()),
+                settings.deleteDelayMs() / 2,
+                () -> {
+                    if (leadsTheCluster()) {
+                        collector.start();
+                    }
+                });
+    }
+
+    private void prepareCache() {
+        try {
+            cache.prepare();
+        } catch (IOException failure) {
+            LOG.warn("the cache of the remote store cannot be emptied: {}", failure.getMessage());
+        }
+    }
+
+    private void backUp() {
+        if (leadsTheCluster()) {
+            backups.offer(pointers.image());
+        } else {
+            backups.resign();
+        }
+    }
+
+    private boolean leadsTheCluster() {
+        return settings.hasStore()
+                && pointers.image().level() >= MetadataLevel.TIERED_STORAGE
+                && context.isController().getAsBoolean();
+    }
+
+    private void repeat(long firstMs, long periodMs, Runnable task) {
+        context.threads()
+                .timer()
+                .after(
+                        firstMs,
+                        () -> {
+                            if (!closed) {
+                                task.run();
+                                repeat(periodMs, periodMs, task);
+                            }
+                        });
+    }
+
+    void collect(Samples samples) {
+        objects.collect(samples);
+        reader.collect(samples);
+        uploader.collect(samples);
+        collector.collect(samples);
+        samples.gauge(
+                "mlog_remote_backup_lag_seconds",
+                "How long the backup of the metadata has been overdue; 0 except on the controller.",
+                backups.lagMs() / 1e3);
+    }
+
+    void close() {
+        closed = true;
+        context.threads().stop().run();
+        objects.close();
+        cache.clear();
+    }
+}

@@ -1,0 +1,159 @@
+package io.mlog.tiering;
+
+import io.mlog.core.metadata.command.MetadataCommand.RemoteChange;
+import io.mlog.core.metadata.command.MetadataLog;
+import io.mlog.core.metadata.image.MetadataImage;
+import io.mlog.core.metadata.image.MetadataLevel;
+import io.mlog.core.metadata.image.RemoteLog;
+import io.mlog.core.metadata.image.TopicSettings;
+import io.mlog.core.tiering.TierPolicy;
+import io.mlog.metrics.Samples;
+import io.mlog.model.TopicId;
+import io.mlog.model.TopicIdPartition;
+import io.mlog.partitions.RemoteTier;
+import io.mlog.services.Feature;
+import io.mlog.services.Timer;
+import io.mlog.storage.remote.Footer;
+import io.mlog.tiering.objects.RemotePointers;
+import io.mlog.tiering.read.WholeLog;
+import java.io.IOException;
+import java.nio.ByteBuffer;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.Executor;
+import java.util.function.Consumer;
+import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Tiered storage on one broker. It starts its parts when the broker has a remote store or the
+ * metadata has a remote log; until then it only follows the metadata. Any thread.
+ */
+public final class Tiering implements Feature, RemoteTier {
+    private final TieringSettings settings;
+    private final MetadataLog log;
+    private final RemotePointers pointers;
+    private final Supplier<TieringContext> context;
+    private volatile @Nullable RunningTier running;
+    private boolean closed; // guarded by this
+
+    /**
+     * Starts nothing yet.
+     *
+     * @param timer the broker's shared timer
+     * @param context called at most once
+     */
+    public Tiering(
+            TieringSettings settings,
+            MetadataLog log,
+            Timer timer,
+            Supplier<TieringContext> context) {
+        this.settings = settings;
+        this.log = log;
+        this.pointers = new RemotePointers(log, timer);
+        this.context = context;
+    }
+
+    @Override
+    public void published(MetadataImage image) {
+        pointers.follow(image);
+        if (running == null
+                && !image.clusterId().isEmpty()
+                && (settings.hasStore() || !image.remote().logs().isEmpty())) {
+            var _ = running();
+        }
+    }
+
+    private RunningTier running() {
+        RunningTier present = running;
+        return present != null ? present : start();
+    }
+
+    /** After the close the parts still exist, for late calls, but nothing runs. */
+    private synchronized RunningTier start() {
+        if (running == null) {
+            running = new RunningTier(settings, context.get(), log, pointers);
+            if (closed) {
+                running.close();
+            } else {
+                running.start();
+            }
+        }
+        return running;
+    }
+
+    @Override
+    public RemoteLog log(TopicId topic, int partition) {
+        return pointers.image().remote().of(topic, partition);
+    }
+
+    @Override
+    public TierPolicy policy(String topic, TopicSettings topicSettings) {
+        boolean usable =
+                settings.hasStore() && pointers.image().level() >= MetadataLevel.TIERED_STORAGE;
+        return TierPolicy.of(
+                topic, topicSettings, usable, settings.schemasTopic(), settings.uploadMs());
+    }
+
+    @Override
+    public CompletableFuture<Void> commit(RemoteChange change) {
+        return pointers.commit(change);
+    }
+
+    @Override
+    public Read read(Range range, Runnable wake) {
+        return running().reader.read(range, wake);
+    }
+
+    @Override
+    public Executor lookups() {
+        return running().context.threads().lookups();
+    }
+
+    @Override
+    public Executor background() {
+        return running().context.threads().uploads();
+    }
+
+    @Override
+    public Optional<Footer.Chunk> findChunk(
+            TopicIdPartition partition, RemoteLog remote, long offset, long timestampMs)
+            throws IOException {
+        return running().index.findChunk(partition, remote, offset, timestampMs);
+    }
+
+    @Override
+    public long maxTimestamp(TopicIdPartition partition, RemoteLog remote, long offset)
+            throws IOException {
+        return running().index.maxTimestamp(partition, remote, offset);
+    }
+
+    @Override
+    public ByteBuffer producers(TopicIdPartition partition, RemoteLog remote) throws IOException {
+        return running().objects.manifest(partition, remote.version()).producers();
+    }
+
+    @Override
+    public void download(TopicIdPartition partition, RemoteLog remote, Consumer<ByteBuffer> sink)
+            throws IOException {
+        RunningTier tier = running();
+        new WholeLog(tier.objects, tier.index, tier.context.memory(), partition)
+                .download(remote, sink);
+    }
+
+    @Override
+    public void collect(Samples samples) {
+        RunningTier present = running;
+        if (present != null) {
+            present.collect(samples);
+        }
+    }
+
+    @Override
+    public synchronized void close() {
+        closed = true;
+        if (running != null) {
+            running.close();
+        }
+    }
+}

@@ -1,0 +1,77 @@
+package io.mlog.tiering.backup;
+
+import io.mlog.core.metadata.image.MetadataImage;
+import io.mlog.tiering.objects.RemoteObjects;
+import java.io.IOException;
+import java.time.InstantSource;
+import java.util.concurrent.Executor;
+import java.util.concurrent.atomic.AtomicBoolean;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Uploads the metadata whenever it has changed. The controller calls it at intervals. Any thread.
+ */
+public final class MetadataBackups {
+    private static final Logger LOG = LoggerFactory.getLogger(MetadataBackups.class);
+
+    private final RemoteObjects objects;
+    private final Executor workers;
+    private final InstantSource clock;
+    private final AtomicBoolean busy = new AtomicBoolean();
+    private volatile long savedIndex = -1;
+
+    /** When the store was first found to lack the present metadata; 0 while it has it. */
+    private volatile long behindSinceMs;
+
+    private volatile String problem = "";
+
+    public MetadataBackups(RemoteObjects objects, Executor workers, InstantSource clock) {
+        this.objects = objects;
+        this.workers = workers;
+        this.clock = clock;
+    }
+
+    /** Starts the upload of {@code image}, unless it is stored or an upload is in progress. */
+    public void offer(MetadataImage image) {
+        if (image.appliedIndex() != savedIndex && busy.compareAndSet(false, true)) {
+            behindSinceMs = behindSinceMs == 0 ? clock.millis() : behindSinceMs;
+            workers.execute(() -> save(image));
+        }
+    }
+
+    private void save(MetadataImage image) {
+        try {
+            new Backup(image.clusterId(), image.appliedIndex(), clock.millis())
+                    .write(objects.store(), image);
+            savedIndex = image.appliedIndex();
+            resign();
+        } catch (IOException | RuntimeException failure) {
+            if (problem.isEmpty()) {
+                LOG.warn(
+                        "the metadata cannot be backed up in the remote store (will retry): {}",
+                        failure.getMessage());
+            }
+            problem = String.valueOf(failure.getMessage());
+        } finally {
+            busy.set(false);
+        }
+    }
+
+    /** This broker has nothing to back up, for example because another one is the controller. */
+    public void resign() {
+        behindSinceMs = 0;
+        problem = "";
+    }
+
+    /** How long the backup has been overdue; 0 if it is not. */
+    public long lagMs() {
+        long since = behindSinceMs;
+        return since == 0 ? 0 : Math.max(0, clock.millis() - since);
+    }
+
+    /** Why the last backup failed; empty if it did not. */
+    public String problem() {
+        return problem;
+    }
+}

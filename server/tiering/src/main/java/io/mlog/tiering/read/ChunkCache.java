@@ -1,0 +1,309 @@
+package io.mlog.tiering.read;
+
+import io.mlog.model.TopicIdPartition;
+import io.mlog.records.AbortedTransaction;
+import io.mlog.services.Timer;
+import io.mlog.storage.file.FileStore;
+import io.mlog.storage.file.StoreFile;
+import io.mlog.storage.remote.Footer;
+import java.io.IOException;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.Iterator;
+import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.TreeMap;
+import java.util.function.LongSupplier;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * The chunks on the local disk, by partition and offset. A committed offset has the same bytes in
+ * every object, so a chunk stays valid when its object is merged.
+ *
+ * <p>Space is reserved before a download, and counted in memory. Guarded by its monitor, under
+ * which no file is touched.
+ */
+public final class ChunkCache {
+    private static final Logger LOG = LoggerFactory.getLogger(ChunkCache.class);
+
+    /** A chunk is not evicted this long after its download, unless a reader has begun it. */
+    private static final long UNREAD_MS = 10_000;
+
+    /**
+     * Nor this long after a read that did not reach its end. Many readers would otherwise evict
+     * each other's chunks.
+     */
+    private static final long BEGUN_MS = 2000;
+
+    private static final int ABORTED_BYTES = 48;
+
+    private final Disk disk;
+    private final long mostHeapBytes;
+    private final Timer timer;
+    private final Map<TopicIdPartition, TreeMap<Long, Entry>> byOffset = new HashMap<>();
+    private final Set<Entry> leastRecentFirst = new LinkedHashSet<>();
+    private final Object preparing = new Object();
+    private boolean prepared; // guarded by preparing
+    private long bytes;
+    private long heapBytes;
+    private long files;
+
+    /**
+     * Where the cache is.
+     *
+     * @param freeBytes what producers may still write to that disk; the cache is never larger
+     */
+    public record Disk(FileStore files, Path directory, long mostBytes, LongSupplier freeBytes) {}
+
+    /** A chunk that is cached or being downloaded. Its mutable fields are guarded by the cache. */
+    static final class Entry {
+        final TopicIdPartition partition;
+        final Footer.Chunk chunk;
+        final List<AbortedTransaction> aborted;
+        private final Path path;
+        private volatile @Nullable ChunkFile content;
+        private int pins = 1;
+        private long keptUntilMs;
+        private boolean broken;
+
+        private Entry(
+                TopicIdPartition partition,
+                Footer.Chunk chunk,
+                List<AbortedTransaction> aborted,
+                Path path) {
+            this.partition = partition;
+            this.chunk = chunk;
+            this.aborted = aborted;
+            this.path = path;
+        }
+
+        /** Null during the download. */
+        @Nullable ChunkFile content() {
+            return content;
+        }
+
+        private long heapBytes() {
+            return ChunkFile.heapBytes(chunk) + (long) ABORTED_BYTES * aborted.size();
+        }
+    }
+
+    public ChunkCache(Disk disk, long mostHeapBytes, Timer timer) {
+        this.disk = disk;
+        this.mostHeapBytes = mostHeapBytes;
+        this.timer = timer;
+    }
+
+    public synchronized long bytes() {
+        return bytes;
+    }
+
+    public synchronized long heapBytes() {
+        return heapBytes;
+    }
+
+    /** The chunk that contains the offset; null if there is none. */
+    synchronized @Nullable Entry find(TopicIdPartition partition, long offset) {
+        TreeMap<Long, Entry> chunks = byOffset.get(partition);
+        Map.Entry<Long, Entry> floor = chunks == null ? null : chunks.floorEntry(offset);
+        return floor != null && offset < floor.getValue().chunk.end() ? floor.getValue() : null;
+    }
+
+    /** The same for a downloaded chunk, which stays until {@link #unpin}. */
+    synchronized @Nullable Entry pin(TopicIdPartition partition, long offset) {
+        Entry entry = find(partition, offset);
+        if (entry == null || entry.content == null) {
+            return null;
+        }
+        entry.pins++;
+        return entry;
+    }
+
+    synchronized void unpin(Entry entry) {
+        entry.pins--;
+    }
+
+    /** A pinned chunk was read, possibly up to its end. */
+    synchronized void used(Entry entry, boolean finished) {
+        entry.keptUntilMs = timer.nowMs() + (finished ? 0 : BEGUN_MS);
+        leastRecentFirst.remove(entry);
+        leastRecentFirst.add(entry);
+    }
+
+    /** The file of a pinned chunk is unreadable, so the chunk is downloaded again. */
+    synchronized void discard(Entry entry) {
+        entry.broken = true;
+        unlist(entry);
+    }
+
+    /**
+     * Makes room for a chunk, which the caller then passes to {@link #fill}. Blocks on the disk.
+     *
+     * @param ahead whether no reader waits for it; such chunks get only half of the cache
+     * @return null if the cache has the wanted offset already, or the chunks that are in use leave
+     *     no room
+     */
+    @Nullable Entry reserve(
+            TopicIdPartition partition,
+            long offset,
+            Footer.Chunk chunk,
+            List<AbortedTransaction> aborted,
+            boolean ahead)
+            throws IOException {
+        if (disk.freeBytes.getAsLong() <= 0) {
+            throw new IOException("the local disk is full, so the cache has no room");
+        }
+        List<Entry> evicted;
+        Entry entry;
+        synchronized (this) {
+            entry =
+                    new Entry(
+                            partition, chunk, aborted, disk.directory.resolve(files++ + ".chunk"));
+            if (find(partition, offset) != null || !hasRoom(entry, ahead ? 2 : 1)) {
+                return null;
+            }
+            bytes += chunk.bytes();
+            heapBytes += entry.heapBytes();
+            TreeMap<Long, Entry> chunks =
+                    byOffset.computeIfAbsent(partition, id -> new TreeMap<>());
+            // A chunk of a merged object covers earlier chunks, which would hide its later offsets.
+            chunks.subMap(chunk.base(), chunk.end()).clear();
+            chunks.put(chunk.base(), entry);
+            leastRecentFirst.add(entry);
+            evicted = evict(false);
+        }
+        evicted.forEach(this::delete);
+        return entry;
+    }
+
+    /** One wanted chunk always fits, however large its batch is. */
+    private boolean hasRoom(Entry wanted, int divisor) {
+        long neededBytes = 0;
+        long neededHeap = 0;
+        long nowMs = timer.nowMs();
+        for (Entry each : leastRecentFirst) {
+            if (each.pins > 0 || each.keptUntilMs > nowMs) {
+                neededBytes += each.chunk.bytes();
+                neededHeap += each.heapBytes();
+            }
+        }
+        return (neededBytes == 0 && divisor == 1)
+                || (neededBytes + wanted.chunk.bytes() <= capacity() / divisor
+                        && neededHeap + wanted.heapBytes() <= mostHeapBytes / divisor);
+    }
+
+    private long capacity() {
+        return Math.min(disk.mostBytes, Math.max(0, disk.freeBytes.getAsLong()));
+    }
+
+    /** Writes a chunk into its file. */
+    interface Download {
+        void into(ChunkFile file) throws IOException;
+    }
+
+    /** Downloads a reserved chunk, or returns its space if that fails. */
+    void fill(Entry entry, Download download) throws IOException {
+        StoreFile file = null;
+        try {
+            prepare();
+            disk.files.createDirectories(disk.directory);
+            file = disk.files.openCached(entry.path, FileStore.Open.CREATE);
+            ChunkFile content = new ChunkFile(entry.chunk, file);
+            download.into(content);
+            synchronized (this) {
+                entry.content = content;
+                entry.keptUntilMs = timer.nowMs() + UNREAD_MS;
+                entry.pins--;
+            }
+        } catch (IOException | RuntimeException failure) {
+            synchronized (this) {
+                leastRecentFirst.remove(entry);
+                forget(entry);
+            }
+            delete(entry.path, file);
+            throw failure;
+        }
+    }
+
+    /**
+     * Deletes what an earlier process has left; only the first call does anything. Blocks on the
+     * disk.
+     */
+    public void prepare() throws IOException {
+        synchronized (preparing) {
+            if (!prepared) {
+                disk.files.deleteTree(disk.directory);
+                prepared = true;
+            }
+        }
+    }
+
+    /** Gives space back to a disk that fills up. Blocks on the disk. */
+    public void shrink() {
+        List<Entry> evicted;
+        synchronized (this) {
+            evicted = evict(disk.freeBytes.getAsLong() <= 0);
+        }
+        evicted.forEach(this::delete);
+    }
+
+    private List<Entry> evict(boolean urgent) {
+        List<Entry> evicted = new ArrayList<>();
+        long capacity = capacity();
+        long nowMs = timer.nowMs();
+        for (Iterator<Entry> all = leastRecentFirst.iterator(); all.hasNext(); ) {
+            Entry next = all.next();
+            boolean tooMuch = bytes > capacity || heapBytes > mostHeapBytes;
+            if (next.pins == 0
+                    && (next.broken || (tooMuch && (urgent || next.keptUntilMs <= nowMs)))) {
+                all.remove();
+                forget(next);
+                evicted.add(next);
+            }
+        }
+        return evicted;
+    }
+
+    private void forget(Entry entry) {
+        bytes -= entry.chunk.bytes();
+        heapBytes -= entry.heapBytes();
+        unlist(entry);
+    }
+
+    private void unlist(Entry entry) {
+        byOffset.computeIfPresent(
+                entry.partition,
+                (id, chunks) -> {
+                    chunks.remove(entry.chunk.base(), entry);
+                    return chunks.isEmpty() ? null : chunks;
+                });
+    }
+
+    private void delete(Entry entry) {
+        ChunkFile content = entry.content;
+        delete(entry.path, content == null ? null : content.file());
+    }
+
+    private void delete(Path path, @Nullable StoreFile file) {
+        try {
+            if (file != null) {
+                file.close();
+            }
+            disk.files.delete(path);
+        } catch (IOException failure) {
+            LOG.warn("cannot delete {}: {}", path, failure.getMessage());
+        }
+    }
+
+    /** Deletes every chunk that is not in use. Blocks on the disk. */
+    public void clear() {
+        synchronized (this) {
+            leastRecentFirst.forEach(this::discard);
+        }
+        shrink();
+    }
+}

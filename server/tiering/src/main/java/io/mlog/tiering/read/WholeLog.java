@@ -1,0 +1,66 @@
+package io.mlog.tiering.read;
+
+import io.mlog.core.metadata.image.RemoteLog;
+import io.mlog.model.TopicIdPartition;
+import io.mlog.services.MemoryBudget;
+import io.mlog.services.WorkMemory;
+import io.mlog.storage.remote.Extent;
+import io.mlog.storage.remote.Footer;
+import io.mlog.tiering.objects.RemoteObjects;
+import java.io.IOException;
+import java.nio.ByteBuffer;
+import java.util.function.Consumer;
+
+/** Downloads a whole remote log chunk by chunk, past the cache. One use; blocks. */
+public final class WholeLog {
+    private static final long MEMORY_WAIT_MS = 20_000;
+
+    private final RemoteObjects objects;
+    private final RemoteIndex index;
+    private final MemoryBudget memory;
+    private final TopicIdPartition partition;
+
+    public WholeLog(
+            RemoteObjects objects,
+            RemoteIndex index,
+            MemoryBudget memory,
+            TopicIdPartition partition) {
+        this.objects = objects;
+        this.index = index;
+        this.memory = memory;
+        this.partition = partition;
+    }
+
+    /** The first chunk may begin below the start of the log. */
+    public void download(RemoteLog log, Consumer<ByteBuffer> sink) throws IOException {
+        var _ =
+                index.search(
+                        partition,
+                        log,
+                        log.start(),
+                        Long.MIN_VALUE,
+                        object -> {
+                            for (Footer.Chunk chunk : objects.footer(partition, object).chunks()) {
+                                if (chunk.end() > log.start()) {
+                                    download(object, chunk, sink);
+                                }
+                            }
+                            return null;
+                        });
+    }
+
+    private void download(Extent object, Footer.Chunk chunk, Consumer<ByteBuffer> sink)
+            throws IOException {
+        try (WorkMemory room = new WorkMemory(memory, MEMORY_WAIT_MS)) {
+            room.take(chunk.bytes());
+            ByteBuffer batches = ByteBuffer.allocate(chunk.bytes());
+            objects.download(
+                    partition,
+                    object,
+                    chunk,
+                    (position, bytes) ->
+                            batches.put(position, bytes, bytes.position(), bytes.remaining()));
+            sink.accept(batches);
+        }
+    }
+}

@@ -1,0 +1,118 @@
+package io.mlog.tiering.write;
+
+import io.mlog.core.metadata.image.RemoteLog;
+import io.mlog.core.tiering.TierPlan;
+import io.mlog.core.tiering.TierPolicy;
+import io.mlog.partitions.Partition;
+import io.mlog.partitions.TieredLog;
+import io.mlog.storage.log.PartitionLog;
+
+/**
+ * The uploads of one partition during one leader epoch of this broker. Owned by the uploader's
+ * thread.
+ */
+final class Tenure {
+    /**
+     * Uploads count as late only after this much more than their limit, which a short limit needs.
+     */
+    private static final long SLACK_MS = 5000;
+
+    final Partition partition;
+    final int leaderEpoch;
+    private boolean looked;
+    private boolean waiting;
+    private long waitingSinceMs;
+
+    /** How long records may have waited under an earlier leader. */
+    private long inheritedMs;
+
+    private long notBeforeMs;
+    private int attempts;
+    private boolean busy;
+    private String problem = "";
+
+    Tenure(Partition partition, int leaderEpoch, long nowMs) {
+        this.partition = partition;
+        this.leaderEpoch = leaderEpoch;
+        this.notBeforeMs = nowMs;
+    }
+
+    boolean isPresent() {
+        return partition.writer().leaderEpoch() == leaderEpoch;
+    }
+
+    /**
+     * Reads the local log, whose start is read first: the end must include what replaced deleted
+     * records.
+     */
+    TierPlan.Local look(TierPolicy policy, RemoteLog remote, long nowMs, long wallMs) {
+        PartitionLog log = partition.log();
+        long start = log.logStartOffset();
+        long stableEnd = partition.lastStableOffset();
+        long first = TierPlan.firstWaiting(remote, start);
+        boolean waits = policy.uploads() && stableEnd > first;
+        if (waits && !waiting) {
+            waitingSinceMs = nowMs;
+            inheritedMs =
+                    !looked && leaderEpoch > 0 ? Math.max(0, wallMs - remote.uploadedMs()) : 0;
+        }
+        waiting = waits;
+        looked |= stableEnd >= log.logEndOffset() || waits;
+        long waitingMs = waitingMs(nowMs);
+        long dueMs = TierPlan.dueMs(policy);
+        boolean overdue = dueMs >= 0 && waitingMs > dueMs + policy.uploadMs() / 5 + SLACK_MS;
+        partition
+                .tiered()
+                .report(
+                        waitingMs == 0 && problem.isEmpty()
+                                ? TieredLog.Uploads.IDLE
+                                : new TieredLog.Uploads(waitingMs, overdue, problem));
+        long uncommitted = log.estimateBytesFrom(stableEnd);
+        return new TierPlan.Local(
+                start,
+                stableEnd,
+                log.cleanedOffset(),
+                log.sizeBytes(),
+                Math.max(0, log.estimateBytesFrom(first) - uncommitted),
+                waits ? waitingMs + inheritedMs : 0);
+    }
+
+    long waitingMs(long nowMs) {
+        return waiting ? nowMs - waitingSinceMs : 0;
+    }
+
+    boolean mayStart(long nowMs) {
+        return !busy && nowMs >= notBeforeMs;
+    }
+
+    void started() {
+        busy = true;
+    }
+
+    /** Everything that waited at {@code lookedMs} is uploaded. */
+    void uploadedAll(long lookedMs) {
+        waitingSinceMs = lookedMs;
+        inheritedMs = 0;
+    }
+
+    /** Returns whether a problem has ended. */
+    boolean succeeded() {
+        boolean recovered = !problem.isEmpty();
+        busy = false;
+        attempts = 0;
+        problem = "";
+        return recovered;
+    }
+
+    /** The attempt had no result. {@code why} is empty if nothing failed. */
+    void retry(String why, UploadPace pace, long nowMs) {
+        busy = false;
+        problem = why;
+        notBeforeMs = nowMs + pace.retryMs(++attempts);
+    }
+
+    /** Nothing is left to do, so an earlier failure no longer matters. */
+    void idle() {
+        problem = "";
+    }
+}

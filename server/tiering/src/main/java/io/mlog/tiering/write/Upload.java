@@ -1,0 +1,219 @@
+package io.mlog.tiering.write;
+
+import io.mlog.core.metadata.image.RemoteLog;
+import io.mlog.core.tiering.TierPlan;
+import io.mlog.core.tiering.TierPlan.Step;
+import io.mlog.core.tiering.TierPolicy;
+import io.mlog.model.ErrorCode;
+import io.mlog.model.MlogException;
+import io.mlog.partitions.Partition;
+import io.mlog.records.BatchHeader;
+import io.mlog.records.GapBatch;
+import io.mlog.records.RecordsSlice;
+import io.mlog.storage.log.PartitionLog;
+import io.mlog.storage.log.StableReader;
+import io.mlog.storage.remote.Extent;
+import io.mlog.storage.remote.Manifest;
+import io.mlog.storage.remote.ObjectStore;
+import io.mlog.storage.segment.SegmentSlice;
+import io.mlog.tiering.objects.DataObject;
+import java.io.IOException;
+import java.nio.ByteBuffer;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+
+/**
+ * One change of a remote log: writes the data objects and then the manifest. Nothing refers to them
+ * until the result is committed in the metadata. One use; blocks on the disk and the store.
+ */
+final class Upload {
+    /** Small objects are merged up to this size. */
+    private static final long MERGED_BYTES = 2L * DataObject.CHUNK_BYTES;
+
+    /** An object holds its segments open, so tiny segments end it early. */
+    private static final int MOST_SEGMENTS = 256;
+
+    private final Uploader.Context context;
+    private final Partition partition;
+    private final Task task;
+
+    /**
+     * What the plan has seen and decided.
+     *
+     * @param version has the leader epoch in which the local log was looked at
+     */
+    record Task(
+            Step step,
+            TierPolicy policy,
+            RemoteLog remote,
+            TierPlan.Local local,
+            RemoteLog.Version version) {}
+
+    Upload(Uploader.Context context, Partition partition, Task task) {
+        this.context = context;
+        this.partition = partition;
+        this.task = task;
+    }
+
+    /** The new remote log; empty if nothing had to change. */
+    Optional<RemoteLog> run() throws IOException {
+        TierPlan.Local local = task.local;
+        ManifestDraft draft =
+                new ManifestDraft(
+                        context.objects(),
+                        partition.tiered().id(),
+                        task.version,
+                        base(),
+                        context.producerExpirationMs(),
+                        context.clock());
+        if (task.step == Step.UPLOAD) {
+            uploadNext(draft);
+        }
+        while (task.step == Step.REWRITE && draft.end() < local.stableEnd()) {
+            upload(draft, draft.end(), context.clock().millis());
+        }
+        draft.startAt(task.remote.start());
+        if (task.policy.keptLocally() && draft.end() >= local.stableEnd()) {
+            draft.startAt(local.start());
+        }
+        long localBytes = task.policy.topic().retentionBytes() < 0 ? 0 : bytesFrom(draft.end());
+        long nowMs = context.clock().millis();
+        draft.expire((oldest, start, remoteBytes) ->
+                TierPlan.isExpired(task.policy, oldest, start, remoteBytes + localBytes, nowMs));
+        return draft.isChanged() || !continues() ? Optional.of(draft.write()) : Optional.empty();
+    }
+
+    /** Whether any of the listed objects remains. */
+    private boolean continues() {
+        boolean replaced =
+                task.step == Step.REWRITE
+                        || (task.policy.keptLocally() && task.local.start() > task.remote.end());
+        return !replaced && !task.remote.isEmpty();
+    }
+
+    private Manifest base() throws IOException {
+        if (continues()) {
+            return context.objects().manifest(partition.tiered().id(), task.remote.version());
+        }
+        long from =
+                task.step == Step.REWRITE
+                        ? task.local.start()
+                        : TierPlan.firstWaiting(task.remote, task.local.start());
+        return Manifest.empty(partition.name(), from);
+    }
+
+    private void uploadNext(ManifestDraft draft) throws IOException {
+        long nowMs = context.clock().millis();
+        if (draft.end() < task.local.start()) {
+            fillHole(draft, nowMs);
+            return;
+        }
+        long from = draft.end();
+        long firstUploadMs = nowMs;
+        long bytes = task.local.waitingBytes();
+        for (Extent last = draft.last().orElse(null);
+                last != null && isMerged(last, bytes, nowMs);
+                last = draft.last().orElse(null)) {
+            draft.removeLast();
+            from = last.base();
+            firstUploadMs = last.firstUploadMs();
+            bytes += last.bytes();
+        }
+        upload(draft, from, firstUploadMs);
+    }
+
+    /**
+     * Whether an object is uploaded again as a part of the next one. Sizes at least halve from each
+     * small object to the next, so a record is uploaded a logarithmic number of times.
+     */
+    private boolean isMerged(Extent object, long newerBytes, long nowMs) {
+        return object.base() >= Math.max(task.local.start(), task.local.cleanedOffset())
+                && object.bytes() <= 2 * newerBytes
+                && object.bytes() + newerBytes <= MERGED_BYTES
+                && nowMs - object.firstUploadMs() < task.policy.mergeSpanMs();
+    }
+
+    private void fillHole(ManifestDraft draft, long nowMs) throws IOException {
+        DataObject gap = draft.newObject();
+        gap.addGap(draft.end(), task.local.start(), Math.max(0, draft.lastEpoch()));
+        // The lost batches may have advanced any sequence, and an unknown producer can continue.
+        draft.producers().clear();
+        draft.add(gap, nowMs);
+        draft.forgetLastEpoch();
+    }
+
+    private void upload(ManifestDraft draft, long from, long firstUploadMs) throws IOException {
+        DataObject object = draft.newObject();
+        List<RecordsSlice> held = new ArrayList<>();
+        try {
+            long offset = from;
+            while (offset < task.local.stableEnd()
+                    && (offset <= draft.end() || hasRoom(object, held))) {
+                int room = (int) Math.max(1, TierPlan.OBJECT_BYTES - object.size());
+                StableReader.Read read =
+                        partition.tiered().readLocal(offset, room, task.local.stableEnd());
+                held.add(read.records());
+                add(object, read, offset);
+                offset = object.end();
+            }
+            draft.add(object, firstUploadMs);
+        } finally {
+            held.forEach(RecordsSlice::release);
+        }
+    }
+
+    private static boolean hasRoom(DataObject object, List<RecordsSlice> held) {
+        return object.size() < TierPlan.OBJECT_BYTES && held.size() < MOST_SEGMENTS;
+    }
+
+    /** A gap batch of a compacted log may begin below {@code offset}, and is then shortened. */
+    private void add(DataObject object, StableReader.Read read, long offset) throws IOException {
+        RecordsSlice batches = read.records();
+        if (batches.sizeBytes() == 0) {
+            throw new MlogException(
+                    ErrorCode.OFFSET_OUT_OF_RANGE, "the local log no longer has offset " + offset);
+        }
+        ByteBuffer header = ByteBuffer.allocate(BatchHeader.SIZE);
+        batches.read(0, header);
+        boolean shortened = GapBatch.is(header, 0) && BatchHeader.baseOffset(header, 0) < offset;
+        if (shortened) {
+            object.addGap(
+                    offset,
+                    BatchHeader.lastOffset(header, 0) + 1,
+                    BatchHeader.leaderEpoch(header, 0));
+        }
+        object.add(
+                new SliceContent(batches, shortened ? BatchHeader.sizeBytes(header, 0) : 0),
+                read.aborted());
+    }
+
+    /**
+     * Exact, because an estimate that is too high would delete records within {@code
+     * retention.bytes}.
+     */
+    private long bytesFrom(long offset) {
+        PartitionLog log = partition.log();
+        long from = Math.max(offset, log.logStartOffset());
+        RecordsSlice first = log.read(from, Integer.MAX_VALUE, log.logEndOffset(), true);
+        try {
+            return first instanceof SegmentSlice slice
+                    ? slice.sizeBytes() + log.estimateBytesFrom(slice.endOffset())
+                    : 0;
+        } finally {
+            first.release();
+        }
+    }
+
+    private record SliceContent(RecordsSlice slice, int skipped) implements ObjectStore.Content {
+        @Override
+        public long size() {
+            return (long) slice.sizeBytes() - skipped;
+        }
+
+        @Override
+        public void read(long position, ByteBuffer target) throws IOException {
+            slice.read(skipped + (int) position, target);
+        }
+    }
+}

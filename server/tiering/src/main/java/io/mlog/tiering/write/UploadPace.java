@@ -1,0 +1,59 @@
+package io.mlog.tiering.write;
+
+import java.util.random.RandomGenerator;
+
+/**
+ * Decides when the next upload may start: within the rate limit, and with less concurrency and
+ * longer pauses while the store fails. Owned by the uploader's thread.
+ */
+final class UploadPace {
+    private static final long FIRST_BACKOFF_MS = 100;
+    private static final long MOST_STORE_BACKOFF_MS = 2000;
+    private static final long MOST_PARTITION_BACKOFF_MS = 10_000;
+
+    private final long bytesPerSecond;
+    private final RandomGenerator random;
+    private int allowed = Uploader.THREADS;
+    private int running;
+    private int failures;
+    private long notBeforeMs;
+
+    UploadPace(long bytesPerSecond, RandomGenerator random, long nowMs) {
+        this.bytesPerSecond = bytesPerSecond;
+        this.random = random;
+        this.notBeforeMs = nowMs;
+    }
+
+    boolean hasThread() {
+        return running < allowed;
+    }
+
+    /** 0 or less if an upload may start now. */
+    long delayMs(long nowMs) {
+        return notBeforeMs - nowMs;
+    }
+
+    void started(long bytes, long nowMs) {
+        running++;
+        notBeforeMs = Math.max(notBeforeMs, nowMs) + bytes * 1000 / bytesPerSecond;
+    }
+
+    void ended(boolean failed, long nowMs) {
+        running--;
+        allowed = failed ? Math.max(1, allowed / 2) : Math.min(Uploader.THREADS, allowed + 1);
+        failures = failed ? failures + 1 : 0;
+        if (failed) {
+            notBeforeMs = Math.max(notBeforeMs, nowMs + backoffMs(failures, MOST_STORE_BACKOFF_MS));
+        }
+    }
+
+    /** How long one partition waits after that many attempts without a result. */
+    long retryMs(int attempts) {
+        return backoffMs(attempts, MOST_PARTITION_BACKOFF_MS);
+    }
+
+    private long backoffMs(int attempts, long mostMs) {
+        long longest = Math.min(mostMs, FIRST_BACKOFF_MS << Math.min(attempts - 1, 20));
+        return longest - random.nextLong(longest / 2 + 1);
+    }
+}

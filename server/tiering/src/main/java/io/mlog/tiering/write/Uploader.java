@@ -1,0 +1,300 @@
+package io.mlog.tiering.write;
+
+import io.mlog.core.metadata.command.MetadataCommand.RemoteChange;
+import io.mlog.core.metadata.image.RemoteLog;
+import io.mlog.core.tiering.TierPlan;
+import io.mlog.core.tiering.TierPlan.Step;
+import io.mlog.core.tiering.TierPolicy;
+import io.mlog.metrics.Samples;
+import io.mlog.model.ErrorCode;
+import io.mlog.model.MlogException;
+import io.mlog.model.TopicIdPartition;
+import io.mlog.partitions.HostedPartitions;
+import io.mlog.partitions.Partition;
+import io.mlog.partitions.PartitionWriter;
+import io.mlog.services.Timer;
+import io.mlog.tiering.objects.RemoteObjects;
+import io.mlog.tiering.objects.RemotePointers;
+import java.io.IOException;
+import java.time.InstantSource;
+import java.util.ArrayDeque;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.concurrent.Executor;
+import java.util.concurrent.atomic.LongAdder;
+import java.util.function.Predicate;
+import java.util.random.RandomGenerator;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Carries out the {@link TierPlan} for the partitions that this broker leads, one step of each
+ * partition at a time and the longest wait first. Its state belongs to the thread of its timer.
+ */
+public final class Uploader {
+    private static final Logger LOG = LoggerFactory.getLogger(Uploader.class);
+
+    /** The number of threads that the executor of uploads needs. */
+    public static final int THREADS = 8;
+
+    private static final long WARNING_MS = 30_000;
+
+    private final Context context;
+    private final UploadPace pace;
+    private final Map<TopicIdPartition, Tenure> tenures = new HashMap<>();
+    private final ArrayDeque<Tenure> due = new ArrayDeque<>();
+    private final LongAdder failedUploads = new LongAdder();
+    private boolean timed;
+    private boolean warned;
+    private long warnedMs;
+
+    /**
+     * What uploads need.
+     *
+     * @param timer its thread never waits for the store
+     * @param workers may block on the store
+     */
+    public record Context(
+            HostedPartitions hosted,
+            RemotePointers pointers,
+            RemoteObjects objects,
+            Timer timer,
+            Executor workers,
+            InstantSource clock,
+            RandomGenerator random,
+            long bytesPerSecond,
+            long producerExpirationMs) {}
+
+    public Uploader(Context context) {
+        this.context = context;
+        this.pace = new UploadPace(context.bytesPerSecond, context.random, context.timer.nowMs());
+    }
+
+    /** Looks at every partition, and starts what is due. On the timer's thread. */
+    public void tick() {
+        long nowMs = context.timer.nowMs();
+        tenures.values().removeIf(tenure -> !tenure.isPresent());
+        List<Tenure> found = new ArrayList<>();
+        for (Partition partition : context.hosted.all()) {
+            int epoch = partition.writer().leaderEpoch();
+            if (epoch != PartitionWriter.NOT_LEADING && partition.tiered().isInUse()) {
+                Tenure tenure =
+                        tenures.computeIfAbsent(
+                                partition.tiered().id(), id -> new Tenure(partition, epoch, nowMs));
+                if (plan(tenure) != null) {
+                    found.add(tenure);
+                }
+            }
+        }
+        found.sort(Comparator.comparingLong(tenure -> -tenure.waitingMs(nowMs)));
+        due.clear();
+        due.addAll(found);
+        startDue();
+    }
+
+    /** Null if there is nothing to start. */
+    private Upload.@Nullable Task plan(Tenure tenure) {
+        long nowMs = context.timer.nowMs();
+        long wallMs = context.clock.millis();
+        TierPolicy policy = tenure.partition.tiered().policy();
+        RemoteLog remote = tenure.partition.tiered().remote();
+        TierPlan.Local local = tenure.look(policy, remote, nowMs, wallMs);
+        if (!tenure.mayStart(nowMs) || !tenure.isPresent()) {
+            return null;
+        }
+        Step step = TierPlan.next(policy, remote, local, wallMs);
+        if (step == Step.WAIT) {
+            tenure.idle();
+            return null;
+        }
+        if (step == Step.DELETE_ALL) {
+            tenure.started();
+            long start = TierPlan.firstWaiting(remote, local.start());
+            commit(
+                    tenure,
+                    new RemoteChange.Deleted(
+                            tenure.partition.tiered().id(), tenure.leaderEpoch, start),
+                    now -> now.start() >= start,
+                    () -> {});
+            return null;
+        }
+        return new Upload.Task(
+                step,
+                policy,
+                remote,
+                local,
+                new RemoteLog.Version(
+                        remote.version().sequence() + 1,
+                        tenure.leaderEpoch,
+                        context.random.nextLong()));
+    }
+
+    private void startDue() {
+        while (!due.isEmpty() && pace.hasThread()) {
+            long delayMs = pace.delayMs(context.timer.nowMs());
+            if (delayMs > 0) {
+                startAfter(delayMs);
+                return;
+            }
+            Tenure tenure = due.remove();
+            Upload.Task task = plan(tenure);
+            if (task != null) {
+                start(tenure, task);
+            }
+        }
+    }
+
+    private void startAfter(long delayMs) {
+        if (!timed) {
+            timed = true;
+            context.timer.after(
+                    delayMs,
+                    () -> {
+                        timed = false;
+                        startDue();
+                    });
+        }
+    }
+
+    private void start(Tenure tenure, Upload.Task task) {
+        long startedMs = context.timer.nowMs();
+        tenure.started();
+        pace.started(
+                task.step() == Step.EXPIRE
+                        ? 0
+                        : Math.min(
+                                TierPlan.OBJECT_BYTES,
+                                task.step() == Step.REWRITE
+                                        ? task.local().bytes()
+                                        : task.local().waitingBytes()),
+                startedMs);
+        tenure.partition.tiered().rewriting(task.step() == Step.REWRITE);
+        context.workers.execute(() -> {
+            try {
+                Optional<RemoteLog> written = new Upload(context, tenure.partition, task).run();
+                context.timer.after(
+                        0, () -> written(tenure, task, written.orElse(null), startedMs));
+            } catch (IOException | RuntimeException failure) {
+                context.timer.after(0, () -> failed(tenure, failure));
+            } finally {
+                tenure.partition.tiered().rewriting(false);
+            }
+        });
+    }
+
+    private void written(Tenure tenure, Upload.Task task, @Nullable RemoteLog log, long startedMs) {
+        pace.ended(false, context.timer.nowMs());
+        if (log == null) {
+            tenure.retry("", pace, context.timer.nowMs());
+        } else {
+            commit(
+                    tenure,
+                    new RemoteChange.Uploaded(tenure.partition.tiered().id(), log),
+                    now -> now.version().equals(log.version()),
+                    () -> {
+                        reportHole(tenure, task);
+                        if (log.end() >= task.local().stableEnd()) {
+                            tenure.uploadedAll(startedMs);
+                        }
+                    });
+        }
+        startDue();
+    }
+
+    private static void reportHole(Tenure tenure, Upload.Task task) {
+        if (!task.policy().keptLocally()
+                && !task.remote().isEmpty()
+                && task.local().start() > task.remote().end()) {
+            LOG.warn(
+                    "offsets {} to {} of {} left the local log before their upload, and have no records in the remote log",
+                    task.remote().end(),
+                    task.local().start() - 1,
+                    tenure.partition.name());
+        }
+    }
+
+    /**
+     * The image tells the outcome, also after a timeout. A later attempt with the same sequence is
+     * ignored if this one wins.
+     */
+    private void commit(
+            Tenure tenure, RemoteChange change, Predicate<RemoteLog> isApplied, Runnable applied) {
+        var _ =
+                context.pointers
+                        .commit(change)
+                        .whenComplete((done, failure) ->
+                                context.timer.after(
+                                        0,
+                                        () -> {
+                                            if (isApplied.test(
+                                                    context.pointers.of(change.partition()))) {
+                                                applied.run();
+                                                succeeded(tenure);
+                                            } else {
+                                                tenure.retry(
+                                                        failure == null
+                                                                ? ""
+                                                                : "the upload cannot be recorded in the metadata: "
+                                                                        + MlogException.causeOf(
+                                                                                        failure)
+                                                                                .getMessage(),
+                                                        pace,
+                                                        context.timer.nowMs());
+                                            }
+                                        }));
+    }
+
+    private void succeeded(Tenure tenure) {
+        if (tenure.succeeded() && warned) {
+            warned = false;
+            LOG.info("uploads of {} to the remote store have resumed", tenure.partition.name());
+        }
+        due.add(tenure);
+        startDue();
+    }
+
+    private void failed(Tenure tenure, Exception failure) {
+        long nowMs = context.timer.nowMs();
+        // Retention, or the end of the leadership, can remove records between the plan and the
+        // read.
+        boolean outdated =
+                !tenure.isPresent()
+                        || (failure instanceof MlogException refusal
+                                && refusal.code() == ErrorCode.OFFSET_OUT_OF_RANGE);
+        String problem =
+                failure instanceof IOException || failure instanceof MlogException
+                        ? String.valueOf(failure.getMessage())
+                        : failure.toString();
+        pace.ended(!outdated, nowMs);
+        tenure.retry(outdated ? "" : problem, pace, nowMs);
+        if (!outdated) {
+            failedUploads.increment();
+            warn(tenure, problem, nowMs);
+        }
+        startDue();
+    }
+
+    private void warn(Tenure tenure, String problem, long nowMs) {
+        if (!warned || nowMs - warnedMs >= WARNING_MS) {
+            warned = true;
+            warnedMs = nowMs;
+            LOG.warn(
+                    "the upload of {} to the remote store failed (will retry): {}",
+                    tenure.partition.name(),
+                    problem);
+        }
+    }
+
+    /** Any thread. */
+    public void collect(Samples samples) {
+        samples.counter(
+                "mlog_remote_failed_uploads",
+                "Uploads to the remote store that failed.",
+                (double) failedUploads.sum());
+    }
+}
