@@ -246,7 +246,9 @@ class MetadataFormatTest {
     private static MetadataImage someImage() {
         RandomCommands commands = new RandomCommands(7);
         MetadataMachine machine = new MetadataMachine(MetadataImage.EMPTY);
-        for (int index = 1; index <= 120; index++) {
+        for (int index = 1;
+                index <= 120 || (index <= 1000 && machine.image().topicsByName().isEmpty());
+                index++) {
             machine.apply(index, commands.next(machine.image()));
         }
         assertThat(machine.image().topicsByName()).isNotEmpty();

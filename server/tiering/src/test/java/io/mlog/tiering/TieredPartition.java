@@ -1,0 +1,372 @@
+package io.mlog.tiering;
+
+import io.mlog.core.metadata.MetadataMachine;
+import io.mlog.core.metadata.command.CommandResult;
+import io.mlog.core.metadata.command.MetadataCommand;
+import io.mlog.core.metadata.command.MetadataCommand.CreateCluster;
+import io.mlog.core.metadata.command.MetadataCommand.CreateTopic;
+import io.mlog.core.metadata.command.MetadataCommand.RegisterBroker;
+import io.mlog.core.metadata.command.MetadataCommand.UnfenceBroker;
+import io.mlog.core.metadata.command.MetadataLog;
+import io.mlog.core.metadata.image.MetadataImage;
+import io.mlog.core.metadata.image.MetadataLevel;
+import io.mlog.core.metadata.image.RemoteLog;
+import io.mlog.core.metadata.image.TopicSettings;
+import io.mlog.core.producer.ProducerStates;
+import io.mlog.core.replication.IsrLimits;
+import io.mlog.core.replication.IsrMember;
+import io.mlog.core.replication.PartitionView;
+import io.mlog.fixtures.ManualTimer;
+import io.mlog.fixtures.TestSettings;
+import io.mlog.model.Acks;
+import io.mlog.model.ErrorCode;
+import io.mlog.model.HostPort;
+import io.mlog.model.MlogException;
+import io.mlog.model.TopicId;
+import io.mlog.model.TopicPartition;
+import io.mlog.partitions.HostedPartitions;
+import io.mlog.partitions.LocalRecords;
+import io.mlog.partitions.Partition;
+import io.mlog.partitions.PartitionContext;
+import io.mlog.partitions.PartitionSettings;
+import io.mlog.partitions.ReplayedProducers;
+import io.mlog.partitions.flush.FlushMeter;
+import io.mlog.partitions.flush.GroupFlusher;
+import io.mlog.records.BatchHeader;
+import io.mlog.records.Codec;
+import io.mlog.records.RecordBatchBuilder;
+import io.mlog.services.FetchCommand;
+import io.mlog.services.MemoryBudget;
+import io.mlog.services.PartitionFetched;
+import io.mlog.services.ProduceCommand;
+import io.mlog.storage.DataDirectory;
+import io.mlog.storage.file.FileStore;
+import io.mlog.storage.file.StoreFile;
+import io.mlog.storage.memory.MemoryFileStore;
+import io.mlog.storage.remote.DirectoryObjectStore;
+import io.mlog.storage.remote.ObjectStore;
+import io.mlog.storage.segment.LogConfig;
+import io.mlog.tiering.objects.Keys;
+import io.mlog.tiering.objects.TransferBuffers;
+import io.mlog.tiering.read.ChunkCache;
+import java.io.ByteArrayOutputStream;
+import java.io.IOException;
+import java.nio.ByteBuffer;
+import java.nio.channels.ReadableByteChannel;
+import java.nio.file.Path;
+import java.time.Clock;
+import java.util.ArrayDeque;
+import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.Queue;
+import java.util.Random;
+import java.util.concurrent.CompletableFuture;
+
+/**
+ * One broker that leads one tiered partition, in memory and on one thread. A test moves the time.
+ */
+final class TieredPartition implements MetadataLog {
+    static final long UPLOAD_MS = 1000;
+    static final long DELETE_DELAY_MS = 5000;
+    static final long CACHE_BYTES = 24 << 20;
+    static final TopicPartition NAME = new TopicPartition("orders", 0);
+    static final TopicId TOPIC = new TopicId(1, 2);
+    private static final Path STORE = Path.of("/store");
+
+    final ManualTimer timer = new ManualTimer();
+    final MemoryFileStore files = new MemoryFileStore(timer::millis);
+    final Partition partition;
+    final LocalRecords records;
+
+    /** The keys that were read, in order. */
+    final List<String> gets = new ArrayList<>();
+
+    /** The sum of all PUTs of data objects. */
+    long putBytes;
+
+    boolean storeIsDown;
+    boolean holdsDownloads;
+    long freeBytes = Long.MAX_VALUE;
+
+    private final Queue<Runnable> downloads = new ArrayDeque<>();
+    private final Queue<Runnable> work = new ArrayDeque<>();
+    private final MetadataMachine machine = new MetadataMachine(MetadataImage.EMPTY);
+    private final ObjectStore directory = new DirectoryObjectStore(files, STORE);
+    private final HostedPartitions hosted = new HostedPartitions();
+    private final MemoryBudget memory = new MemoryBudget(200 << 20);
+    private final Tiering tiering;
+
+    TieredPartition(Map<String, String> configs) throws IOException {
+        timer.pass(1_800_000_000_000L);
+        files.createDirectories(STORE);
+        tiering =
+                new Tiering(
+                        new TieringSettings(
+                                true, UPLOAD_MS, 1L << 40, DELETE_DELAY_MS, 86_400_000, "_schemas"),
+                        this,
+                        timer,
+                        this::context);
+        Map<String, String> all =
+                new HashMap<>(
+                        Map.of(
+                                "remote.storage.enable",
+                                "true",
+                                "flush",
+                                "os",
+                                "local.retention.ms",
+                                "0"));
+        all.putAll(configs);
+        HostPort address = new HostPort("127.0.0.1", 1);
+        apply(new CreateCluster("cluster"));
+        apply(
+                new RegisterBroker(
+                        "node-1",
+                        "directory",
+                        10,
+                        null,
+                        address,
+                        address,
+                        null,
+                        MetadataLevel.told("0", "")));
+        apply(new UnfenceBroker(1, 10, List.of()));
+        apply(new CreateTopic(NAME.topic(), TOPIC, 1, 1, List.of(), all));
+        partition = open(TestSettings.of(all));
+        records = new LocalRecords(hosted, timer, Runnable::run, timer, memory);
+    }
+
+    private Partition open(TopicSettings settings) throws IOException {
+        DataDirectory data =
+                DataDirectory.open(files, Path.of("/data"), 0, Clock.systemUTC(), new Random(1));
+        data.claim("cluster", "node-1");
+        ProducerStates producers = new ProducerStates(100, 86_400_000);
+        LogConfig config =
+                new LogConfig(
+                        settings.segments().bytes(), settings.segments().ms(), 0, 4096, 64 << 20);
+        GroupFlusher flusher =
+                new GroupFlusher(
+                        0,
+                        new FlushMeter(),
+                        bug -> {
+                            throw new AssertionError(bug);
+                        });
+        Partition opened =
+                new Partition(
+                        NAME,
+                        TOPIC,
+                        data.createLog(
+                                NAME, TOPIC, config, new ReplayedProducers(producers, timer)),
+                        producers,
+                        new PartitionSettings(settings),
+                        0,
+                        new PartitionContext(
+                                new IsrMember(1, 10),
+                                flusher,
+                                timer,
+                                timer,
+                                new IsrLimits(100, 3000),
+                                (name, topic, proposal) -> {},
+                                follower -> {},
+                                (question, epoch) -> CompletableFuture.completedFuture(null),
+                                tiering));
+        opened.apply(new PartitionView(1, 0, 0, List.of(1), List.of(1), 1, Map.of(1, 10L)));
+        hosted.add(opened);
+        return opened;
+    }
+
+    private TieringContext context() {
+        return new TieringContext(
+                Store::new,
+                hosted,
+                () -> true,
+                new TieringContext.Threads(
+                        timer, work::add, downloads::add, Runnable::run, work::add, () -> {}),
+                new ChunkCache.Disk(
+                        files, Path.of("/data/remote-cache"), CACHE_BYTES, () -> freeBytes),
+                new TransferBuffers(() -> ByteBuffer.allocate(10_000)),
+                memory,
+                timer,
+                new Random(2));
+    }
+
+    /** Appends one batch with one record of that size, and returns the bytes of the batch. */
+    byte[] produce(int valueBytes) {
+        byte[] value = new byte[valueBytes];
+        Arrays.fill(value, (byte) partition.log().logEndOffset());
+        RecordBatchBuilder builder = new RecordBatchBuilder(1024, 2 << 20);
+        builder.reset(Codec.NONE);
+        builder.appendValue(timer.millis(), value, 0, value.length);
+        ByteBuffer batch = builder.build();
+        ByteBuffer appended = batch.duplicate();
+        records.produce(
+                new ProduceCommand(
+                        Acks.ALL,
+                        1000,
+                        List.of(new ProduceCommand.PartitionBatches(NAME, batch, 1))),
+                done -> {
+                    if (done.getFirst().error() != ErrorCode.NONE) {
+                        throw new AssertionError(done);
+                    }
+                });
+        byte[] bytes = new byte[appended.remaining()];
+        appended.get(bytes);
+        return bytes;
+    }
+
+    /** Lets time pass in steps of a tick, and runs all work that becomes due. */
+    void pass(long ms) {
+        for (long left = ms; left > 0; left -= 100) {
+            timer.pass(Math.min(100, left));
+            settle();
+        }
+    }
+
+    void settle() {
+        for (int round = 0; round < 4; round++) {
+            while (!work.isEmpty() || (!holdsDownloads && !downloads.isEmpty())) {
+                (work.isEmpty() ? downloads : work).remove().run();
+            }
+            timer.pass(0);
+        }
+    }
+
+    /** Waits for the upload of everything, and then applies local retention. */
+    void uploadAndDropLocally() {
+        pass(UPLOAD_MS);
+        partition.maintenance().clean();
+    }
+
+    /** Completes with the result, whose records the caller releases. */
+    CompletableFuture<PartitionFetched> fetch(long offset, int maxBytes, int maxWaitMs) {
+        CompletableFuture<PartitionFetched> result = new CompletableFuture<>();
+        records.fetch(
+                FetchCommand.ofConsumer(
+                        maxWaitMs,
+                        1,
+                        maxBytes,
+                        List.of(
+                                FetchCommand.PartitionFetch.ofConsumer(
+                                        NAME, offset, maxBytes, FetchCommand.NO_EPOCH))),
+                found -> result.complete(found.getFirst()));
+        settle();
+        return result;
+    }
+
+    /** The batches of one fetch that does not wait. */
+    byte[] read(long offset, int maxBytes) throws IOException {
+        PartitionFetched found = Objects.requireNonNull(fetch(offset, maxBytes, 0).getNow(null));
+        if (found.error() != ErrorCode.NONE) {
+            throw new MlogException(found.error(), String.valueOf(found.message()));
+        }
+        ByteBuffer bytes = ByteBuffer.allocate(found.records().sizeBytes());
+        found.records().read(0, bytes);
+        found.records().release();
+        return bytes.array();
+    }
+
+    /** Every batch from the log start offset on. */
+    byte[] readAll() throws IOException {
+        ByteArrayOutputStream all = new ByteArrayOutputStream();
+        for (long offset = partition.tiered().startOffset(); offset < partition.highWatermark(); ) {
+            ByteBuffer batches = ByteBuffer.wrap(read(offset, 1 << 20));
+            all.writeBytes(batches.array());
+            for (int at = 0; at < batches.limit(); at += BatchHeader.sizeBytes(batches, at)) {
+                offset = BatchHeader.lastOffset(batches, at) + 1;
+            }
+        }
+        return all.toByteArray();
+    }
+
+    RemoteLog remote() {
+        return partition.tiered().remote();
+    }
+
+    /** The partition's objects whose names end so. */
+    List<Path> objects(String ending) throws IOException {
+        Path path = STORE.resolve(Keys.directory("cluster", partition.tiered().id()));
+        return files.isDirectory(path)
+                ? files.list(path).stream()
+                        .filter(file -> file.toString().endsWith(ending))
+                        .toList()
+                : List.of();
+    }
+
+    long cachedBytes() throws IOException {
+        long bytes = 0;
+        for (Path chunk : files.list(Path.of("/data/remote-cache"))) {
+            try (StoreFile file = files.open(chunk, FileStore.Open.READ)) {
+                bytes += file.size();
+            }
+        }
+        return bytes;
+    }
+
+    CommandResult apply(MetadataCommand command) {
+        CommandResult result = machine.apply(machine.image().appliedIndex() + 1, command);
+        tiering.published(machine.image());
+        return result;
+    }
+
+    @Override
+    public CompletableFuture<CommandResult> submit(MetadataCommand command) {
+        return CompletableFuture.completedFuture(apply(command));
+    }
+
+    @Override
+    public CompletableFuture<Long> barrier() {
+        return CompletableFuture.completedFuture(appliedIndex());
+    }
+
+    @Override
+    public MetadataImage image() {
+        return machine.image();
+    }
+
+    @Override
+    public Leadership leadership() {
+        return new Leadership(Optional.of("node-1"), 1, List.of("node-1"));
+    }
+
+    @Override
+    public void close() {
+        tiering.close();
+    }
+
+    private final class Store implements ObjectStore {
+        private ObjectStore reached() throws IOException {
+            if (storeIsDown) {
+                throw new IOException("connection refused");
+            }
+            return directory;
+        }
+
+        @Override
+        public void put(String key, Content content) throws IOException {
+            reached().put(key, content);
+            putBytes += key.endsWith(".data") ? content.size() : 0;
+        }
+
+        @Override
+        public ReadableByteChannel get(String key, long position, long length) throws IOException {
+            gets.add(key);
+            return reached().get(key, position, length);
+        }
+
+        @Override
+        public void delete(String key) throws IOException {
+            reached().delete(key);
+        }
+
+        @Override
+        public List<String> list(String prefix, String after) throws IOException {
+            return reached().list(prefix, after);
+        }
+
+        @Override
+        public void close() {}
+    }
+}
