@@ -19,6 +19,7 @@ import java.util.function.LongPredicate;
 final class RemoteTimeLookup {
     private static final long DOWNLOAD_WAIT_MS = 10_000;
 
+    private final Partition partition;
     private final TieredLog tiered;
     private final RemoteLog remote;
     private final TimeLookup local;
@@ -26,6 +27,7 @@ final class RemoteTimeLookup {
     private final Room room;
 
     RemoteTimeLookup(Partition partition, TimeLookup local, Room room) {
+        this.partition = partition;
         this.tiered = partition.tiered();
         this.localStart = partition.log().logStartOffset();
         this.remote = tiered.remote();
@@ -42,7 +44,14 @@ final class RemoteTimeLookup {
 
     OffsetFound atOrAfter(long timestampMs) throws IOException {
         OffsetFound found = remoteAtOrAfter(timestampMs);
-        return found.offset() >= 0 ? found : local.atOrAfter(timestampMs);
+        if (found.offset() >= 0) {
+            return found;
+        }
+        OffsetFound inLocal = local.atOrAfter(timestampMs);
+        // Local retention may have removed segments that neither search has covered.
+        return partition.log().logStartOffset() == localStart
+                ? inLocal
+                : new RemoteTimeLookup(partition, local, room).atOrAfter(timestampMs);
     }
 
     OffsetFound maxTimestamp() throws IOException {

@@ -128,7 +128,7 @@ public final class TieredLog {
             replica.log().advanceLogStart(Math.min(remote.start(), committed));
         }
         TopicSettings topic = replica.settings().topic();
-        if (!isReadable(remote) || !topic.remote().enabled() || !topic.delete()) {
+        if (!isReadable(remote) || !topic.remote().enabled()) {
             return 0;
         }
         long uploaded = Math.min(committed, remote.end());

@@ -102,8 +102,12 @@ final class RemoteDecider {
                     "topic '%s' has records in the remote store, so it cannot become a compacted topic: create a compacted topic and copy the records"
                             .formatted(topic.name()));
         }
-        if (!isSet(topic.configs(), TopicConfigs.REMOTE_STORAGE_ENABLE)
-                || isSet(after, TopicConfigs.REMOTE_STORAGE_ENABLE)) {
+        // The confirmation alone also deletes a backup that the topic's configs never enabled.
+        boolean confirmedNow =
+                isSet(after, TopicConfigs.REMOTE_LOG_DELETE_ON_DISABLE)
+                        && !isSet(topic.configs(), TopicConfigs.REMOTE_LOG_DELETE_ON_DISABLE);
+        if (isSet(after, TopicConfigs.REMOTE_STORAGE_ENABLE)
+                || !(confirmedNow || isSet(topic.configs(), TopicConfigs.REMOTE_STORAGE_ENABLE))) {
             return List.of();
         }
         if (stored && !isSet(after, TopicConfigs.REMOTE_LOG_DELETE_ON_DISABLE)) {

@@ -13,6 +13,7 @@ import io.mlog.core.metadata.image.MetadataImage;
 import io.mlog.core.metadata.image.MetadataLevel;
 import io.mlog.core.metadata.image.RemoteLog;
 import io.mlog.model.ErrorCode;
+import io.mlog.model.InternalTopics;
 import io.mlog.model.TopicId;
 import io.mlog.model.TopicIdPartition;
 import java.nio.ByteBuffer;
@@ -84,6 +85,23 @@ class RemoteLogsTest {
 
         assertThat(remote().isEmpty()).isTrue();
         assertThat(remote().hasManifest()).isFalse();
+    }
+
+    @Test
+    void theConfirmationAloneDeletesTheBackupOfAnInternalTopic() {
+        cluster.done(cluster.topic(InternalTopics.CONSUMER_OFFSETS, 1, 1));
+        TopicIdPartition offsets = cluster.id(InternalTopics.CONSUMER_OFFSETS, 0);
+        commit(new RemoteChange.Uploaded(offsets, log(1, 0, 10)));
+        cluster.done(
+                new ReplaceTopicConfigs(
+                        InternalTopics.CONSUMER_OFFSETS, Map.of("segment.ms", "1000")));
+        assertThat(cluster.image().remote().of(offsets).end()).isEqualTo(10);
+
+        cluster.done(
+                new ReplaceTopicConfigs(
+                        InternalTopics.CONSUMER_OFFSETS,
+                        Map.of("remote.log.delete.on.disable", "true")));
+        assertThat(cluster.image().remote().of(offsets).isEmpty()).isTrue();
     }
 
     @Test
