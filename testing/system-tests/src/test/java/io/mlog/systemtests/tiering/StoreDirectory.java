@@ -1,0 +1,55 @@
+package io.mlog.systemtests.tiering;
+
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.stream.Stream;
+
+/** A remote store in a directory. */
+record StoreDirectory(Path root) {
+    /** Makes a broker upload, expire and collect within about a second. */
+    static final List<String> PROMPT_FLAGS =
+            List.of(
+                    "--remote-upload-ms",
+                    "300",
+                    "--remote-delete-delay-ms",
+                    "1000",
+                    "--retention-check-interval-ms",
+                    "100");
+
+    static StoreDirectory in(Path directory) throws IOException {
+        return new StoreDirectory(Files.createDirectory(directory.resolve("store")));
+    }
+
+    String[] flags() {
+        return Stream.concat(Stream.of("--remote-store", "file://" + root), PROMPT_FLAGS.stream())
+                .toArray(String[]::new);
+    }
+
+    /**
+     * The objects of a topic whose names end with the suffix. Fails if one is deleted meanwhile.
+     */
+    List<Path> objects(TieredTopic topic, String suffix) throws Exception {
+        String id = topic.id();
+        try (Stream<Path> all = Files.walk(root)) {
+            return all.filter(path -> path.toString().contains("/" + id + "/"))
+                    .filter(path -> path.toString().endsWith(suffix) && Files.isRegularFile(path))
+                    .sorted()
+                    .toList();
+        }
+    }
+
+    /** Every call to the store fails until {@link #mount}. */
+    void unmount() throws IOException {
+        Files.move(root, unmounted());
+    }
+
+    void mount() throws IOException {
+        Files.move(unmounted(), root);
+    }
+
+    private Path unmounted() {
+        return root.resolveSibling("unmounted");
+    }
+}
