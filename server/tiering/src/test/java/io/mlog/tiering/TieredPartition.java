@@ -171,7 +171,7 @@ final class TieredPartition implements MetadataLog {
                                 new IsrLimits(100, 3000),
                                 (name, topic, proposal) -> {},
                                 follower -> {},
-                                (question, epoch) -> CompletableFuture.completedFuture(null),
+                                (question, epoch) -> new CompletableFuture<>(),
                                 tiering));
         opened.apply(new PartitionView(1, 0, 0, List.of(1), List.of(1), 1, Map.of(1, 10L)));
         hosted.add(opened);

@@ -121,7 +121,7 @@ final class RemoteDecider {
                 records.add(
                         new RemoteLogChanged(
                                 new TopicIdPartition(topic.id(), index), log.cleared())));
-        return records;
+        return List.copyOf(records);
     }
 
     private static boolean isCompacted(Map<String, String> configs) {
