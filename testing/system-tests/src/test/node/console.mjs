@@ -76,7 +76,7 @@ export async function countsOfRecords(page, expected) {
   let found = null;
   // A search that is starting again shows no count.
   while (!found) {
-    await page.getByText(new RegExp(count.source)).first().waitFor();
+    await page.locator('main').getByText(new RegExp(count.source)).filter({ visible: true }).first().waitFor();
     found = (await page.locator('main').innerText()).match(count);
   }
   assert.equal(found.length, Number(expected));

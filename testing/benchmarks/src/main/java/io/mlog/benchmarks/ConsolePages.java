@@ -72,7 +72,7 @@ final class ConsolePages {
                     new Page("Brokers", "brokers", "reassignments", "balance"),
                     new Page(
                             "One broker",
-                            "brokers",
+                            "brokers?plain=true",
                             "balance",
                             "history?node=node-1",
                             "settings?node=node-1"),

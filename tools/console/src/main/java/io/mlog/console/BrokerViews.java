@@ -28,8 +28,10 @@ final class BrokerViews {
     /** {@code percent} is how much of the log the slowest new replica has copied. */
     record Reassignment(ListReassignments.Move move, Optional<Long> percent) {}
 
-    static List<Broker> brokers(Visit visit) {
-        Map<String, List<String>> against = visit.inspect().againstStop();
+    /** With {@code plain}, the brokers do not check their partitions for reasons against a stop. */
+    static List<Broker> brokers(Visit visit, Query query) {
+        Map<String, List<String>> against =
+                query.optional("plain").isPresent() ? Map.of() : visit.inspect().againstStop();
         return visit.admin().describeCluster().nodes().stream()
                 .map(node -> new Broker(node, Optional.ofNullable(against.get(node.id()))))
                 .toList();

@@ -42,7 +42,7 @@ public final class Console implements Pages {
             Map.ofEntries(
                     route("visitor", Kind.READ, ClusterViews::visitor),
                     route("overview", Kind.READ, (visit, _) -> visit.overview()),
-                    route("brokers", Kind.READ, (visit, _) -> BrokerViews.brokers(visit)),
+                    route("brokers", Kind.READ, BrokerViews::brokers),
                     route("balance", Kind.READ, (visit, _) -> BrokerViews.balance(visit)),
                     route("settings", Kind.READ, BrokerViews::settings),
                     route("topics", Kind.READ, TopicViews::list),

@@ -43,7 +43,7 @@ const facts = node => [
 ].join(' · ');
 
 export function Broker({ node }) {
-  const brokers = useAnswer('brokers', {}, { everyMs: 5000 });
+  const brokers = useAnswer('brokers', { plain: 'true' }, { everyMs: 5000 });
   const { data: plan } = useAnswer('balance', {}, { everyMs: 5000 });
   const present = brokers.data?.find(each => each.node.id === node)?.node;
   // The dialog outlives the broker that it removes.
