@@ -7,6 +7,7 @@ import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.channels.ReadableByteChannel;
 import java.nio.file.DirectoryNotEmptyException;
+import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Objects;
@@ -34,8 +35,8 @@ public final class DirectoryObjectStore implements ObjectStore {
         try (StoreFile out = files.open(temporary, FileStore.Open.CREATE)) {
             ByteBuffer piece = ByteBuffer.allocate((int) Math.min(COPY_BYTES, content.size()));
             for (long at = 0; at < content.size(); at += piece.limit()) {
-                content.read(at, piece.clear());
-                out.write(piece.flip(), at);
+                content.readPiece(at, piece);
+                out.write(piece, at);
             }
             out.force();
         } catch (IOException | RuntimeException failure) {
@@ -83,7 +84,13 @@ public final class DirectoryObjectStore implements ObjectStore {
         if (!files.isDirectory(path)) {
             return List.of();
         }
-        return files.list(path).stream()
+        List<Path> children;
+        try {
+            children = files.list(path);
+        } catch (NoSuchFileException removedWithItsLastObject) {
+            return List.of();
+        }
+        return children.stream()
                 .map(child -> child.getFileName() + (files.isDirectory(child) ? "/" : ""))
                 .filter(name -> name.compareTo(after) > 0)
                 .sorted()

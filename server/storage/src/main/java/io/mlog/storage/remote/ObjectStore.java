@@ -22,6 +22,20 @@ public interface ObjectStore extends Closeable {
         /** Fills {@code target} from {@code position} on, until it is full or the content ends. */
         void read(long position, ByteBuffer target) throws IOException;
 
+        /**
+         * Replaces the bytes of {@code piece} with the next ones, and flips it.
+         *
+         * @throws IOException also if the content ends before its size
+         */
+        default void readPiece(long position, ByteBuffer piece) throws IOException {
+            read(
+                    position,
+                    piece.clear().limit((int) Math.min(piece.capacity(), size() - position)));
+            if (!piece.flip().hasRemaining()) {
+                throw new IOException("the content ends at byte " + position + " of " + size());
+            }
+        }
+
         /** The bytes from position to limit. */
         static Content of(ByteBuffer bytes) {
             ByteBuffer all = bytes.slice();
@@ -44,7 +58,7 @@ public interface ObjectStore extends Closeable {
     void put(String key, Content content) throws IOException;
 
     /**
-     * Opens a range of an object. The caller closes the channel.
+     * Opens a range of an object. It ends early if the object does. The caller closes the channel.
      *
      * @param length at least 1, or -1 with position 0 for the whole object
      * @throws java.nio.file.NoSuchFileException if the object does not exist
@@ -56,7 +70,8 @@ public interface ObjectStore extends Closeable {
 
     /**
      * The next names directly in a directory, in ascending order; empty when there are no more. The
-     * name of a subdirectory ends with a slash.
+     * name of a subdirectory ends with a slash. Some stores sort without that slash, so a directory
+     * must not have both a subdirectory {@code a/} and a name such as {@code a.b} or {@code a-b}.
      *
      * @param directory empty, or ends with a slash
      * @param after the last name of the previous call; empty at first
