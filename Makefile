@@ -28,7 +28,7 @@ dist/.built: $(SOURCES)
 	@$(MAKE) --no-print-directory tools
 	@echo "building mlog, which takes about half a minute"
 	@scripts/compile
-	@scripts/assemble dist tools/cli/target/lib/*.jar tools/cli/target/mlog-cli-*.jar
+	@scripts/assemble dist tools/cli/target/lib/*.jar tools/cli/target/mlog-cli-*.jar --into s3 server/s3/target/lib/*.jar server/s3/target/mlog-s3-*.jar
 	@scripts/build-name >$@
 
 dist/.trained: dist/.built

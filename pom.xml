@@ -29,6 +29,7 @@
     <module>server/services</module>
     <module>server/partitions</module>
     <module>server/tiering</module>
+    <module>server/s3</module>
     <module>server/groups</module>
     <module>api/protocol</module>
     <module>server/kafka</module>
@@ -82,6 +83,7 @@
     <protobuf.version>4.36.2</protobuf.version>
     <networknt.version>2.0.8</networknt.version>
     <jose4j.version>0.9.7</jose4j.version>
+    <aws.version>2.59.7</aws.version>
     <pcollections.version>4.0.2</pcollections.version>
     <!-- The version of Kafka's tools, Streams and Connect that the tests and benchmarks use. -->
     <kafka.tools.version>4.3.1</kafka.tools.version>
@@ -235,6 +237,7 @@
       <dependency><groupId>io.mlog</groupId><artifactId>mlog-groups</artifactId><version>${project.version}</version></dependency>
       <dependency><groupId>io.mlog</groupId><artifactId>mlog-shares</artifactId><version>${project.version}</version></dependency>
       <dependency><groupId>io.mlog</groupId><artifactId>mlog-tiering</artifactId><version>${project.version}</version></dependency>
+      <dependency><groupId>io.mlog</groupId><artifactId>mlog-s3</artifactId><version>${project.version}</version></dependency>
       <dependency><groupId>io.mlog</groupId><artifactId>mlog-kafka</artifactId><version>${project.version}</version></dependency>
       <dependency><groupId>io.mlog</groupId><artifactId>mlog-cluster</artifactId><version>${project.version}</version></dependency>
       <dependency><groupId>io.mlog</groupId><artifactId>mlog-client</artifactId><version>${project.version}</version></dependency>

@@ -27,6 +27,11 @@
     </dependency>
     <dependency>
       <groupId>io.mlog</groupId>
+      <artifactId>mlog-s3</artifactId>
+      <scope>test</scope>
+    </dependency>
+    <dependency>
+      <groupId>io.mlog</groupId>
       <artifactId>mlog-simulation</artifactId>
       <scope>test</scope>
     </dependency>
@@ -88,6 +93,7 @@
         <configuration>
           <!-- The slow ones move gigabytes; each has a limit of its own. make chaos has none. -->
           <forkedProcessTimeoutInSeconds>${test.timeoutSeconds}</forkedProcessTimeoutInSeconds>
+          <environmentVariables><AWS_EC2_METADATA_DISABLED>true</AWS_EC2_METADATA_DISABLED></environmentVariables>
         </configuration>
       </plugin>
     </plugins>

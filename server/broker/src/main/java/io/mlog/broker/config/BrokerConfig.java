@@ -75,6 +75,7 @@ public record BrokerConfig(
         NodeConfig node = NodeConfig.from(values);
         requireAddressForOthers(node);
         requireNoQuotedDirectory(values);
+        BucketConfig.requireComplete(values);
         NetworkConfig network = NetworkConfig.from(values);
         return new BrokerConfig(
                 node,

@@ -95,8 +95,11 @@ public final class FlagWords {
             texts.put(setting.name(), before + "," + text);
         } else {
             throw new ConfigRefusedException(
-                    "%s is given twice, as '%s' and as '%s'"
-                            .formatted(setting.flag(), before, text));
+                    "%s is given twice, as %s and as %s"
+                            .formatted(
+                                    setting.flag(),
+                                    setting.kind().shown(before),
+                                    setting.kind().shown(text)));
         }
     }
 }

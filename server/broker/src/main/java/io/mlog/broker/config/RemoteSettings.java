@@ -1,7 +1,9 @@
 package io.mlog.broker.config;
 
+import static io.mlog.broker.config.SettingForms.choice;
 import static io.mlog.broker.config.SettingForms.number;
 
+import java.net.URI;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.TimeUnit;
@@ -9,12 +11,53 @@ import java.util.regex.Pattern;
 
 /** The part of the table of {@link Settings} about tiered storage. */
 public final class RemoteSettings {
-    public static final Setting<String> STORE =
+    /** Where the credentials for a bucket come from. */
+    public enum Credentials {
+        KEYS,
+        CHAIN
+    }
+
+    public static final Setting<StoreUrl> STORE =
             new Setting<>(
                     "remote-store",
-                    new ValueKind.Name(Pattern.compile("file:///.*"), "file:///PATH", "URL"),
+                    new ValueKind.Store(),
                     Optional.empty(),
                     "Where tiered topics and the cluster's backup are stored. Use the same on every broker.");
+    public static final Setting<URI> ENDPOINT =
+            new Setting<>(
+                    "remote-endpoint",
+                    new ValueKind.Endpoint(),
+                    Optional.empty(),
+                    "The server of an S3-compatible store. Without it, the bucket is in Amazon S3.");
+    public static final Setting<String> REGION =
+            new Setting<>(
+                    "remote-region",
+                    new ValueKind.Name(
+                            Pattern.compile("[A-Za-z0-9][A-Za-z0-9_-]{0,62}"),
+                            "the name of a region, such as eu-west-1",
+                            "REGION"),
+                    Optional.empty(),
+                    "The bucket's region. Required for Amazon S3; with remote-endpoint it defaults to us-east-1.");
+    public static final Setting<String> CA =
+            file(
+                    "remote-ca",
+                    "The CA certificates to trust for the store, instead of the system's.");
+    public static final Setting<Credentials> CREDENTIALS =
+            choice(
+                    "remote-credentials",
+                    Credentials.KEYS,
+                    Credentials.class,
+                    "keys uses remote-access-key and remote-secret-key. chain uses the AWS SDK's default credential chain, which includes IAM roles.");
+    public static final Setting<Secret> ACCESS_KEY =
+            key("remote-access-key", "The access key ID for the bucket.");
+    public static final Setting<Secret> SECRET_KEY =
+            key(
+                    "remote-secret-key",
+                    "The secret access key. It is rejected as a flag, because the process list shows flags.");
+    public static final Setting<String> SECRET_KEY_FILE =
+            file(
+                    "remote-secret-key-file",
+                    "A file that contains the secret access key, instead of remote-secret-key.");
     public static final Setting<Long> UPLOAD_MS =
             number(
                     "remote-upload-ms",
@@ -49,7 +92,38 @@ public final class RemoteSettings {
                     "Time for which unused objects and earlier backups of the metadata stay in the remote store. The controller's value applies.");
 
     static final List<Setting<?>> ALL =
-            List.of(STORE, UPLOAD_MS, UPLOAD_BYTES_PER_SECOND, CACHE_BYTES, DELETE_DELAY_MS);
+            List.of(
+                    STORE,
+                    ENDPOINT,
+                    REGION,
+                    CA,
+                    CREDENTIALS,
+                    ACCESS_KEY,
+                    SECRET_KEY,
+                    SECRET_KEY_FILE,
+                    UPLOAD_MS,
+                    UPLOAD_BYTES_PER_SECOND,
+                    CACHE_BYTES,
+                    DELETE_DELAY_MS);
 
     private RemoteSettings() {}
+
+    private static Setting<String> file(String name, String meaning) {
+        return new Setting<>(
+                name,
+                new ValueKind.Name(Pattern.compile("\\P{Cc}+"), "the path of a file", "FILE"),
+                Optional.empty(),
+                meaning);
+    }
+
+    private static Setting<Secret> key(String name, String meaning) {
+        return new Setting<>(
+                name,
+                new ValueKind.Hidden(
+                        Pattern.compile("(?!['\"])[!-~]{1,1024}"),
+                        "1 to 1024 visible ASCII characters, not in quotes",
+                        "KEY"),
+                Optional.empty(),
+                meaning);
+    }
 }

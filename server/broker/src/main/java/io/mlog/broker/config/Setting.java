@@ -54,12 +54,7 @@ public record Setting<T>(
 
     private ConfigRefusedException refused(String text, String origin, String why) {
         return new ConfigRefusedException(
-                "%s %s (from %s) is invalid: %s"
-                        .formatted(
-                                name,
-                                kind.isSecret() ? "(secret)" : "'" + text + "'",
-                                origin,
-                                why));
+                "%s %s (from %s) is invalid: %s".formatted(name, kind.shown(text), origin, why));
     }
 
     /**

@@ -1,12 +1,14 @@
 package io.mlog.broker.config;
 
 import io.mlog.model.HostPort;
+import java.net.URI;
 import java.nio.file.InvalidPathException;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Locale;
+import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 
@@ -51,6 +53,16 @@ public sealed interface ValueKind<T> {
     /** Whether values are secret and must not be shown, not even refused ones. */
     default boolean isSecret() {
         return false;
+    }
+
+    /** How an error message shows a text that was rejected. */
+    default String shown(String text) {
+        return isSecret() ? "(secret)" : "'" + text + "'";
+    }
+
+    /** A URL can have credentials before its host or in its query. */
+    private static String shownUrl(String text) {
+        return text.contains("@") || text.contains("?") ? "(hidden)" : "'" + text + "'";
     }
 
     /** A whole number between two bounds, both included. */
@@ -309,6 +321,70 @@ public sealed interface ValueKind<T> {
         @Override
         public boolean mayBeEmpty() {
             return false;
+        }
+    }
+
+    /** The location of a remote store. */
+    record Store() implements ValueKind<StoreUrl> {
+        @Override
+        public StoreUrl parse(String text) {
+            return StoreUrl.parse(text);
+        }
+
+        @Override
+        public String allowed() {
+            return "s3://BUCKET/PREFIX or file:///PATH";
+        }
+
+        @Override
+        public String placeholder() {
+            return "URL";
+        }
+
+        @Override
+        public String shown(String text) {
+            return shownUrl(text);
+        }
+    }
+
+    /** The URL of an S3-compatible server. */
+    record Endpoint() implements ValueKind<URI> {
+        static final String NO_CREDENTIALS =
+                "it must not contain credentials: use remote-access-key and remote-secret-key";
+        private static final Pattern FORM = Pattern.compile("(?i)(https?)(://[^?#]*[^?#/])/*");
+
+        @Override
+        public URI parse(String text) {
+            if (text.contains("@")) {
+                throw new WrongValueException(NO_CREDENTIALS);
+            }
+            Matcher parts = FORM.matcher(text.strip());
+            if (!parts.matches()) {
+                throw new IllegalArgumentException("not an HTTP URL");
+            }
+            URI url = URI.create(parts.group(1).toLowerCase(Locale.ROOT) + parts.group(2));
+            if (url.getHost() == null && parts.group(2).contains("_")) {
+                throw new WrongValueException("a host name must not contain an underscore");
+            }
+            if (url.getHost() == null || url.getPort() > 65_535) {
+                throw new IllegalArgumentException("invalid host or port");
+            }
+            return url;
+        }
+
+        @Override
+        public String allowed() {
+            return "https://HOST[:PORT] or http://HOST[:PORT]";
+        }
+
+        @Override
+        public String placeholder() {
+            return "URL";
+        }
+
+        @Override
+        public String shown(String text) {
+            return shownUrl(text);
         }
     }
 

@@ -41,6 +41,7 @@ public final class BrokerTiering {
     /** Starts no thread and loads no client before the store is used. */
     public static Tiering of(FeatureContext broker) {
         SettingValues values = broker.config().settings();
+        ObjectStores.requireUsable(values);
         TieringSettings settings =
                 new TieringSettings(
                         values.find(RemoteSettings.STORE).isPresent(),

@@ -1,24 +1,52 @@
 package io.mlog.broker.tiering;
 
+import io.mlog.broker.config.BucketConfig;
+import io.mlog.broker.config.ConfigRefusedException;
 import io.mlog.broker.config.RemoteSettings;
 import io.mlog.broker.config.SettingValues;
+import io.mlog.broker.config.StoreUrl;
 import io.mlog.storage.file.FileStore;
 import io.mlog.storage.remote.DirectoryObjectStore;
 import io.mlog.storage.remote.ObjectStore;
 import java.io.IOException;
-import java.net.URI;
-import java.nio.file.Path;
 
 /** Opens the store that the settings name. */
 public final class ObjectStores {
     private ObjectStores() {}
 
-    /** Blocks. */
+    /** Opens {@code remote-store}. Blocks, but sends no request. */
     public static ObjectStore open(SettingValues settings, FileStore files) throws IOException {
-        String url =
+        StoreUrl url =
                 settings.find(RemoteSettings.STORE)
                         .orElseThrow(
                                 () -> new IOException("remote-store is not set on this broker"));
-        return new DirectoryObjectStore(files, Path.of(URI.create(url)));
+        return open(url, settings, files);
+    }
+
+    /** Opens another store with the endpoint, the region and the credentials of the settings. */
+    public static ObjectStore open(StoreUrl url, SettingValues settings, FileStore files)
+            throws IOException {
+        try {
+            return switch (url) {
+                case StoreUrl.InDirectory directory ->
+                        new DirectoryObjectStore(files, directory.path());
+                case StoreUrl.InBucket bucket ->
+                        S3Library.connector().connect(BucketConfig.of(bucket, settings));
+            };
+        } catch (ConfigRefusedException wrong) {
+            throw new IOException(wrong.getMessage(), wrong);
+        }
+    }
+
+    /**
+     * Finds at the start what would otherwise fail the first upload. Loads no class of the SDK.
+     *
+     * @throws ConfigRefusedException if a file of the settings or the S3 client is missing
+     */
+    static void requireUsable(SettingValues settings) {
+        if (settings.find(RemoteSettings.STORE).orElse(null) instanceof StoreUrl.InBucket bucket) {
+            S3Library.requirePresent();
+            var _ = BucketConfig.of(bucket, settings);
+        }
     }
 }

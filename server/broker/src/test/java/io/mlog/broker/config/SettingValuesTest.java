@@ -238,6 +238,8 @@ final class SettingValuesTest {
                     "A://one:1,B://:2";
             case ValueKind.Listener _ -> "A://one:1";
             case ValueKind.Host _, ValueKind.Name _ -> "another-1";
+            case ValueKind.Store _ -> "s3://bucket/prefix";
+            case ValueKind.Endpoint _ -> "https://s3.test:9000";
             case ValueKind.Directory _ -> "/var/lib/another";
             case ValueKind.Hidden _ -> "another-key-of-22-chars-and-more";
             case ValueKind.Repeated<?> many ->
@@ -259,6 +261,7 @@ final class SettingValuesTest {
             case ValueKind.Name name when name.form().matcher("not allowed").matches() ->
                     "not\tallowed";
             case ValueKind.Host _, ValueKind.Name _ -> "not allowed";
+            case ValueKind.Store _, ValueKind.Endpoint _ -> "ftp://host/path";
             case ValueKind.Directory _ -> "";
             case ValueKind.Hidden hidden when hidden.form().matcher("too short").matches() ->
                     "two\u2028lines";

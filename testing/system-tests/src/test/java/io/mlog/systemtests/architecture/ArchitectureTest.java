@@ -70,6 +70,7 @@ final class ArchitectureTest {
                                     "metrics",
                                     "services",
                                     "partitions")),
+                    Map.entry("s3", List.of("storage", "protocol")),
                     Map.entry("formats", List.of("services")),
                     Map.entry(
                             "schemas",
@@ -288,6 +289,7 @@ final class ArchitectureTest {
                 onlyIn("com.squareup.wire..", "io.mlog.formats.protobuf.."),
                 onlyIn("com.google.protobuf..", "io.mlog.formats.protobuf.."),
                 onlyIn("com.networknt..", "io.mlog.formats.json.."),
+                onlyIn("software.amazon..", "io.mlog.s3.."),
                 onlyIn("io.prometheus..", "io.mlog.metrics.."),
                 onlyIn("org.jose4j..", "io.mlog.broker.security.."),
                 onlyIn("picocli..", "io.mlog.cli.."),

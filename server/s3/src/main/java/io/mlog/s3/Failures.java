@@ -1,0 +1,180 @@
+package io.mlog.s3;
+
+import io.mlog.storage.remote.Bucket;
+import java.io.IOException;
+import java.net.ConnectException;
+import java.net.SocketTimeoutException;
+import java.net.URI;
+import java.net.UnknownHostException;
+import java.nio.file.AccessDeniedException;
+import java.nio.file.NoSuchFileException;
+import java.security.cert.CertificateException;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.concurrent.TimeoutException;
+import java.util.stream.Stream;
+import javax.net.ssl.SSLException;
+import software.amazon.awssdk.awscore.exception.AwsErrorDetails;
+import software.amazon.awssdk.core.exception.ApiCallTimeoutException;
+import software.amazon.awssdk.services.s3.model.S3Exception;
+
+/**
+ * Translates the SDK's exceptions into messages for an operator. The results have no cause, because
+ * the SDK's messages repeat the server's text, which may contain a key or control characters.
+ */
+final class Failures {
+    private static final int MAX_REASON_CHARS = 500;
+    private static final int MAX_CAUSES = 20;
+    private static final String ACCESS_DENIED = "access denied";
+
+    private final Bucket bucket;
+
+    Failures(Bucket bucket) {
+        this.bucket = bucket;
+    }
+
+    static boolean hasStatus(Throwable failure, int status) {
+        return find(failure, S3Exception.class).filter(it -> it.statusCode() == status).isPresent();
+    }
+
+    /** Any other 404 means a missing bucket or a wrong endpoint, and says nothing about the key. */
+    static boolean isMissingKey(Throwable failure) {
+        return find(failure, S3Exception.class)
+                .filter(it -> code(it).equals("NoSuchKey"))
+                .isPresent();
+    }
+
+    IOException of(String action, String key, String reason) {
+        return new IOException(message(action, key, reason));
+    }
+
+    /** A missing key and a missing permission have the exceptions that they have in a directory. */
+    IOException of(String action, String key, Throwable failure) {
+        if (isMissingKey(failure)) {
+            return new NoSuchFileException(null, null, message(action, key, "no such object"));
+        }
+        String reason =
+                find(failure, S3Exception.class)
+                        .map(response -> meaning(response) + details(response))
+                        .orElseGet(() -> withoutResponse(failure));
+        return reason.startsWith(ACCESS_DENIED)
+                ? new AccessDeniedException(null, null, message(action, key, reason))
+                : of(action, key, reason);
+    }
+
+    private String message(String action, String key, String reason) {
+        String safe =
+                bucket.keys()
+                        .map(keys ->
+                                reason.replace(keys.secretKey(), "(secret)")
+                                        .replace(keys.accessKey(), "(secret)"))
+                        .orElse(reason)
+                        .replaceAll("[\\p{Cc}\\p{Cf}\\p{Zl}\\p{Zp}]+", " ");
+        return "cannot %s %s: %s"
+                .formatted(
+                        action,
+                        bucket.url(key),
+                        safe.length() > MAX_REASON_CHARS
+                                ? safe.substring(0, MAX_REASON_CHARS) + "…"
+                                : safe);
+    }
+
+    private String meaning(S3Exception response) {
+        return switch (code(response)) {
+            case "NoSuchBucket" -> "the bucket does not exist: create it, or correct remote-store";
+            case "InvalidAccessKeyId" -> "the store does not know the access key";
+            case "SignatureDoesNotMatch" -> "the secret key does not match the access key";
+            case "ExpiredToken" -> "the credentials have expired";
+            case "RequestTimeTooSkewed" -> "this machine's clock differs too much from the store's";
+            case "InvalidObjectState" ->
+                    "the object is archived: restore it, and remove the bucket's lifecycle rule";
+            case "PermanentRedirect",
+                    "AuthorizationHeaderMalformed",
+                    "IllegalLocationConstraintException",
+                    "InvalidRegion" ->
+                    wrongRegion(response);
+            default -> meaningOfStatus(response);
+        };
+    }
+
+    private String meaningOfStatus(S3Exception response) {
+        return switch (response.statusCode()) {
+            case 301, 307 -> wrongRegion(response);
+            case 401, 403 -> ACCESS_DENIED;
+            case 404 -> "the bucket was not found: check remote-store and remote-endpoint";
+            case 429, 503 -> "the store is overloaded or unavailable";
+            default ->
+                    response.statusCode() >= 500
+                            ? "the store had an internal error"
+                            : "the store rejected the request";
+        };
+    }
+
+    private String wrongRegion(S3Exception response) {
+        return "the bucket is not in the region %s: set remote-region to %s"
+                .formatted(
+                        bucket.region(),
+                        Optional.ofNullable(response.awsErrorDetails())
+                                .map(AwsErrorDetails::sdkHttpResponse)
+                                .flatMap(http -> http.firstMatchingHeader("x-amz-bucket-region"))
+                                .orElse("the bucket's region"));
+    }
+
+    private static String details(S3Exception response) {
+        return " (HTTP %d%s%s)"
+                .formatted(
+                        response.statusCode(),
+                        code(response).isEmpty() ? "" : " " + code(response),
+                        Optional.ofNullable(response.awsErrorDetails())
+                                .map(AwsErrorDetails::errorMessage)
+                                .filter(text -> !code(response).isEmpty())
+                                .map(text -> ": " + text)
+                                .orElse(""));
+    }
+
+    private static String code(S3Exception response) {
+        return Optional.ofNullable(response.awsErrorDetails())
+                .map(AwsErrorDetails::errorCode)
+                .orElse("");
+    }
+
+    private String withoutResponse(Throwable failure) {
+        String server =
+                bucket.endpoint().map(URI::toString).orElse("Amazon S3 in " + bucket.region());
+        Throwable root = causes(failure).reduce((_, cause) -> cause).orElse(failure);
+        String text = Objects.requireNonNullElse(root.getMessage(), root.toString());
+        if (has(failure, TimeoutException.class)
+                || has(failure, ApiCallTimeoutException.class)
+                || has(failure, SocketTimeoutException.class)) {
+            return "the request to " + server + " timed out";
+        } else if (has(failure, UnknownHostException.class)) {
+            return "the host name %s cannot be resolved: check remote-endpoint and remote-region"
+                    .formatted(text);
+        } else if (has(failure, ConnectException.class)) {
+            return "cannot connect to " + server + ": " + text;
+        } else if (has(failure, CertificateException.class)) {
+            return "the certificate of %s is not accepted: check its host name, or set remote-ca to its CA (%s)"
+                    .formatted(server, text);
+        } else if (has(failure, SSLException.class)) {
+            return "TLS with " + server + " failed: " + text;
+        }
+        return "the request to " + server + " failed: " + text;
+    }
+
+    private static boolean has(Throwable failure, Class<? extends Throwable> type) {
+        return find(failure, type).isPresent();
+    }
+
+    private static <T> Optional<T> find(Throwable failure, Class<T> type) {
+        return causes(failure).filter(type::isInstance).map(type::cast).findFirst();
+    }
+
+    private static Stream<Throwable> causes(Throwable failure) {
+        return Stream.iterate(
+                        Optional.of(failure),
+                        Optional::isPresent,
+                        each -> each.map(Throwable::getCause))
+                .limit(MAX_CAUSES)
+                .map(Optional::orElseThrow);
+    }
+}

@@ -1,0 +1,89 @@
+package io.mlog.s3;
+
+import io.mlog.storage.remote.Bucket;
+import io.mlog.storage.remote.ObjectStore;
+import java.io.IOException;
+import java.time.Duration;
+import software.amazon.awssdk.auth.credentials.AwsBasicCredentials;
+import software.amazon.awssdk.auth.credentials.AwsCredentialsProvider;
+import software.amazon.awssdk.auth.credentials.DefaultCredentialsProvider;
+import software.amazon.awssdk.auth.credentials.StaticCredentialsProvider;
+import software.amazon.awssdk.awscore.defaultsmode.DefaultsMode;
+import software.amazon.awssdk.awscore.retry.AwsRetryStrategy;
+import software.amazon.awssdk.core.checksums.RequestChecksumCalculation;
+import software.amazon.awssdk.core.checksums.ResponseChecksumValidation;
+import software.amazon.awssdk.profiles.ProfileFile;
+import software.amazon.awssdk.regions.Region;
+import software.amazon.awssdk.services.s3.S3Client;
+import software.amazon.awssdk.services.s3.S3ClientBuilder;
+
+/** Configures the SDK's client so that it works with Amazon S3 and with compatible stores. */
+public final class S3Connector implements Bucket.Connector {
+    private static final Duration PATIENCE = Duration.ofSeconds(30);
+    private static final Duration LOAD_LIMIT = Duration.ofMinutes(2);
+
+    /** The second attempt hides a stale connection or a single 503. Callers retry the rest. */
+    private static final int ATTEMPTS = 2;
+
+    /**
+     * Above this size a PUT waits for "100 Continue", so that a rejection is not seen as a broken
+     * pipe. Smaller ones do not, because the JDK then drops the body that explains the rejection.
+     */
+    private static final long EXPECT_CONTINUE_BYTES = 256 << 10;
+
+    private final Duration patience;
+
+    public S3Connector() {
+        this(PATIENCE);
+    }
+
+    /** With another limit for the time that a request may pass without progress. */
+    S3Connector(Duration patience) {
+        this.patience = patience;
+    }
+
+    @Override
+    public ObjectStore connect(Bucket bucket) throws IOException {
+        try {
+            return new S3ObjectStore(
+                    new SdkCall(LOAD_LIMIT).run(() -> client(bucket)), bucket, patience);
+        } catch (SdkCall.FailedException failed) {
+            throw new Failures(bucket).of("open", "", failed.reason());
+        }
+    }
+
+    private S3Client client(Bucket bucket) {
+        S3ClientBuilder builder = S3Client.builder();
+        bucket.endpoint().ifPresent(builder::endpointOverride);
+        return builder.region(Region.of(bucket.region()))
+                .forcePathStyle(bucket.endpoint().isPresent())
+                .credentialsProvider(credentials(bucket))
+                .httpClientBuilder(HttpTransport.trusting(bucket.authorities(), patience))
+                // The mode "auto", which a variable can select, would query the instance metadata.
+                .defaultsMode(DefaultsMode.STANDARD)
+                // Several stores reject the SDK's chunked bodies with trailing checksums.
+                .requestChecksumCalculation(RequestChecksumCalculation.WHEN_REQUIRED)
+                .responseChecksumValidation(ResponseChecksumValidation.WHEN_REQUIRED)
+                .serviceConfiguration(s3 ->
+                        s3.chunkedEncodingEnabled(false)
+                                .expectContinueThresholdInBytes(EXPECT_CONTINUE_BYTES))
+                .overrideConfiguration(client ->
+                        // ~/.aws/config must not redirect a broker's requests.
+                        client.defaultProfileFile(ProfileFile.aggregator().build())
+                                .retryStrategy(
+                                        AwsRetryStrategy.standardRetryStrategy().toBuilder()
+                                                .maxAttempts(ATTEMPTS)
+                                                .build()))
+                .build();
+    }
+
+    private static AwsCredentialsProvider credentials(Bucket bucket) {
+        if (bucket.keys().isPresent()) {
+            Bucket.Keys keys = bucket.keys().get();
+            return StaticCredentialsProvider.create(
+                    AwsBasicCredentials.create(keys.accessKey(), keys.secretKey()));
+        }
+        HttpTransport.becomeDefault();
+        return DefaultCredentialsProvider.builder().build();
+    }
+}

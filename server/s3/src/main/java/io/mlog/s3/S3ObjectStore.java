@@ -1,0 +1,252 @@
+package io.mlog.s3;
+
+import io.mlog.storage.remote.Bucket;
+import io.mlog.storage.remote.ObjectStore;
+import java.io.IOException;
+import java.io.InputStream;
+import java.nio.ByteBuffer;
+import java.nio.channels.Channels;
+import java.nio.channels.ReadableByteChannel;
+import java.security.MessageDigest;
+import java.security.NoSuchAlgorithmException;
+import java.time.Duration;
+import java.util.Base64;
+import java.util.List;
+import java.util.Objects;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+import software.amazon.awssdk.awscore.AwsRequestOverrideConfiguration;
+import software.amazon.awssdk.core.ResponseInputStream;
+import software.amazon.awssdk.core.sync.RequestBody;
+import software.amazon.awssdk.services.s3.S3Client;
+import software.amazon.awssdk.services.s3.model.CommonPrefix;
+import software.amazon.awssdk.services.s3.model.DeleteObjectRequest;
+import software.amazon.awssdk.services.s3.model.GetObjectRequest;
+import software.amazon.awssdk.services.s3.model.GetObjectResponse;
+import software.amazon.awssdk.services.s3.model.ListObjectsV2Request;
+import software.amazon.awssdk.services.s3.model.ListObjectsV2Response;
+import software.amazon.awssdk.services.s3.model.PutObjectRequest;
+import software.amazon.awssdk.services.s3.model.S3Object;
+
+/**
+ * An {@link ObjectStore} in an S3 bucket. It uses only the four requests that every compatible
+ * store has: PutObject, GetObject, DeleteObject and ListObjectsV2.
+ */
+final class S3ObjectStore implements ObjectStore {
+    /** A transfer's time limit grows by one {@code patience} for each such number of bytes. */
+    private static final long BYTES_PER_PATIENCE = 4 << 20;
+
+    /** Whatever length a server announces. */
+    private static final long MAX_PATIENCES = 240;
+
+    /** A store may return pages without a new name, for example for deleted versions. */
+    private static final int MAX_EMPTY_PAGES = 100;
+
+    private static final int RANGE_NOT_SATISFIABLE = 416;
+    private static final Pattern CONTENT_RANGE =
+            Pattern.compile("bytes (\\d{1,18})-(\\d{1,18})/(\\d{1,18}|\\*)");
+
+    private final S3Client client;
+    private final Bucket bucket;
+    private final Duration patience;
+    private final Failures failures;
+
+    S3ObjectStore(S3Client client, Bucket bucket, Duration patience) {
+        this.client = client;
+        this.bucket = bucket;
+        this.patience = patience;
+        this.failures = new Failures(bucket);
+    }
+
+    @Override
+    public void put(String key, Content content) throws IOException {
+        PutObjectRequest request =
+                PutObjectRequest.builder()
+                        .bucket(bucket.name())
+                        .key(bucket.prefix() + key)
+                        .contentMD5(md5(content))
+                        .overrideConfiguration(timeout(content.size()))
+                        .build();
+        SdkCall call = new SdkCall(patience);
+        RequestBody body =
+                RequestBody.fromContentProvider(
+                        () -> call.stream(content), content.size(), "application/octet-stream");
+        try {
+            var _ = call.run(() -> client.putObject(request, body));
+        } catch (SdkCall.FailedException failed) {
+            throw failures.of("write", key, failed.reason());
+        }
+    }
+
+    /** The only checksum of an upload that all stores verify. */
+    private static String md5(Content content) throws IOException {
+        MessageDigest digest;
+        try {
+            digest = MessageDigest.getInstance("MD5");
+        } catch (NoSuchAlgorithmException e) {
+            throw new IOException("this Java runtime has no MD5, which uploads require", e);
+        }
+        ByteBuffer piece = ByteBuffer.allocate((int) Math.min(SdkCall.PIECE_BYTES, content.size()));
+        for (long at = 0; at < content.size(); at += piece.limit()) {
+            content.readPiece(at, piece);
+            digest.update(piece);
+        }
+        return Base64.getEncoder().encodeToString(digest.digest());
+    }
+
+    @Override
+    public ReadableByteChannel get(String key, long position, long length) throws IOException {
+        GetObjectRequest request =
+                GetObjectRequest.builder()
+                        .bucket(bucket.name())
+                        .key(bucket.prefix() + key)
+                        .range(
+                                length < 0
+                                        ? null
+                                        : "bytes=" + position + "-" + last(position, length))
+                        .overrideConfiguration(timeout(0))
+                        .build();
+        try {
+            return body(
+                    key,
+                    position,
+                    length,
+                    new SdkCall(patience).run(() -> client.getObject(request)));
+        } catch (SdkCall.FailedException failed) {
+            if (Failures.hasStatus(failed.reason(), RANGE_NOT_SATISFIABLE)) {
+                return Channels.newChannel(InputStream.nullInputStream());
+            }
+            throw failures.of("read", key, failed.reason());
+        }
+    }
+
+    private ReadableByteChannel body(
+            String key, long position, long length, ResponseInputStream<GetObjectResponse> in)
+            throws IOException {
+        GetObjectResponse response = in.response();
+        long bytes = Objects.requireNonNullElse(response.contentLength(), -1L);
+        String range = response.contentRange();
+        if (!isRequested(range, bytes, position, length)) {
+            ResponseBody.discard(in);
+            throw failures.of(
+                    "read",
+                    key,
+                    "the store returned %s instead of %s"
+                            .formatted(
+                                    range == null ? "the whole object" : range,
+                                    length < 0
+                                            ? "the whole object"
+                                            : "bytes " + position + "-" + last(position, length)));
+        }
+        return new ResponseBody(
+                in,
+                bytes,
+                limit(Math.max(bytes, length)),
+                failure -> failures.of("read", key, failure));
+    }
+
+    /** A range may end early only at the end of the object. */
+    private static boolean isRequested(
+            @Nullable String range, long bytes, long position, long length) {
+        if (range == null) {
+            return length < 0 || (position == 0 && bytes >= 0 && bytes <= length);
+        }
+        Matcher parts = CONTENT_RANGE.matcher(range);
+        if (!parts.matches()) {
+            return false;
+        }
+        long size = parts.group(3).equals("*") ? Long.MAX_VALUE : Long.parseLong(parts.group(3));
+        long last = length < 0 ? size - 1 : Math.min(size - 1, last(position, length));
+        return Long.parseLong(parts.group(1)) == position
+                && Long.parseLong(parts.group(2)) == last
+                && (bytes < 0 || bytes == last - position + 1);
+    }
+
+    private static long last(long position, long length) {
+        return position + length - 1;
+    }
+
+    @Override
+    public void delete(String key) throws IOException {
+        DeleteObjectRequest request =
+                DeleteObjectRequest.builder()
+                        .bucket(bucket.name())
+                        .key(bucket.prefix() + key)
+                        .overrideConfiguration(timeout(0))
+                        .build();
+        try {
+            var _ = new SdkCall(patience).run(() -> client.deleteObject(request));
+        } catch (SdkCall.FailedException failed) {
+            // Amazon S3 reports success for a missing key, but some other stores do not.
+            if (!Failures.isMissingKey(failed.reason())) {
+                throw failures.of("delete", key, failed.reason());
+            }
+        }
+    }
+
+    @Override
+    public List<String> list(String directory, String after) throws IOException {
+        String prefix = bucket.prefix() + directory;
+        ListObjectsV2Request request =
+                ListObjectsV2Request.builder()
+                        .bucket(bucket.name())
+                        .prefix(prefix)
+                        .delimiter("/")
+                        .startAfter(after.isEmpty() ? null : prefix + after)
+                        .overrideConfiguration(timeout(0))
+                        .build();
+        for (int pages = 0; pages < MAX_EMPTY_PAGES; pages++) {
+            ListObjectsV2Response page = page(directory, request);
+            List<String> names = names(page, prefix, after);
+            if (!names.isEmpty() || !Boolean.TRUE.equals(page.isTruncated())) {
+                return names;
+            }
+            request = request.toBuilder().continuationToken(page.nextContinuationToken()).build();
+        }
+        throw failures.of(
+                "list", directory, "the store returned " + MAX_EMPTY_PAGES + " empty pages");
+    }
+
+    private ListObjectsV2Response page(String directory, ListObjectsV2Request request)
+            throws IOException {
+        ListObjectsV2Response page;
+        try {
+            page = new SdkCall(patience).run(() -> client.listObjectsV2(request));
+        } catch (SdkCall.FailedException failed) {
+            throw failures.of("list", directory, failed.reason());
+        }
+        // The SDK reads any XML or empty body as a page without objects.
+        if (page.name() == null && page.isTruncated() == null) {
+            throw failures.of(
+                    "list", directory, "the response is not an S3 listing: check remote-endpoint");
+        }
+        return page;
+    }
+
+    /** Some stores repeat the subdirectory {@code after}, because its keys sort after its name. */
+    private static List<String> names(ListObjectsV2Response page, String prefix, String after) {
+        return Stream.concat(
+                        page.contents().stream().map(S3Object::key),
+                        page.commonPrefixes().stream().map(CommonPrefix::prefix))
+                .filter(key -> key != null && key.startsWith(prefix))
+                .map(key -> key.substring(prefix.length()))
+                .filter(name -> name.compareTo(after) > 0)
+                .sorted()
+                .toList();
+    }
+
+    private AwsRequestOverrideConfiguration timeout(long bytes) {
+        return AwsRequestOverrideConfiguration.builder().apiCallTimeout(limit(bytes)).build();
+    }
+
+    private Duration limit(long bytes) {
+        return patience.multipliedBy(Math.min(MAX_PATIENCES, 1 + bytes / BYTES_PER_PATIENCE));
+    }
+
+    @Override
+    public void close() {
+        client.close();
+    }
+}
