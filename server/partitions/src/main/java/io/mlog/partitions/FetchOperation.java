@@ -210,7 +210,8 @@ final class FetchOperation implements WaitingFetch, AdvanceListener, RemoteWait 
     }
 
     private boolean hasOnlyDownloads(List<PartitionFetched> found) {
-        return downloading != null
+        return command.maxWaitMs() != FetchCommand.NO_WAIT
+                && downloading != null
                 && !downloading.isEmpty()
                 && found.stream().allMatch(each -> each.records().sizeBytes() == 0);
     }

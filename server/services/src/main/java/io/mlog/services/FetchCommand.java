@@ -26,6 +26,12 @@ public record FetchCommand(
     /** In place of an epoch: the client does not know it. */
     public static final int NO_EPOCH = -1;
 
+    /**
+     * In place of {@code maxWaitMs}: does not even wait for a download from the remote store. The
+     * result may then be empty below the end of the log.
+     */
+    public static final int NO_WAIT = -1;
+
     /** A consumer's fetch from the leaders, up to the high watermark. */
     public static FetchCommand ofConsumer(
             int maxWaitMs, int minBytes, int maxBytes, List<PartitionFetch> partitions) {

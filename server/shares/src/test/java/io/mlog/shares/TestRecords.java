@@ -63,7 +63,7 @@ public final class TestRecords implements RecordService {
                 new Runnable() {
                     @Override
                     public void run() {
-                        if (command.maxWaitMs() == 0
+                        if (command.maxWaitMs() <= 0
                                 || !log.mustWait(wanted.offset(), command.isolation())) {
                             log.waiting.remove(this);
                             respond(log.read(wanted, command.isolation()), done);

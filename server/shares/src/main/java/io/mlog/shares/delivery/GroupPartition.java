@@ -55,6 +55,8 @@ final class GroupPartition {
     private @Nullable RecordStates states;
     private @Nullable MlogException closed;
     private @Nullable Watch watch;
+    private @Nullable String storageProblem;
+    private boolean downloading;
     private boolean reading;
     private boolean awaitsLease;
     private boolean wakePending;
@@ -153,6 +155,19 @@ final class GroupPartition {
         return closed == null && (states == null || reading || awaitsLease || wakePending);
     }
 
+    /** Whether the next record is being downloaded from the remote store. */
+    boolean isDownloading() {
+        return closed == null && downloading;
+    }
+
+    /** Why the next record cannot be read at present; null if there is no such record. */
+    @Nullable String storageProblem() {
+        return isDownloading()
+                ? "the download of the next records of %s from the remote store has not finished; retry"
+                        .formatted(lead.partition())
+                : storageProblem;
+    }
+
     /**
      * Reads from the next available offset. The future completes on any thread.
      *
@@ -167,6 +182,9 @@ final class GroupPartition {
         }
         long offset = states == null ? -1 : states.fetchOffset();
         pollOnTick |= offset < 0 && memory.room() == 0;
+        if (offset < 0) {
+            forgetProblem();
+        }
         if (states == null || offset < 0 || (!first && isAtEnd(offset))) {
             return null;
         }
@@ -177,9 +195,17 @@ final class GroupPartition {
         fetch(
                 offset,
                 (int) Math.min(wanted, maxBytes),
-                0,
+                FetchCommand.NO_WAIT,
                 fetched -> read.complete(new Read(this, offset, fetched)));
         return read;
+    }
+
+    private void forgetProblem() {
+        storageProblem = null;
+        if (downloading) {
+            downloading = false;
+            endWatch();
+        }
     }
 
     private boolean isAtEnd(long offset) {
@@ -211,6 +237,7 @@ final class GroupPartition {
      */
     @Nullable AcquiredRecords acquire(Read read, ShareFetchCommand fetch, int maxRecords) {
         AcquiredRecords result = null;
+        forgetProblem();
         try {
             result = states == null ? null : acquire(states, read, fetch, maxRecords);
         } catch (IOException e) {
@@ -244,6 +271,7 @@ final class GroupPartition {
             return null;
         }
         if (read.sizeBytes() == 0) {
+            downloading = read.offset < readableEnd(fetched);
             watchFrom(read.offset);
             return null;
         }
@@ -269,9 +297,16 @@ final class GroupPartition {
             }
             // The partition has not caught up with the metadata yet, or is ahead of it.
             case UNKNOWN_LEADER_EPOCH, FENCED_LEADER_EPOCH, OFFSET_NOT_AVAILABLE -> {}
+
             default -> {
-                return AcquiredRecords.failed(
-                        lead.partition(), fetched.error(), String.valueOf(fetched.message()));
+                String problem = String.valueOf(fetched.message());
+                if (fetched.error() != ErrorCode.STORAGE_ERROR
+                        || fetched.highWatermark() <= read.offset) {
+                    return AcquiredRecords.failed(lead.partition(), fetched.error(), problem);
+                }
+                // The replica is online, so the remote store may recover. The error is reported
+                // when the fetch's wait ends, because a client repeats its fetch without a pause.
+                storageProblem = problem;
             }
         }
         pollOnTick = true;
@@ -282,14 +317,17 @@ final class GroupPartition {
     void discard(Read read) {
         PartitionFetched fetched = read.fetched;
         fetched.records().release();
+        forgetProblem();
         if (closed == null) {
-            long end =
-                    settings.isolation() == Isolation.READ_COMMITTED
-                            ? fetched.lastStableOffset()
-                            : fetched.highWatermark();
-            watchFrom(Math.max(read.offset, end));
+            watchFrom(Math.max(read.offset, readableEnd(fetched)));
         }
         endRead();
+    }
+
+    private long readableEnd(PartitionFetched fetched) {
+        return settings.isolation() == Isolation.READ_COMMITTED
+                ? fetched.lastStableOffset()
+                : fetched.highWatermark();
     }
 
     private void endRead() {
@@ -302,7 +340,7 @@ final class GroupPartition {
     }
 
     private void watchFrom(long offset) {
-        if (watch != null && watch.offset == offset) {
+        if (watch != null && watch.offset == offset && !downloading) {
             return;
         }
         endWatch();
@@ -312,7 +350,8 @@ final class GroupPartition {
                 fetch(
                         offset,
                         1,
-                        WATCH_MS,
+                        // Without a wait of its own, the fetch ends when the download does.
+                        downloading ? 0 : WATCH_MS,
                         fetched -> {
                             fetched.records().release();
                             context.owner().execute(() -> watchEnded(started, fetched.error()));
@@ -324,7 +363,7 @@ final class GroupPartition {
             return;
         }
         watch = null;
-        if (error == ErrorCode.NONE) {
+        if (error == ErrorCode.NONE || error == ErrorCode.STORAGE_ERROR) {
             wakeNow();
         } else {
             pollOnTick = true;

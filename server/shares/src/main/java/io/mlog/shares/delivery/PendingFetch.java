@@ -24,6 +24,9 @@ final class PendingFetch implements GroupPartition.Waiter, WaitingFetch {
      */
     private static final long GRACE_MS = 1_000;
 
+    /** And so much longer for a download: an empty response would mean that nothing is left. */
+    private static final long DOWNLOAD_GRACE_MS = 5_000;
+
     /** A fetch of more partitions counts against the budget while it waits. */
     private static final int UNCOUNTED_PARTITIONS = 16;
 
@@ -185,12 +188,9 @@ final class PendingFetch implements GroupPartition.Waiter, WaitingFetch {
 
     private void await() {
         long nowMs = context.nowMs();
-        boolean expired = nowMs >= deadlineMs;
-        long untilMs =
-                expired && partitions.stream().anyMatch(GroupPartition::isBusy)
-                        ? deadlineMs + GRACE_MS
-                        : deadlineMs;
+        long untilMs = nowMs >= deadlineMs ? deadlineMs + graceMs() : deadlineMs;
         if (nowMs >= untilMs || !hasMemoryToWait()) {
+            partitions.forEach(this::reportIfUnreadable);
             finish();
         } else if (timeout == null) {
             timeout =
@@ -200,6 +200,22 @@ final class PendingFetch implements GroupPartition.Waiter, WaitingFetch {
                                 timeout = null;
                                 attempt();
                             });
+        }
+    }
+
+    private long graceMs() {
+        if (partitions.stream().anyMatch(GroupPartition::isDownloading)) {
+            return DOWNLOAD_GRACE_MS;
+        }
+        return partitions.stream().anyMatch(GroupPartition::isBusy) ? GRACE_MS : 0;
+    }
+
+    private void reportIfUnreadable(GroupPartition partition) {
+        String problem = partition.storageProblem();
+        if (problem != null) {
+            results.add(
+                    AcquiredRecords.failed(
+                            partition.lead().partition(), ErrorCode.STORAGE_ERROR, problem));
         }
     }
 
