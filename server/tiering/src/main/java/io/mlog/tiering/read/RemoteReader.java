@@ -118,11 +118,11 @@ public final class RemoteReader {
 
     private Read miss(Range range, Runnable wake) {
         Position at = new Position(range.partition(), range.offset());
+        waiting.computeIfAbsent(at.partition, id -> new LinkedHashSet<>()).add(wake);
         String failure = failures.get(at);
         if (failure != null) {
             return new Read.Failed(failure);
         }
-        waiting.computeIfAbsent(at.partition, id -> new LinkedHashSet<>()).add(wake);
         if (!paused && cache.find(at.partition, at.offset) == null && !running.contains(at)) {
             if (running.size() < MOST_DOWNLOADS) {
                 boolean sequential = cache.find(at.partition, at.offset - 1) != null;
@@ -209,10 +209,16 @@ public final class RemoteReader {
         } catch (IOException | RuntimeException failure) {
             failed(wanted.at, failure);
         }
-        Set<Runnable> woken;
         synchronized (this) {
             running.remove(wanted.at);
-            woken = waiting.remove(wanted.at.partition);
+        }
+        wake(wanted.at.partition);
+    }
+
+    private void wake(TopicIdPartition partition) {
+        Set<Runnable> woken;
+        synchronized (this) {
+            woken = waiting.remove(partition);
         }
         if (woken != null) {
             woken.forEach(Runnable::run);
@@ -303,6 +309,8 @@ public final class RemoteReader {
                     synchronized (this) {
                         failures.remove(at);
                     }
+                    // A fetch with a long wait would otherwise not notice that the store is back.
+                    downloads.execute(() -> wake(at.partition));
                 });
         if (!quiet) {
             quiet = true;
