@@ -18,10 +18,12 @@ import java.util.concurrent.TimeUnit;
 
 /**
  * One DescribeLag: reads the next record of each reader that is behind. After {@value #READ_MS} ms
- * the rest is answered in records only. One use; blocks.
+ * the rest is answered in records only, as is a reader whose next record the remote store does not
+ * deliver in time. One use; blocks.
  */
 final class LagLookup {
     private static final long READ_MS = 2000;
+    private static final long REMOTE_READ_MS = 1500;
     private static final int PIECE_BYTES = 1024;
 
     /** Most batches without a record for the reader that are passed. */
@@ -29,24 +31,45 @@ final class LagLookup {
 
     private final LedLogs logs;
     private final BatchWalker walker;
+    private final BatchWalker remoteWalker;
+    private final long remoteEndNanos =
+            System.nanoTime() + TimeUnit.MILLISECONDS.toNanos(REMOTE_READ_MS);
     private final long endNanos = System.nanoTime() + TimeUnit.MILLISECONDS.toNanos(READ_MS);
 
     LagLookup(LedLogs logs, MemoryBudget memory) {
         this.logs = logs;
         this.walker = new BatchWalker(logs, memory);
+        this.remoteWalker = new BatchWalker(logs.until(remoteEndNanos), memory);
     }
 
     DescribeLag.Response run(DescribeLag.Request request, Caller caller) {
         List<DescribeLag.Lag> lags = new ArrayList<>();
+        // These come last, so that a slow store does not use up the time of the local reads.
+        List<Runnable> remote = new ArrayList<>();
         for (PartitionOffset at : request.offsets()) {
-            if (caller.sees(at.topic())) {
-                logs.status(at.topicPartition())
-                        .filter(PartitionStatus::online)
-                        .flatMap(log -> lag(at, log, request.recordsOnly()))
-                        .ifPresent(lags::add);
+            PartitionStatus log =
+                    caller.sees(at.topic())
+                            ? logs.status(at.topicPartition())
+                                    .filter(PartitionStatus::online)
+                                    .orElse(null)
+                            : null;
+            if (log != null) {
+                Runnable add = () -> lag(at, log, request.recordsOnly()).ifPresent(lags::add);
+                if (isRemote(log, at.offset())) {
+                    remote.add(add);
+                } else {
+                    add.run();
+                }
             }
         }
+        remote.forEach(Runnable::run);
         return new DescribeLag.Response(lags);
+    }
+
+    private static boolean isRemote(PartitionStatus log, long offset) {
+        return log.remote()
+                .filter(it -> Math.max(offset, log.logStartOffset()) < it.localStartOffset())
+                .isPresent();
     }
 
     private Optional<DescribeLag.Lag> lag(
@@ -59,7 +82,7 @@ final class LagLookup {
                 // Refuses on a new leader, which does not know its end yet.
                 logs.find(log.partition(), new OffsetWanted.Latest());
             }
-            if (recordsOnly && log.stability().isEmpty()) {
+            if (recordsOnly && (log.stability().isEmpty() || isRemote(log, from))) {
                 return Optional.of(
                         new DescribeLag.Lag(
                                 at,
@@ -95,13 +118,27 @@ final class LagLookup {
 
     private Next next(PartitionStatus log, long from, Isolation isolation) {
         Next next = new Next(from);
-        if (from < log.highWatermark()) {
+        if (isRemote(log, from)) {
+            readRemote(log, isolation, next);
+        } else if (from < log.highWatermark()) {
             next.mayExist = isLate();
             if (!next.mayExist) {
                 walker.read(log.partition(), from, isolation, PIECE_BYTES, next);
             }
         }
         return next;
+    }
+
+    /** The lag in records matters most while the store is down. */
+    private void readRemote(PartitionStatus log, Isolation isolation, Next next) {
+        try {
+            next.mayExist = System.nanoTime() - remoteEndNanos > 0;
+            if (!next.mayExist) {
+                remoteWalker.read(log.partition(), next.from, isolation, PIECE_BYTES, next);
+            }
+        } catch (MlogException unreadable) {
+            next.mayExist = true;
+        }
     }
 
     private boolean isLate() {

@@ -18,18 +18,33 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
+import java.util.function.LongSupplier;
 
 /**
  * The logs that this broker leads, for threads that may wait for the disk. Failures are {@link
  * MlogException}s. No state.
  */
 final class LedLogs {
-    private static final long PATIENCE_SECONDS = 5;
+    /** Longer than a fetch or a time lookup waits for a download, whose error names the cause. */
+    private static final long PATIENCE_MS = 12_000;
 
     private final Services services;
+    private final LongSupplier patienceMs;
 
     LedLogs(Services services) {
+        this(services, () -> PATIENCE_MS);
+    }
+
+    private LedLogs(Services services, LongSupplier patienceMs) {
         this.services = services;
+        this.patienceMs = patienceMs;
+    }
+
+    /** The same logs, for which no call waits beyond this value of {@link System#nanoTime}. */
+    LedLogs until(long endNanos) {
+        return new LedLogs(
+                services,
+                () -> Math.max(0, TimeUnit.NANOSECONDS.toMillis(endNanos - System.nanoTime())));
     }
 
     TopicImage topic(String name) {
@@ -95,9 +110,10 @@ final class LedLogs {
         }
     }
 
-    private static <T> T await(CompletableFuture<T> result) {
+    private <T> T await(CompletableFuture<T> result) {
+        long waitMs = patienceMs.getAsLong();
         try {
-            return result.get(PATIENCE_SECONDS, TimeUnit.SECONDS);
+            return result.get(waitMs, TimeUnit.MILLISECONDS);
         } catch (ExecutionException e) {
             if (e.getCause() instanceof MlogException refusal) {
                 throw refusal;
@@ -105,8 +121,7 @@ final class LedLogs {
             throw new IllegalStateException(e);
         } catch (TimeoutException e) {
             throw new MlogException(
-                    ErrorCode.REQUEST_TIMED_OUT,
-                    "the log was not read within " + PATIENCE_SECONDS + " s");
+                    ErrorCode.REQUEST_TIMED_OUT, "the log was not read within " + waitMs + " ms");
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
             throw new MlogException(ErrorCode.NOT_READY, "the broker is stopping");

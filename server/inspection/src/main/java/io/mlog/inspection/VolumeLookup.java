@@ -21,6 +21,9 @@ import java.util.concurrent.TimeUnit;
 final class VolumeLookup {
     private static final long STEP_MS = 250;
 
+    /** More times are a histogram, which is not worth a download for each of them. */
+    private static final int MOST_EXACT_TIMES = 8;
+
     private final LedLogs logs;
     private final DescribeVolume.Request request;
 
@@ -73,8 +76,13 @@ final class VolumeLookup {
         long foundMs = -1;
         for (long timeMs : request.timesMs()) {
             if (offset < end && timeMs > foundMs) {
-                OffsetFound found = logs.find(name, new OffsetWanted.AtOrAfter(timeMs));
-                offset = found.offset() < 0 ? end : Math.min(end, found.offset());
+                OffsetFound found =
+                        logs.find(
+                                name,
+                                request.timesMs().size() > MOST_EXACT_TIMES
+                                        ? new OffsetWanted.Near(timeMs)
+                                        : new OffsetWanted.AtOrAfter(timeMs));
+                offset = found.offset() < 0 ? end : Math.clamp(found.offset(), offset, end);
                 foundMs = found.timestampMs();
             }
             offsets.add(offset);

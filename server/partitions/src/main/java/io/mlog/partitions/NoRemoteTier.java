@@ -6,6 +6,7 @@ import io.mlog.core.metadata.image.TopicSettings;
 import io.mlog.core.tiering.TierPolicy;
 import io.mlog.model.TopicId;
 import io.mlog.model.TopicIdPartition;
+import io.mlog.storage.remote.Extent;
 import io.mlog.storage.remote.Footer;
 import java.nio.ByteBuffer;
 import java.util.Optional;
@@ -47,6 +48,12 @@ final class NoRemoteTier implements RemoteTier {
 
     @Override
     public Optional<Footer.Chunk> findChunk(
+            TopicIdPartition partition, RemoteLog log, long offset, long timestampMs) {
+        throw unused();
+    }
+
+    @Override
+    public Optional<Extent> findObject(
             TopicIdPartition partition, RemoteLog log, long offset, long timestampMs) {
         throw unused();
     }

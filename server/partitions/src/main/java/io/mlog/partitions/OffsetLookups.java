@@ -54,6 +54,12 @@ final class OffsetLookups {
                                     tiered.tier().lookups(),
                                     () -> remote(partition, isolation).maxTimestamp())
                             : on(scans, () -> local(partition, isolation).maxTimestamp());
+            case OffsetWanted.Near(long timestampMs) ->
+                    RemoteTimeLookup.isNeeded(partition, timestampMs)
+                            ? on(
+                                    tiered.tier().lookups(),
+                                    () -> remote(partition, isolation).near(timestampMs))
+                            : find(partition, new OffsetWanted.AtOrAfter(timestampMs), isolation);
             case OffsetWanted.AtOrAfter(long timestampMs) ->
                     RemoteTimeLookup.isNeeded(partition, timestampMs)
                             ? on(

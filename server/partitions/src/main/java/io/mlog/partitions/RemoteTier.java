@@ -8,6 +8,7 @@ import io.mlog.model.TopicId;
 import io.mlog.model.TopicIdPartition;
 import io.mlog.records.AbortedTransaction;
 import io.mlog.records.RecordsSlice;
+import io.mlog.storage.remote.Extent;
 import io.mlog.storage.remote.Footer;
 import java.io.IOException;
 import java.nio.ByteBuffer;
@@ -76,6 +77,11 @@ public interface RemoteTier {
      * timestampMs}. Blocks.
      */
     Optional<Footer.Chunk> findChunk(
+            TopicIdPartition partition, RemoteLog log, long offset, long timestampMs)
+            throws IOException;
+
+    /** Like {@link #findChunk} for a whole data object, which needs no footer. Blocks. */
+    Optional<Extent> findObject(
             TopicIdPartition partition, RemoteLog log, long offset, long timestampMs)
             throws IOException;
 

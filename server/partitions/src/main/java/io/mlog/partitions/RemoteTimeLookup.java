@@ -5,12 +5,14 @@ import io.mlog.records.BatchHeader;
 import io.mlog.records.RecordsSlice;
 import io.mlog.records.Room;
 import io.mlog.services.OffsetFound;
+import io.mlog.storage.remote.Extent;
 import io.mlog.storage.remote.Footer;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.util.concurrent.Semaphore;
 import java.util.concurrent.TimeUnit;
 import java.util.function.LongPredicate;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Finds records by their timestamps in a remote log and then in the local log. One use; blocks on
@@ -18,6 +20,9 @@ import java.util.function.LongPredicate;
  */
 final class RemoteTimeLookup {
     private static final long DOWNLOAD_WAIT_MS = 10_000;
+
+    /** A remote log up to this size is read instead of estimated. */
+    private static final long SMALL_BYTES = 8 << 20;
 
     private final Partition partition;
     private final TieredLog tiered;
@@ -54,8 +59,34 @@ final class RemoteTimeLookup {
                 : new RemoteTimeLookup(partition, local, room).atOrAfter(timestampMs);
     }
 
+    /** Interpolates between the largest timestamps of two objects, which the manifest has. */
+    OffsetFound near(long timestampMs) throws IOException {
+        Extent object =
+                remote.bytes() <= SMALL_BYTES ? null : findObject(remote.start(), timestampMs);
+        if (object == null || object.base() >= localStart) {
+            return atOrAfter(timestampMs);
+        }
+        long from = Math.max(object.base(), remote.start());
+        Extent before = from > remote.start() ? findObject(from - 1, Long.MIN_VALUE) : null;
+        long fromMs = before != null ? before.maxTimestampMs() : atOrAfter(0).timestampMs();
+        double part =
+                timestampMs <= fromMs
+                        ? 0
+                        : ((double) timestampMs - (double) fromMs)
+                                / ((double) object.maxTimestampMs() - (double) fromMs);
+        return new OffsetFound(
+                from + (long) (part * (double) (object.end() - 1 - from)), timestampMs, -1);
+    }
+
+    private @Nullable Extent findObject(long offset, long timestampMs) throws IOException {
+        return tiered.tier().findObject(tiered.id(), remote, offset, timestampMs).orElse(null);
+    }
+
     OffsetFound maxTimestamp() throws IOException {
         OffsetFound inLocal = local.maxTimestamp();
+        if (inLocal.timestampMs() > remote.maxTimestampMs()) {
+            return inLocal;
+        }
         OffsetFound inRemote = remoteAtOrAfter(largestRemote());
         return inRemote.offset() >= 0 && inRemote.timestampMs() >= inLocal.timestampMs()
                 ? inRemote

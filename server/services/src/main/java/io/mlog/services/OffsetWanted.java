@@ -23,6 +23,11 @@ public sealed interface OffsetWanted {
     /** The first record with a timestamp at or after this time, in ms since the epoch. */
     record AtOrAfter(long timestampMs) implements OffsetWanted {}
 
+    /**
+     * Like {@link AtOrAfter}, but estimated if the exact offset needs a download of many records.
+     */
+    record Near(long timestampMs) implements OffsetWanted {}
+
     /** The same as {@code wanted}, with the last stable offset in place of the high watermark. */
     record Stable(OffsetWanted wanted) implements OffsetWanted {}
 }

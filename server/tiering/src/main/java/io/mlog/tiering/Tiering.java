@@ -13,6 +13,7 @@ import io.mlog.model.TopicIdPartition;
 import io.mlog.partitions.RemoteTier;
 import io.mlog.services.Feature;
 import io.mlog.services.Timer;
+import io.mlog.storage.remote.Extent;
 import io.mlog.storage.remote.Footer;
 import io.mlog.tiering.objects.RemotePointers;
 import io.mlog.tiering.read.WholeLog;
@@ -120,6 +121,13 @@ public final class Tiering implements Feature, RemoteTier {
             TopicIdPartition partition, RemoteLog remote, long offset, long timestampMs)
             throws IOException {
         return running().index.findChunk(partition, remote, offset, timestampMs);
+    }
+
+    @Override
+    public Optional<Extent> findObject(
+            TopicIdPartition partition, RemoteLog remote, long offset, long timestampMs)
+            throws IOException {
+        return running().index.findObject(partition, remote, offset, timestampMs);
     }
 
     @Override

@@ -1,5 +1,7 @@
 package io.mlog.broker.groups;
 
+import io.mlog.core.metadata.image.RemoteLog;
+import io.mlog.core.tiering.TierPlan;
 import io.mlog.metrics.MetricSource;
 import io.mlog.metrics.Samples;
 import io.mlog.model.MlogException;
@@ -139,7 +141,11 @@ public final class GroupLagMetrics implements MetricSource {
                 long unread =
                         position.offset() < end ? firstUnread(partition, position.offset()) : end;
                 long records = unread < end ? end - position.offset() : 0;
-                double seconds = records == 0 ? 0 : ageOf(partition, unread);
+                double seconds =
+                        records == 0
+                                ? 0
+                                : Math.max(
+                                        ageOf(partition, unread), remoteAgeOf(partition, unread));
                 lags.add(new Lag(group, name, records, seconds));
             }
         });
@@ -151,6 +157,22 @@ public final class GroupLagMetrics implements MetricSource {
         } catch (IOException | MlogException unreadable) {
             return committed;
         }
+    }
+
+    /**
+     * A lower bound from the metadata, which matters when the local log of a quiet partition is
+     * empty. A single remaining offset may be a transaction marker, which is no lag.
+     */
+    private double remoteAgeOf(Partition partition, long offset) {
+        if (!partition.tiered().isOnlyRemote(offset) || partition.highWatermark() - offset <= 1) {
+            return 0;
+        }
+        RemoteLog remote = partition.tiered().remote();
+        long newestMs =
+                offset < remote.oldest().end()
+                        ? remote.oldest().ageFromMs()
+                        : TierPlan.ageFromMs(remote.maxTimestampMs(), remote.uploadedMs());
+        return Math.max(0, clock.millis() - newestMs) / 1000.0;
     }
 
     private double ageOf(Partition partition, long offset) {

@@ -139,7 +139,8 @@ final class ManualRecords implements RecordService {
                     case OffsetWanted.Earliest _, OffsetWanted.EarliestLocal _ ->
                             new OffsetFound(0, -1, 3);
                     case OffsetWanted.Latest() -> new OffsetFound(log.endOffset(), -1, 3);
-                    case OffsetWanted.MaxTimestamp() -> new OffsetFound(-1, -1, -1);
+                    case OffsetWanted.MaxTimestamp(), OffsetWanted.Near(long _) ->
+                            new OffsetFound(-1, -1, -1);
                     case OffsetWanted.AtOrAfter(long timestampMs) ->
                             timestampMs > 1_000
                                     ? new OffsetFound(-1, -1, -1)

@@ -64,6 +64,13 @@ public final class RemoteIndex {
         return found;
     }
 
+    /** See {@link io.mlog.partitions.RemoteTier#findObject}. */
+    public Optional<Extent> findObject(
+            TopicIdPartition partition, RemoteLog log, long offset, long timestampMs)
+            throws IOException {
+        return Optional.ofNullable(search(partition, log, offset, timestampMs, object -> object));
+    }
+
     /** See {@link io.mlog.partitions.RemoteTier#findChunk}. */
     public Optional<Footer.Chunk> findChunk(
             TopicIdPartition partition, RemoteLog log, long offset, long timestampMs)
