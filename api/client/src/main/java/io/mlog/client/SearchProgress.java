@@ -127,6 +127,13 @@ public record SearchProgress(
                     "topic %s has no partition %d: the highest partition number is %d"
                             .formatted(topic, partition.orElse(0), logs.partitions() - 1));
         }
+        // A time cannot be looked up while the remote store is down. The whole log is then
+        // searched, as far as it can be read.
+        boolean timed = filter.sinceMs().isPresent() || filter.beforeMs().isPresent();
+        TopicLogs whole =
+                timed && logs.logs().size() < logs.partitions()
+                        ? TopicLogs.of(nodes, topic, List.of(), false)
+                        : logs;
         List<Search.Span> spans = new ArrayList<>();
         List<Search.Span> late = new ArrayList<>();
         Map<Integer, String> missed = new HashMap<>();
@@ -135,7 +142,14 @@ public record SearchProgress(
                 each++) {
             DescribeVolume.Log log = logs.logs().get(each);
             if (log == null) {
-                missed.put(each, NO_LEADER);
+                DescribeVolume.Log untimed = whole.logs().get(each);
+                if (untimed == null) {
+                    missed.put(each, NO_LEADER);
+                } else {
+                    spans.add(
+                            new Search.Span(
+                                    each, untimed.start(), untimed.end(), OptionalLong.empty()));
+                }
                 continue;
             }
             long from = filter.sinceMs().isPresent() ? log.offsets().get(0) : log.start();

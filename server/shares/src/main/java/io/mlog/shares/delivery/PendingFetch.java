@@ -24,8 +24,11 @@ final class PendingFetch implements GroupPartition.Waiter, WaitingFetch {
      */
     private static final long GRACE_MS = 1_000;
 
-    /** And so much longer for a download: an empty response would mean that nothing is left. */
-    private static final long DOWNLOAD_GRACE_MS = 5_000;
+    /**
+     * And so much longer for a download, because an empty response would mean that nothing is left.
+     * mlog's client gives up after 4 s.
+     */
+    private static final long DOWNLOAD_GRACE_MS = 3_000;
 
     /** A fetch of more partitions counts against the budget while it waits. */
     private static final int UNCOUNTED_PARTITIONS = 16;
