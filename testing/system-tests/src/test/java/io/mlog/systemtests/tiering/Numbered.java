@@ -3,6 +3,7 @@ package io.mlog.systemtests.tiering;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
 import io.mlog.systemtests.harness.KafkaClients;
+import java.time.Duration;
 import java.util.ArrayDeque;
 import java.util.Arrays;
 import java.util.Map;
@@ -118,6 +119,6 @@ final class Numbered implements AutoCloseable {
 
     @Override
     public void close() {
-        producer.close(java.time.Duration.ZERO);
+        producer.close(Duration.ZERO);
     }
 }

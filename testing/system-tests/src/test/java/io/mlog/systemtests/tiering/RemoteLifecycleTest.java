@@ -54,12 +54,6 @@ class RemoteLifecycleTest {
         return topic;
     }
 
-    private static long dataBytes(TieredTopic topic) throws Exception {
-        return store.objects(topic, ".data").stream()
-                .mapToLong(path -> path.toFile().length())
-                .sum();
-    }
-
     @Test
     void quietPartitionIsUploadedWithoutRollingItsSegment() throws Exception {
         TieredTopic topic =
@@ -67,7 +61,7 @@ class RemoteLifecycleTest {
                         admin, "quiet", List.of(1), Map.of("remote.storage.enable", "true"));
         Numbered.write(broker.address(), topic, 1);
         topic.awaitUploaded();
-        assertThat(dataBytes(topic)).isGreaterThan(Numbered.RECORD_BYTES);
+        assertThat(store.dataBytes(topic)).isGreaterThan(Numbered.RECORD_BYTES);
         assertThat(topic.localStart()).isZero();
     }
 
@@ -75,7 +69,7 @@ class RemoteLifecycleTest {
     void retentionByTimeRemovesTheObjects() throws Exception {
         TieredTopic topic = filled("by-time");
         topic.set(Map.of("retention.ms", "1"));
-        topic.await("its objects are deleted", () -> dataBytes(topic) == 0);
+        topic.await("its objects are deleted", () -> store.dataBytes(topic) == 0);
         assertThat(topic.start()).isEqualTo(3 * PER_OBJECT);
 
         topic.set(Map.of("retention.ms", "-1"));
@@ -88,7 +82,7 @@ class RemoteLifecycleTest {
     void retentionBySizeRemovesTheOldestObjects() throws Exception {
         TieredTopic topic = filled("by-size");
         topic.set(Map.of("retention.bytes", Integer.toString(1 << 20)));
-        topic.await("its oldest objects are deleted", () -> dataBytes(topic) < 2 << 20);
+        topic.await("its oldest objects are deleted", () -> store.dataBytes(topic) < 2 << 20);
         assertThat(topic.start()).isBetween(1L, 3L * PER_OBJECT - Numbered.PER_MIB);
         Numbered.verify(broker.address(), topic, topic.start(), 3 * PER_OBJECT);
     }
@@ -106,14 +100,14 @@ class RemoteLifecycleTest {
         assertThat(topic.offset(OffsetSpec.forTimestamp(0))).isEqualTo(start);
         assertThatThrownBy(() -> Numbered.verify(broker.address(), topic, start - 1, start))
                 .isInstanceOf(OffsetOutOfRangeException.class);
-        topic.await("its oldest objects are deleted", () -> dataBytes(topic) < 2 << 20);
+        topic.await("its oldest objects are deleted", () -> store.dataBytes(topic) < 2 << 20);
         Numbered.verify(broker.address(), topic, start, 3 * PER_OBJECT);
     }
 
     @Test
     void topicDeletionRemovesTheObjectsButNotThoseOfItsSuccessor() throws Exception {
         TieredTopic deleted = filled("recreated");
-        assertThat(dataBytes(deleted)).isPositive();
+        assertThat(store.dataBytes(deleted)).isPositive();
         admin.deleteTopics(List.of(deleted.name())).all().get();
         TieredTopic successor = filled("recreated");
         deleted.await("its objects are deleted", () -> store.objects(deleted, "").isEmpty());

@@ -46,7 +46,7 @@ class RemoteReadersTest {
     private static final Queue<TieredTopic> UNREAD = new ArrayDeque<>();
     private static BrokerProcess broker;
     private static Admin admin;
-    private static StoreDirectory store;
+
     private static TieredTopic twin;
     private static long firstMs;
     private static int written;
@@ -58,8 +58,10 @@ class RemoteReadersTest {
 
     @BeforeAll
     static void write(@TempDir Path directory) throws Exception {
-        store = StoreDirectory.in(directory);
-        broker = BrokerProcess.in(directory.resolve("data")).flag(store.flags());
+
+        broker =
+                BrokerProcess.in(directory.resolve("data"))
+                        .flag(StoreDirectory.in(directory).flags());
         broker.start();
         admin = KafkaClients.admin(broker.address());
         twin = TieredTopic.with(admin, "twin", List.of(1), Map.of());

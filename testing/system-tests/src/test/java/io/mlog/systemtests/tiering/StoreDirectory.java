@@ -40,16 +40,7 @@ record StoreDirectory(Path root) {
         }
     }
 
-    /** Every call to the store fails until {@link #mount}. */
-    void unmount() throws IOException {
-        Files.move(root, unmounted());
-    }
-
-    void mount() throws IOException {
-        Files.move(unmounted(), root);
-    }
-
-    private Path unmounted() {
-        return root.resolveSibling("unmounted");
+    long dataBytes(TieredTopic topic) throws Exception {
+        return objects(topic, ".data").stream().mapToLong(path -> path.toFile().length()).sum();
     }
 }

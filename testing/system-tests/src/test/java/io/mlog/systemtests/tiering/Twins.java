@@ -22,11 +22,13 @@ final class Twins implements AutoCloseable {
     private final KafkaProducer<byte[], byte[]> plain;
     private final List<KafkaProducer<byte[], byte[]>> transactional;
     private final Random random = new Random(37);
+    private final long firstOffset;
     private int written;
     private int rounds;
 
-    Twins(String addresses, List<TieredTopic> topics, int recordBytes) {
+    Twins(String addresses, List<TieredTopic> topics, int recordBytes) throws Exception {
         this.topics = topics;
+        this.firstOffset = topics.getFirst().end();
         this.recordBytes = recordBytes;
         this.plain = KafkaClients.producer(addresses, Map.of("compression.type", "gzip"));
         this.transactional = List.of(producer(addresses, "even"), producer(addresses, "odd"));
@@ -70,7 +72,9 @@ final class Twins implements AutoCloseable {
         }
         // The markers are written after the response, and must precede the next records.
         for (TieredTopic topic : topics) {
-            topic.await("the marker is written", () -> topic.end() == written + round + 1);
+            topic.await(
+                    "the marker is written",
+                    () -> topic.end() == firstOffset + written + round + 1);
         }
     }
 
