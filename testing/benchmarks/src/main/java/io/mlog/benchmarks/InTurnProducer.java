@@ -24,7 +24,7 @@ import org.jspecify.annotations.Nullable;
  * <p>Arguments: topic, partitions, records, bytes of a record, records a second (0 for as fast as
  * it goes), then the producer's settings as name=value.
  */
-final class InTurnProducer {
+public final class InTurnProducer {
     private static final int TRANSACTION_RECORDS = 10;
     private static final int WARMING_PERCENT = 30;
 
@@ -32,7 +32,7 @@ final class InTurnProducer {
     private final int[] latencyMicros;
     private final AtomicReference<@Nullable Exception> failure = new AtomicReference<>();
 
-    InTurnProducer(int records, long perSecond) {
+    public InTurnProducer(int records, long perSecond) {
         this.perSecond = perSecond;
         this.latencyMicros = new int[records];
     }
@@ -84,7 +84,7 @@ final class InTurnProducer {
     }
 
     /** Returns the seconds until all were acknowledged. */
-    double write(
+    public double write(
             KafkaProducer<byte[], byte[]> producer, String topic, int partitions, byte[] value) {
         producer.partitionsFor(topic); // asks for the metadata before the clock runs
         long begun = System.nanoTime();
@@ -104,7 +104,7 @@ final class InTurnProducer {
         return seconds;
     }
 
-    IntStream latenciesMicros() {
+    public IntStream latenciesMicros() {
         return Arrays.stream(latencyMicros);
     }
 
@@ -146,7 +146,7 @@ final class InTurnProducer {
                 percentileMs(counted, 99));
     }
 
-    static double percentileMs(int[] sortedMicros, int percent) {
+    public static double percentileMs(int[] sortedMicros, int percent) {
         return sortedMicros[(int) ((sortedMicros.length - 1L) * percent / 100)] / 1000.0;
     }
 }

@@ -6,7 +6,7 @@ package io.mlog.benchmarks;
  * @param cpuSeconds of all brokers, for this row alone
  * @param value records a second, or what the row's title names
  */
-record Measurement(double cpuSeconds, double value, double p50Ms, double p99Ms) {
+public record Measurement(double cpuSeconds, double value, double p50Ms, double p99Ms) {
     static Measurement ofValue(double value) {
         return new Measurement(Double.NaN, value, Double.NaN, Double.NaN);
     }

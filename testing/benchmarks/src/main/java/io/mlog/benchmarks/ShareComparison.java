@@ -26,6 +26,7 @@ public final class ShareComparison {
     private static final String KAFKA = "kafka";
     private static final String MLOG = "mlog";
     private static final String TOPIC = "queue";
+    private static final int MOST = 999_999_999;
     private static final int PARTITIONS = 8;
     private static final int RECORD_BYTES = 100;
     private static final List<Integer> WORKERS = List.of(1, 16);
@@ -55,11 +56,11 @@ public final class ShareComparison {
     private final Map<String, Cluster> brokers = new LinkedHashMap<>();
     private final Table table = new Table(KAFKA);
 
-    private ShareComparison(Map<String, String> options) {
-        this.rounds = number(options, "--rounds", 1);
-        this.warmUpRounds = number(options, "--warm-up", 0);
-        this.drainLimit = Duration.ofSeconds(number(options, "--seconds", 1));
-        this.records = number(options, "--records", 100_000);
+    private ShareComparison(NamedOptions options) {
+        this.rounds = options.number("--rounds", 1, MOST);
+        this.warmUpRounds = options.number("--warm-up", 0, MOST);
+        this.drainLimit = Duration.ofSeconds(options.number("--seconds", 1, MOST));
+        this.records = options.number("--records", 100_000, MOST);
     }
 
     /** Runs the comparison and prints the table. */
@@ -67,55 +68,25 @@ public final class ShareComparison {
         ShareComparison comparison;
         List<Candidate> candidates = new ArrayList<>();
         try {
-            Map<String, String> options = options(List.of(arguments).subList(2, arguments.length));
+            NamedOptions options =
+                    new NamedOptions(DEFAULTS, List.of(arguments).subList(2, arguments.length));
             comparison = new ShareComparison(options);
-            for (String name : options.getOrDefault("--brokers", "").split(",", -1)) {
-                candidates.add(
-                        candidate(name.strip(), Path.of(arguments[0]), Path.of(arguments[1])));
+            for (String name : options.choices("--brokers", List.of(KAFKA, MLOG))) {
+                candidates.add(candidate(name, Path.of(arguments[0]), Path.of(arguments[1])));
             }
         } catch (IllegalArgumentException e) {
             System.err.println("shares.sh: " + e.getMessage());
             System.exit(2);
             return;
         }
-        comparison.run(candidates.stream().distinct().toList());
-    }
-
-    private static Map<String, String> options(List<String> arguments) {
-        Map<String, String> options = new HashMap<>(DEFAULTS);
-        for (int i = 0; i < arguments.size(); i += 2) {
-            String name = arguments.get(i);
-            if (!DEFAULTS.containsKey(name)) {
-                throw new IllegalArgumentException(
-                        "unknown option %s; use %s"
-                                .formatted(name, DEFAULTS.keySet().stream().sorted().toList()));
-            } else if (i + 1 == arguments.size()) {
-                throw new IllegalArgumentException(name + " needs a value");
-            }
-            options.put(name, arguments.get(i + 1));
-        }
-        return options;
-    }
-
-    private static int number(Map<String, String> options, String name, int least) {
-        String text = options.getOrDefault(name, "");
-        if (!text.matches("[0-9]{1,9}") || Integer.parseInt(text) < least) {
-            throw new IllegalArgumentException(
-                    "%s must be a number from %d to 999999999, not '%s'"
-                            .formatted(name, least, text));
-        }
-        return Integer.parseInt(text);
+        comparison.run(candidates);
     }
 
     private static Candidate candidate(String name, Path checkout, Path kafkaJars) {
         Path java = Path.of(System.getProperty("java.home"), "bin", "java");
-        return switch (name.toLowerCase(Locale.ROOT)) {
-            case KAFKA -> new Candidate.Kafka(KAFKA, java, kafkaJars, KAFKA_SETTINGS);
-            case MLOG -> new Candidate.Mlog(MLOG, checkout, "group");
-            default ->
-                    throw new IllegalArgumentException(
-                            "unknown broker '" + name + "'; use kafka, mlog or kafka,mlog");
-        };
+        return name.equals(KAFKA)
+                ? new Candidate.Kafka(KAFKA, java, kafkaJars, KAFKA_SETTINGS)
+                : new Candidate.Mlog(MLOG, checkout, "group");
     }
 
     private void run(List<Candidate> candidates) throws Exception {

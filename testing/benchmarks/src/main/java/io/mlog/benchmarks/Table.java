@@ -13,7 +13,7 @@ import java.util.stream.IntStream;
  * each round's ratio to the first candidate in the same round, which a drift of the machine between
  * rounds does not touch; of several rounds also the lowest and the highest ratio.
  */
-final class Table {
+public final class Table {
     private static final List<Column> COLUMNS =
             List.of(
                     new Column("CPU s", Measurement::cpuSeconds),
@@ -31,25 +31,31 @@ final class Table {
     /**
      * @param reference the candidate that the others are compared with
      */
-    Table(String reference) {
+    public Table(String reference) {
         this.reference = reference;
     }
 
     /** Adds a round's measurement of a candidate to a row. */
-    void add(String row, String candidate, Measurement measurement) {
+    public void add(String row, String candidate, Measurement measurement) {
         rows.computeIfAbsent(row, name -> new LinkedHashMap<>())
                 .computeIfAbsent(candidate, name -> new ArrayList<>())
                 .add(measurement);
     }
 
     /** The median of the candidate's ratios to the reference, as the table shows it. */
-    double ratio(String row, String candidate, ToDoubleFunction<Measurement> figure) {
+    public double ratio(String row, String candidate, ToDoubleFunction<Measurement> figure) {
         Map<String, List<Measurement>> candidates = rows.getOrDefault(row, Map.of());
-        return median(
+        return medianOf(
                 ratios(
                         candidates.getOrDefault(candidate, List.of()),
                         candidates.getOrDefault(reference, List.of()),
                         figure));
+    }
+
+    /** The median of the candidate's figures, as the table shows it. */
+    public double median(String row, String candidate, ToDoubleFunction<Measurement> figure) {
+        List<Measurement> all = rows.getOrDefault(row, Map.of()).getOrDefault(candidate, List.of());
+        return medianOf(all.stream().mapToDouble(figure).toArray());
     }
 
     @Override
@@ -76,7 +82,7 @@ final class Table {
     @SuppressWarnings("ReferenceEquality") // whether it is the reference itself
     private static String cell(
             List<Measurement> all, List<Measurement> base, ToDoubleFunction<Measurement> figure) {
-        double value = median(all.stream().mapToDouble(figure).toArray());
+        double value = medianOf(all.stream().mapToDouble(figure).toArray());
         if (Double.isNaN(value)) {
             return "";
         }
@@ -85,7 +91,7 @@ final class Table {
             return shown;
         }
         double[] ratios = ratios(all, base, figure);
-        double ratio = median(ratios);
+        double ratio = medianOf(ratios);
         if (!Double.isFinite(ratio)) {
             return shown;
         }
@@ -112,7 +118,7 @@ final class Table {
     }
 
     /** NaN when there is nothing, or nothing that was measured. */
-    private static double median(double[] figures) {
+    private static double medianOf(double[] figures) {
         double[] sorted = figures.clone();
         java.util.Arrays.sort(sorted);
         int middle = sorted.length / 2;

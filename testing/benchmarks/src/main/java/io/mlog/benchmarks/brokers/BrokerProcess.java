@@ -22,9 +22,11 @@ final class BrokerProcess {
 
     /** Starts it; what it says is added to {@code log}. */
     static BrokerProcess start(List<String> command, Path log) throws IOException {
+        ProcessBuilder builder = new ProcessBuilder(command);
+        // A broker's S3 client must not ask a cloud's metadata service for anything.
+        builder.environment().put("AWS_EC2_METADATA_DISABLED", "true");
         return new BrokerProcess(
-                new ProcessBuilder(command)
-                        .redirectErrorStream(true)
+                builder.redirectErrorStream(true)
                         .redirectOutput(ProcessBuilder.Redirect.appendTo(log.toFile()))
                         .start(),
                 log);

@@ -7,6 +7,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
@@ -148,10 +149,17 @@ public final class Cluster implements AutoCloseable {
      * brokers two must have a record.
      */
     public void createTopic(String name, int partitions) throws InterruptedException {
-        NewTopic topic = new NewTopic(name, partitions, (short) nodes.size());
+        createTopic(name, partitions, Map.of());
+    }
+
+    /** The same with topic configs. */
+    public void createTopic(String name, int partitions, Map<String, String> configs)
+            throws InterruptedException {
+        Map<String, String> all = new HashMap<>(configs);
         if (nodes.size() > 1) {
-            topic.configs(Map.of("min.insync.replicas", "2"));
+            all.put("min.insync.replicas", "2");
         }
+        NewTopic topic = new NewTopic(name, partitions, (short) nodes.size()).configs(all);
         await("topic " + name + " is created", () -> isCreated(topic));
         awaitInSync(name);
         awaitServed(name, partitions);
