@@ -4,11 +4,14 @@ import io.mlog.broker.config.BucketConfig;
 import io.mlog.broker.config.ConfigRefusedException;
 import io.mlog.broker.config.RemoteSettings;
 import io.mlog.broker.config.SettingValues;
+import io.mlog.broker.config.Settings;
 import io.mlog.broker.config.StoreUrl;
 import io.mlog.storage.file.FileStore;
 import io.mlog.storage.remote.DirectoryObjectStore;
 import io.mlog.storage.remote.ObjectStore;
 import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
 
 /** Opens the store that the settings name. */
 public final class ObjectStores {
@@ -29,12 +32,25 @@ public final class ObjectStores {
         try {
             return switch (url) {
                 case StoreUrl.InDirectory directory ->
-                        new DirectoryObjectStore(files, directory.path());
+                        new DirectoryObjectStore(
+                                files,
+                                directory.path(),
+                                isSameFileSystem(directory.path(), settings.of(Settings.DATA_DIR)));
                 case StoreUrl.InBucket bucket ->
                         S3Library.connector().connect(BucketConfig.of(bucket, settings));
             };
         } catch (ConfigRefusedException wrong) {
             throw new IOException(wrong.getMessage(), wrong);
+        }
+    }
+
+    /** False if that is unknown. The store itself reports a missing directory. */
+    private static boolean isSameFileSystem(Path one, Path other) {
+        try {
+            return Files.getAttribute(one, "unix:dev")
+                    .equals(Files.getAttribute(other, "unix:dev"));
+        } catch (IOException | UnsupportedOperationException unknown) {
+            return false;
         }
     }
 

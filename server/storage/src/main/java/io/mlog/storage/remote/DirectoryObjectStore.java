@@ -17,12 +17,26 @@ public final class DirectoryObjectStore implements ObjectStore {
     private static final int COPY_BYTES = 256 << 10;
     private static final int MOST_NAMES = 10_000;
 
+    /** A disk writes this much in about the time of one fsync of the log. */
+    private static final int SHARED_DISK_FSYNC_BYTES = 2 * COPY_BYTES;
+
     private final FileStore files;
     private final Path root;
+    private final boolean onLogDisk;
 
+    /** A store on a disk of its own. */
     public DirectoryObjectStore(FileStore files, Path root) {
+        this(files, root, false);
+    }
+
+    /**
+     * @param onLogDisk whether the broker's logs are on the same disk. Objects are then fsynced in
+     *     small steps, because producers would wait behind the fsync of a whole object.
+     */
+    public DirectoryObjectStore(FileStore files, Path root, boolean onLogDisk) {
         this.files = files;
         this.root = root;
+        this.onLogDisk = onLogDisk;
     }
 
     @Override
@@ -35,6 +49,9 @@ public final class DirectoryObjectStore implements ObjectStore {
         try (StoreFile out = files.open(temporary, FileStore.Open.CREATE)) {
             ByteBuffer piece = ByteBuffer.allocate((int) Math.min(COPY_BYTES, content.size()));
             for (long at = 0; at < content.size(); at += piece.limit()) {
+                if (onLogDisk && at > 0 && at % SHARED_DISK_FSYNC_BYTES == 0) {
+                    out.force();
+                }
                 content.readPiece(at, piece);
                 out.write(piece, at);
             }
