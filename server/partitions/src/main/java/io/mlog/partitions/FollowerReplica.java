@@ -1,6 +1,5 @@
 package io.mlog.partitions;
 
-import io.mlog.core.metadata.image.RemoteLog;
 import io.mlog.core.replication.DiskTrust.Verdict;
 import io.mlog.core.replication.FollowerRules;
 import io.mlog.core.replication.PartitionView;
@@ -8,7 +7,6 @@ import io.mlog.model.ErrorCode;
 import io.mlog.model.MlogException;
 import io.mlog.model.OffsetAndEpoch;
 import io.mlog.records.CopiedRun;
-import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.util.Optional;
 import java.util.OptionalLong;
@@ -35,6 +33,7 @@ final class FollowerReplica implements Role {
     private final int leader;
     private final FollowerRules followership;
     private final Condition cutEnded;
+    private final RemoteRestart remoteRestart;
     private int partitionEpoch;
     private boolean cutting;
     private boolean paused;
@@ -48,9 +47,6 @@ final class FollowerReplica implements Role {
     /** The log start offset taken from the leader; nothing is fetched until it is durable (R13). */
     private long takenLogStart;
 
-    /** Why the remote store could not be read for this replica; empty if it could. */
-    private volatile String remoteProblem = "";
-
     /**
      * Begins to follow the leader of {@code view}.
      *
@@ -61,6 +57,7 @@ final class FollowerReplica implements Role {
         this.partition = partition;
         this.cutEnded = replica.newCondition();
         this.leader = view.leader();
+        this.remoteRestart = new RemoteRestart(replica, view.leaderEpoch());
         this.followership = new FollowerRules(view.leader(), view.leaderEpoch());
         takeIn(view);
     }
@@ -124,7 +121,7 @@ final class FollowerReplica implements Role {
                 "the local replica of {} is corrupt: rebuilding it from broker {}",
                 replica.name(),
                 leaderId());
-        FollowerTruncation cut = FollowerTruncation.anew(replica.log().logStartOffset());
+        FollowerTruncation cut = FollowerTruncation.anew(replica.tiered().startOffset());
         cutting = true;
         replica.defer(() -> {
             carryOut(cut);
@@ -210,10 +207,9 @@ final class FollowerReplica implements Role {
 
     /** Appends the answer, unless the log must be truncated first: then returns the truncation. */
     private @Nullable FollowerTruncation take(ReplicaData data, CopiedRun run) {
-        RemoteLog remote = replica.tiered().remote();
-        if (skipsTo(remote, data)) {
+        if (remoteRestart.isNeeded(data)) {
             paused = true;
-            replica.defer(() -> replica.tiered().tier().background().execute(() -> skip(remote)));
+            replica.defer(() -> remoteRestart.plan(data, this::restart));
             return null;
         }
         FollowerTruncation cut = cutFor(data);
@@ -221,54 +217,17 @@ final class FollowerReplica implements Role {
             cutting = true;
         } else if (data.error() == ErrorCode.NONE) {
             append(data, run);
-            remoteProblem = "";
+            remoteRestart.copying();
         }
         return cut;
     }
 
-    /**
-     * Whether this replica continues at the end of the remote log instead of copying what the store
-     * has (R14). If the store fails, the replica copies from the leader, unless the leader's log
-     * starts too late: the producer state of the records in between would be missing.
-     */
-    private boolean skipsTo(RemoteLog remote, ReplicaData data) {
-        long logEnd = replica.log().logEndOffset();
-        if (logEnd >= remote.end() || !replica.tiered().isReadable(remote)) {
-            return false;
+    /** Blocks on the disk, without the lock. The replica is paused meanwhile. */
+    private void restart(Optional<FollowerTruncation> cut) {
+        if (cut.isPresent() && beginCut()) {
+            carryOut(cut.get());
         }
-        if (data.error() == ErrorCode.OFFSET_OUT_OF_RANGE) {
-            return logEnd < data.logStartOffset() && data.logStartOffset() <= remote.end();
-        }
-        return data.error() == ErrorCode.NONE
-                && replica.log().logStartOffset() == logEnd
-                && remoteProblem.isEmpty();
-    }
-
-    /** Blocks on the store and on the disk, without the lock. The replica is paused meanwhile. */
-    private void skip(RemoteLog remote) {
-        ByteBuffer producers;
-        try {
-            producers = replica.tiered().tier().producers(replica.tiered().id(), remote);
-        } catch (IOException | MlogException failure) {
-            if (remoteProblem.isEmpty()) {
-                LOG.warn(
-                        "the replica of {} cannot start after the remote log: {}",
-                        replica.name(),
-                        failure.getMessage());
-            }
-            remoteProblem =
-                    "the replica cannot start after the remote log: " + failure.getMessage();
-            replica.locked(this::pause);
-            return;
-        }
-        if (beginCut()) {
-            LOG.info(
-                    "resetting the log of {} to offset {}, the end of its remote log",
-                    replica.name(),
-                    remote.end());
-            carryOut(FollowerTruncation.after(remote, producers));
-        }
-        replica.locked(this::resume);
+        replica.locked(cut.isPresent() ? this::resume : this::pause);
     }
 
     private boolean beginCut() {
@@ -284,7 +243,7 @@ final class FollowerReplica implements Role {
 
     /** Any thread. */
     String remoteProblem() {
-        return remoteProblem;
+        return remoteRestart.problem();
     }
 
     /** The truncation needed before anything can be copied, null when none is. */

@@ -53,9 +53,13 @@ record FollowerTruncation(
     }
 
     /** Removes everything, to continue after the records in the remote store. */
-    static FollowerTruncation after(RemoteLog remote, ByteBuffer producers) {
+    static FollowerTruncation after(RemoteLog remote, ByteBuffer producers, long highWatermark) {
         return new FollowerTruncation(
-                remote.end(), true, null, NO_LOSS, new RemoteEnd(remote.lastEpoch(), producers));
+                remote.end(),
+                true,
+                null,
+                lossAbove(remote.end(), highWatermark),
+                new RemoteEnd(remote.lastEpoch(), producers));
     }
 
     private static long lossAbove(long offset, long highWatermark) {

@@ -37,6 +37,11 @@ final class NoRemoteTier implements RemoteTier {
     }
 
     @Override
+    public CompletableFuture<Void> catchUp() {
+        throw unused();
+    }
+
+    @Override
     public Executor lookups() {
         throw unused();
     }

@@ -65,6 +65,9 @@ public final class Partition implements FetchTarget {
         this.reader = new ReplicaReader(replica);
         this.writer = new PartitionWriter(replica);
         this.maintenance = new PartitionMaintenance(replica);
+        if (tiered().isReadable(tiered().remote())) {
+            log.keepProducerBase();
+        }
     }
 
     @Override

@@ -127,6 +127,7 @@ public final class PartitionMaintenance implements FlushTarget {
      */
     public int clean() {
         int[] dropped = {0};
+        boolean[] needsBase = {false};
         PartitionSettings now = replica.settings();
         long nowMs = replica.nowMs();
         replica.locked(() -> {
@@ -143,11 +144,34 @@ public final class PartitionMaintenance implements FlushTarget {
                                         replica.context().timer().nowMs());
                 dropped[0] +=
                         replica.tiered().deleteUploaded(nowMs, replica.context().timer().nowMs());
+                needsBase[0] = replica.tiered().needsProducerBase();
                 now.compaction().ifPresent(how -> closeOldSegment(how, nowMs));
             }
         });
+        if (needsBase[0]) {
+            dropped[0] += deleteAfterSavingProducers(nowMs);
+        }
         replica.log().reapDeleted();
         replica.log().unloadIdleSegments();
+        return dropped[0];
+    }
+
+    /** Without that state, a restart would forget the producers whose batches are only remote. */
+    private int deleteAfterSavingProducers(long nowMs) {
+        try {
+            replica.log().advanceProducerBase(replica.readableEnd());
+        } catch (MlogException failure) {
+            failed(failure);
+            return 0;
+        }
+        int[] dropped = {0};
+        replica.locked(() -> {
+            if (mayChangeLog()) {
+                replica.flushed();
+                dropped[0] =
+                        replica.tiered().deleteUploaded(nowMs, replica.context().timer().nowMs());
+            }
+        });
         return dropped[0];
     }
 

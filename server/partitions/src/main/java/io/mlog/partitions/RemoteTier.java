@@ -34,6 +34,9 @@ public interface RemoteTier {
     /** Completes when {@link #log} shows the outcome. A change that does not apply is ignored. */
     CompletableFuture<Void> commit(RemoteChange change);
 
+    /** Completes when {@link #log} shows everything that was committed before the call. */
+    CompletableFuture<Void> catchUp();
+
     /** A read of the remote store that never waits for it. */
     sealed interface Read {
         /** Batches from one chunk. The caller releases them. */

@@ -120,6 +120,14 @@ public final class TieredLog {
 
     // ---- deleting
 
+    /** Whether local retention waits for a durable producer state. The partition's lock is held. */
+    boolean needsProducerBase() {
+        RemoteLog remote = remote();
+        return isReadable(remote)
+                && replica.log().producerBase() < remote.end()
+                && replica.log().prepareProducerBase();
+    }
+
     /** Drops the local segments that the store makes unnecessary. The partition's lock is held. */
     int deleteUploaded(long nowMs, long uptimeMs) {
         RemoteLog remote = remote();
@@ -137,7 +145,8 @@ public final class TieredLog {
                         new RetentionLimits(
                                 topic.remote().localRetentionMs(),
                                 topic.remote().localRetentionBytes(),
-                                uploaded),
+                                uploaded,
+                                replica.log().producerBase()),
                         nowMs,
                         uptimeMs);
     }

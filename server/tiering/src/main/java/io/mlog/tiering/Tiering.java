@@ -107,6 +107,11 @@ public final class Tiering implements Feature, RemoteTier {
     }
 
     @Override
+    public CompletableFuture<Void> catchUp() {
+        return log.barrier().thenRun(() -> pointers.follow(log.image()));
+    }
+
+    @Override
     public Executor lookups() {
         return running().context.threads().lookups();
     }

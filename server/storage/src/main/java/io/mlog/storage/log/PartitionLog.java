@@ -178,29 +178,68 @@ public final class PartitionLog {
      */
     public void restartAt(long offset, int lastEpoch, ByteBuffer snapshot) {
         log.health().check();
-        cut(
-                "resetting the log to offset " + offset,
-                () -> {
-                    truncator.restartAt(offset);
-                    if (snapshot.hasRemaining()) {
-                        saveSnapshot(offset, snapshot);
-                    }
-                });
-        log.health().whole();
+        // First, so that neither a crash nor a full disk leaves the new log without it.
+        if (snapshot.hasRemaining()) {
+            changeSnapshots(() -> snapshots.writeDurably(offset, snapshot));
+        }
+        restartAt(offset);
+        if (snapshot.hasRemaining()) {
+            changeSnapshots(() -> snapshots.rebase(offset));
+        }
         if (lastEpoch >= 0 && offset > 0) {
             log.epochs(LeaderEpochs.EMPTY.with(lastEpoch, offset - 1));
             flush.flush();
         }
     }
 
-    private void saveSnapshot(long offset, ByteBuffer snapshot) throws IOException {
+    private void changeSnapshots(LogFlush.Action change) {
         try {
-            flush.exclusively(() -> snapshots.writeDurably(offset, snapshot));
+            DescriptorWait.run(() ->
+                    flush.exclusively(() -> {
+                        log.health().check();
+                        change.run();
+                    }));
         } catch (NoSpaceException full) {
-            LOGGER.warn(
-                    "the disk is full, so {} starts without the state of its earlier producers",
-                    topicPartition());
+            throw log.disk().exhausted();
+        } catch (IOException e) {
+            throw log.health().fail("saving the producer state failed", e);
         }
+    }
+
+    /**
+     * Keeps the producer state of the records before this log's start. Call it before any append.
+     */
+    public void keepProducerBase() {
+        snapshots.findBase(logStartOffset());
+    }
+
+    /** Records below this offset can leave the log without a loss of producer state; -1 if none. */
+    public long producerBase() {
+        return snapshots.base();
+    }
+
+    /**
+     * Whether {@link #advanceProducerBase} can let more closed segments leave the log. Takes a
+     * snapshot if a crash has lost the one of the last roll.
+     */
+    public boolean prepareProducerBase() {
+        long closedEnd = log.segments().active().baseOffset();
+        if (closedEnd <= Math.max(logStartOffset(), snapshots.base())) {
+            return false;
+        }
+        if (!snapshots.reaches(closedEnd)) {
+            snapshots.take(logEndOffset(), producers.deferredSnapshot());
+        }
+        return true;
+    }
+
+    /**
+     * Raises {@link #producerBase} up to the high watermark. Blocks; called without the partition's
+     * lock.
+     */
+    public void advanceProducerBase(long highWatermark) {
+        long durable = Math.min(highWatermark, flush.flush());
+        changeSnapshots(() -> snapshots.advanceBase(durable));
     }
 
     /**

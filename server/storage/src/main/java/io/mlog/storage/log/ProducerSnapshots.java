@@ -12,6 +12,7 @@ import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.NavigableSet;
+import java.util.Objects;
 import java.util.OptionalLong;
 import java.util.concurrent.ConcurrentSkipListSet;
 import java.util.concurrent.atomic.AtomicReference;
@@ -27,6 +28,9 @@ import org.slf4j.LoggerFactory;
  *
  * <p>The writer {@link #take takes} a snapshot in memory, the flusher {@link #writeTaken writes}
  * it.
+ *
+ * <p>A log whose earlier records are only in the remote store cannot rebuild their state. It also
+ * keeps the <em>base</em>: a durable snapshot of committed records, at or after the local start.
  *
  * <p>Body of the file: 8 bytes of offset, then the bytes of {@link ProducerState#snapshot}.
  */
@@ -45,6 +49,9 @@ public final class ProducerSnapshots {
 
     /** The offsets of the files, so that nobody has to list a directory for them. */
     private final NavigableSet<Long> saved = new ConcurrentSkipListSet<>();
+
+    /** The offset of the base; -1 if there is none. */
+    private volatile long base = -1;
 
     /**
      * @param files that the directory has
@@ -68,8 +75,8 @@ public final class ProducerSnapshots {
      */
     void deleteReplaced() throws IOException {
         Taken next = taken.get();
-        if (next != null && saved.size() >= KEPT && !saved.contains(next.offset())) {
-            delete(saved.first());
+        if (next != null && replaceable().size() >= KEPT && !saved.contains(next.offset())) {
+            delete(replaceable().first());
         }
     }
 
@@ -84,8 +91,52 @@ public final class ProducerSnapshots {
         body.putLong(next.offset()).put(state).flip();
         CheckedFile.replaceLazily(store, path(next.offset()), FileKind.PRODUCERS, body);
         saved.add(next.offset());
-        while (saved.size() > KEPT) {
-            delete(saved.first());
+        while (replaceable().size() > KEPT) {
+            delete(replaceable().first());
+        }
+    }
+
+    private NavigableSet<Long> replaceable() {
+        return saved.tailSet(base, false);
+    }
+
+    long base() {
+        return base;
+    }
+
+    /** After a start, the oldest usable snapshot is the base, since a base replaces older ones. */
+    void findBase(long logStartOffset) {
+        base = Objects.requireNonNullElse(saved.ceiling(logStartOffset), -1L);
+    }
+
+    /** Whether a snapshot at or after {@code offset} is saved, or waits to be written. */
+    boolean reaches(long offset) {
+        Taken next = taken.get();
+        return saved.ceiling(offset) != null || (next != null && next.offset() >= offset);
+    }
+
+    /**
+     * Makes the newest snapshot up to {@code limitOffset} the base. No flush may be in progress.
+     */
+    void advanceBase(long limitOffset) throws IOException {
+        Long offset = saved.floor(limitOffset);
+        ByteBuffer state = offset == null || offset <= base ? null : read(offset);
+        if (offset != null && state != null) {
+            writeDurably(offset, state);
+            rebase(offset);
+        }
+    }
+
+    /**
+     * Makes a durable snapshot the base, and deletes the older ones. No flush may be in progress.
+     */
+    void rebase(long offset) throws IOException {
+        base = offset;
+        if (saved.lower(offset) != null) {
+            for (long older : saved.headSet(offset, false)) {
+                delete(older);
+            }
+            store.syncDirectory(directory);
         }
     }
 
@@ -191,6 +242,9 @@ public final class ProducerSnapshots {
             store.rename(file, file.resolveSibling(file.getFileName() + ".corrupt"));
         }
         saved.remove(offset);
+        if (offset == base) {
+            base = -1;
+        }
     }
 
     private Path path(long offset) {

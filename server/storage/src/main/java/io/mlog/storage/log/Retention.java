@@ -57,7 +57,9 @@ final class Retention {
             Segment oldest = segments[count];
             long sizeWithout = size - oldest.end().position();
             boolean tooMuch = limits.bytes() >= 0 && sizeWithout >= limits.bytes();
-            boolean committed = segments[count + 1].baseOffset() <= limits.limitOffset();
+            boolean committed =
+                    segments[count + 1].baseOffset()
+                            <= Math.min(limits.limitOffset(), limits.keptOffset());
             if (!committed || !(tooMuch || limits.isOverAge(oldest.ageMs(nowMs, uptimeMs)))) {
                 return count;
             }

@@ -6,8 +6,13 @@ package io.mlog.storage.log;
  * @param ms most age of a segment's newest record; negative: any
  * @param bytes size the log may have; negative: any
  * @param limitOffset high watermark: only segments that end at or below it are dropped
+ * @param keptOffset no segment that ends after it is dropped, though the active one may be closed
  */
-public record RetentionLimits(long ms, long bytes, long limitOffset) {
+public record RetentionLimits(long ms, long bytes, long limitOffset, long keptOffset) {
+    public RetentionLimits(long ms, long bytes, long limitOffset) {
+        this(ms, bytes, limitOffset, limitOffset);
+    }
+
     boolean isOverAge(long ageMs) {
         return ms >= 0 && ageMs > ms;
     }
