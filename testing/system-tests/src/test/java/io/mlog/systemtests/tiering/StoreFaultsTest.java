@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.mlog.client.AdminClient;
 import io.mlog.client.Volume;
 import io.mlog.systemtests.harness.BrokerProcess;
+import io.mlog.systemtests.harness.Child;
 import io.mlog.systemtests.harness.Commands;
 import io.mlog.systemtests.harness.JsonRpc;
 import io.mlog.systemtests.harness.KafkaClients;
@@ -30,6 +31,7 @@ import java.util.concurrent.Future;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.IntStream;
 import org.apache.kafka.clients.admin.Admin;
+import org.apache.kafka.clients.admin.RecordsToDelete;
 import org.apache.kafka.clients.consumer.ConsumerRecord;
 import org.apache.kafka.clients.consumer.OffsetAndMetadata;
 import org.apache.kafka.clients.producer.ProducerRecord;
@@ -201,6 +203,51 @@ class StoreFaultsTest {
                 () ->
                         BrokerMetrics.of(broker, "mlog_group_lag_seconds{group=\"" + topic.name())
                                 > 0);
+    }
+
+    @Test
+    void brokerDeletesRecordsAndRestartsWhileTheStoreStalls() throws Exception {
+        TieredTopic topic = onlyRemote("restarted", 100);
+        proxy.set(Fault.STALL_IN_UPLOAD);
+        try (Numbered records = new Numbered(broker.address(), topic)) {
+            records.write(100);
+            topic.await("an upload is stalled", () -> proxy.fault() == Fault.STALL);
+            admin.deleteRecords(Map.of(topic.partition(), RecordsToDelete.beforeOffset(50)))
+                    .all()
+                    .get();
+            assertThat(broker.stop()).isZero();
+            broker.start();
+            assertThat(topic.start()).isEqualTo(50);
+            Numbered.verify(broker.address(), topic, 100, records.write(100));
+
+            proxy.set(Fault.NONE);
+            topic.awaitOnlyRemote(records.end());
+            Numbered.verify(broker.address(), topic, 50, records.end());
+        }
+    }
+
+    @Test
+    void consumeCommandWaitsForTheStore() throws Exception {
+        TieredTopic topic = onlyRemote("waiting", 3);
+        proxy.set(Fault.CUT);
+        try (Child consume =
+                Child.start(
+                        Launch.bin(
+                                "mlog",
+                                "consume",
+                                topic.name(),
+                                "--until-end",
+                                "--format",
+                                "%o\\n",
+                                "--addrs",
+                                broker.address()))) {
+            topic.await(
+                    "the command names the cause",
+                    () -> consume.err().text().contains("remote store"));
+            proxy.set(Fault.NONE);
+            assertThat(consume.awaitExit(TieredTopic.LIMIT)).as(consume.output()).isZero();
+            assertThat(consume.out().text().lines()).containsExactly("0", "1", "2");
+        }
     }
 
     /** If a share fetch waited for each download in turn, the client would time out first. */

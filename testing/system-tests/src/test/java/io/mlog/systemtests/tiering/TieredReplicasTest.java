@@ -15,6 +15,7 @@ import java.util.Map;
 import java.util.concurrent.TimeUnit;
 import org.apache.kafka.clients.admin.OffsetSpec;
 import org.apache.kafka.clients.producer.ProducerRecord;
+import org.apache.kafka.common.Node;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Tag;
@@ -184,6 +185,63 @@ class TieredReplicasTest {
             topic.awaitUploaded();
             records.verify();
         }
+    }
+
+    /** After a leader change, a consumer checks its position against the end of its last epoch. */
+    @Test
+    void consumerInAnOldLeaderEpochContinuesOnANewReplica() throws Exception {
+        TieredTopic topic = TieredTopic.create(cluster.admin, "epochs", List.of(1), Map.of());
+        Map<String, Object> wouldSkip =
+                Map.of(
+                        "auto.offset.reset",
+                        "latest",
+                        "max.poll.records",
+                        1,
+                        "max.partition.fetch.bytes",
+                        1);
+        try (Numbered records = new Numbered(cluster.addresses(), topic);
+                var consumer = Reading.consumer(cluster.addresses(), topic, 0, wouldSkip)) {
+            topic.awaitOnlyRemote(records.write(300));
+            Numbered.verify(consumer, 0, 10);
+            long position = 10;
+            for (int leader : List.of(2, 3, 1)) {
+                cluster.reassign(topic, List.of(leader));
+                Numbered.verify(consumer, position, position + 90);
+                position += 90;
+                topic.awaitOnlyRemote(records.write(10));
+            }
+            Numbered.verify(consumer, position, records.end());
+        }
+    }
+
+    @Test
+    void followerServesRemoteRecordsToItsRack() throws Exception {
+        TieredTopic topic = TieredTopic.create(cluster.admin, "racks", List.of(1, 2), Map.of());
+        long end = Numbered.write(cluster.addresses(), topic, 300);
+        topic.awaitOnlyRemote(end);
+        var partition = topic.describe();
+        Node follower =
+                partition.replicas().stream()
+                        .filter(node -> !node.equals(partition.leader()))
+                        .findFirst()
+                        .orElseThrow();
+        double before =
+                BrokerMetrics.of(cluster.broker(follower.id()), "mlog_remote_downloaded_bytes");
+        topic.await(
+                "the follower has downloaded records",
+                () -> {
+                    try (var consumer =
+                            Reading.consumer(
+                                    cluster.addresses(),
+                                    topic,
+                                    0,
+                                    Map.of("client.rack", follower.rack()))) {
+                        Numbered.verify(consumer, 0, end);
+                    }
+                    return BrokerMetrics.of(
+                                    cluster.broker(follower.id()), "mlog_remote_downloaded_bytes")
+                            > before + (1 << 20);
+                });
     }
 
     @Test
