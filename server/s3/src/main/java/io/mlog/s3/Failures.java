@@ -23,9 +23,10 @@ import software.amazon.awssdk.services.s3.model.S3Exception;
  * the SDK's messages repeat the server's text, which may contain a key or control characters.
  */
 final class Failures {
-    private static final int MAX_REASON_CHARS = 500;
+    private static final int MAX_REASON_CHARS = 1500;
     private static final int MAX_CAUSES = 20;
     private static final String ACCESS_DENIED = "access denied";
+    private static final String NO_CREDENTIALS = "Unable to load credentials from any";
 
     private final Bucket bucket;
 
@@ -157,6 +158,11 @@ final class Failures {
                     .formatted(server, text);
         } else if (has(failure, SSLException.class)) {
             return "TLS with " + server + " failed: " + text;
+        }
+        if (text.startsWith(NO_CREDENTIALS)) {
+            // The SDK first lists its providers, and then the reason of each.
+            return "the credential chain found no credentials: "
+                    + text.replaceFirst("(?s).*?\\) : ", "");
         }
         return "the request to " + server + " failed: " + text;
     }

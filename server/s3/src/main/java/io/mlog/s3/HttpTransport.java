@@ -40,8 +40,10 @@ public final class HttpTransport implements SdkHttpService {
                 UrlConnectionHttpClient.builder()
                         .connectionTimeout(CONNECT_LIMIT)
                         .socketTimeout(readLimit)
-                        // Like the broker's other connections, it follows only Java's properties.
-                        .proxyConfiguration(proxy -> proxy.useEnvironmentVariablesValues(false));
+                        // Leaves proxies to the JDK, as for the broker's other HTTP requests.
+                        .proxyConfiguration(proxy ->
+                                proxy.useEnvironmentVariablesValues(false)
+                                        .useSystemPropertyValues(false));
         List<X509Certificate> trusted =
                 authorities.isEmpty() ? SystemTrust.authorities() : authorities;
         return trusted.isEmpty() ? builder : builder.tlsTrustManagersProvider(() -> of(trusted));

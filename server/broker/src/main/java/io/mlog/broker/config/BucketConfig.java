@@ -32,7 +32,8 @@ public final class BucketConfig {
                 url.prefix(),
                 values.find(ENDPOINT),
                 values.find(REGION).orElse(DEFAULT_REGION),
-                values.find(ACCESS_KEY).map(id -> new Bucket.Keys(id.text(), secretKey(values))),
+                values.find(ACCESS_KEY)
+                        .map(id -> new Bucket.Keys(id.text().strip(), secretKey(values).strip())),
                 ca.isPresent() ? TrustedCertificates.of(ca, "") : List.of());
     }
 

@@ -116,11 +116,12 @@ public final class RemoteSettings {
                 meaning);
     }
 
+    /** A key that comes from a file, such as a Kubernetes Secret, often ends with a line break. */
     private static Setting<Secret> key(String name, String meaning) {
         return new Setting<>(
                 name,
                 new ValueKind.Hidden(
-                        Pattern.compile("(?!['\"])[!-~]{1,1024}"),
+                        Pattern.compile("(?!['\"])[!-~]{1,1024}\\s*"),
                         "1 to 1024 visible ASCII characters, not in quotes",
                         "KEY"),
                 Optional.empty(),

@@ -34,7 +34,7 @@ final class S3Library extends URLClassLoader {
     static void requirePresent() {
         if (INSTANCE.getResource(CONNECTOR.replace('.', '/') + ".class") == null) {
             throw new ConfigRefusedException(
-                    "an s3:// store requires the S3 client, which this broker does not have. mlog-test does not include it: use a file:// store there. In an installation it is in dist/lib/s3: reinstall mlog");
+                    "an s3:// store requires the S3 client, which is missing from dist/lib/s3: reinstall mlog");
         }
     }
 

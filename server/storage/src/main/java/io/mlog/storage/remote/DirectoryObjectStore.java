@@ -6,6 +6,7 @@ import io.mlog.storage.file.StoreFile;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.channels.ReadableByteChannel;
+import java.nio.file.AccessDeniedException;
 import java.nio.file.DirectoryNotEmptyException;
 import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
@@ -41,7 +42,14 @@ public final class DirectoryObjectStore implements ObjectStore {
 
     @Override
     public void put(String key, Content content) throws IOException {
-        Path file = path(key);
+        try {
+            write(path(key), content);
+        } catch (AccessDeniedException denied) {
+            throw explained(denied);
+        }
+    }
+
+    private void write(Path file, Content content) throws IOException {
         Path directory = Objects.requireNonNull(file.getParent());
         createDurably(directory);
         Path temporary = file.resolveSibling(file.getFileName() + CheckedFile.TEMPORARY);
@@ -75,10 +83,14 @@ public final class DirectoryObjectStore implements ObjectStore {
 
     @Override
     public ReadableByteChannel get(String key, long position, long length) throws IOException {
-        return new Range(
-                files.open(path(key), FileStore.Open.READ),
-                position,
-                length < 0 ? Long.MAX_VALUE : position + length);
+        try {
+            return new Range(
+                    files.open(path(key), FileStore.Open.READ),
+                    position,
+                    length < 0 ? Long.MAX_VALUE : position + length);
+        } catch (AccessDeniedException denied) {
+            throw explained(denied);
+        }
     }
 
     /** A bucket has no empty directories, so they are removed too. */
@@ -92,6 +104,8 @@ public final class DirectoryObjectStore implements ObjectStore {
             }
         } catch (DirectoryNotEmptyException inUse) {
             // Other objects remain in that directory.
+        } catch (AccessDeniedException denied) {
+            throw explained(denied);
         }
     }
 
@@ -106,6 +120,8 @@ public final class DirectoryObjectStore implements ObjectStore {
             children = files.list(path);
         } catch (NoSuchFileException removedWithItsLastObject) {
             return List.of();
+        } catch (AccessDeniedException denied) {
+            throw explained(denied);
         }
         return children.stream()
                 .map(child -> child.getFileName() + (files.isDirectory(child) ? "/" : ""))
@@ -113,6 +129,12 @@ public final class DirectoryObjectStore implements ObjectStore {
                 .sorted()
                 .limit(MOST_NAMES)
                 .toList();
+    }
+
+    /** The JDK's message is only the path. */
+    private static AccessDeniedException explained(AccessDeniedException denied) {
+        return new AccessDeniedException(
+                denied.getFile(), null, "permission denied for the user that runs mlog");
     }
 
     /** The root is never created: if it is missing, its file system is probably not mounted. */

@@ -1,0 +1,45 @@
+package io.mlog.s3;
+
+import io.mlog.storage.remote.Bucket;
+import io.mlog.storage.remote.ObjectStore;
+import java.io.IOException;
+import java.io.InputStream;
+import java.nio.channels.Channels;
+import java.nio.charset.StandardCharsets;
+import java.time.Duration;
+import java.util.List;
+import java.util.Optional;
+
+/** A store for {@code s3://logs/prod} with dummy keys, and the scripted server behind it. */
+record S3Fixture(ScriptedServer server, ObjectStore store) implements AutoCloseable {
+    static final Bucket.Keys KEYS = new Bucket.Keys("dummyaccess", "dummysecret123");
+
+    static S3Fixture serving(ScriptedServer.Script script) throws IOException {
+        return serving(Duration.ofSeconds(30), script);
+    }
+
+    static S3Fixture serving(Duration patience, ScriptedServer.Script script) throws IOException {
+        ScriptedServer server = new ScriptedServer(script);
+        Bucket bucket =
+                new Bucket(
+                        "logs",
+                        "prod/",
+                        Optional.of(server.endpoint()),
+                        "eu-west-1",
+                        Optional.of(KEYS),
+                        List.of());
+        return new S3Fixture(server, new S3Connector(patience).connect(bucket));
+    }
+
+    String read(long position, long length) throws IOException {
+        try (InputStream in = Channels.newInputStream(store.get("a/key", position, length))) {
+            return new String(in.readAllBytes(), StandardCharsets.ISO_8859_1);
+        }
+    }
+
+    @Override
+    public void close() throws IOException {
+        store.close();
+        server.close();
+    }
+}
