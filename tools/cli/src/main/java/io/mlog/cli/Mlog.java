@@ -15,6 +15,7 @@ import io.mlog.cli.records.ConsumerCommand;
 import io.mlog.cli.records.ProduceCommand;
 import io.mlog.cli.records.ProducerCommand;
 import io.mlog.cli.records.SearchCommand;
+import io.mlog.cli.remote.RemoteCommand;
 import io.mlog.cli.schema.SchemaCommand;
 import io.mlog.cli.security.SecurityCommand;
 import io.mlog.cli.server.ServerCommand;
@@ -76,6 +77,7 @@ public final class Mlog {
                     SchemaCommand.tree(),
                     ClusterCommand.tree(),
                     CommandTree.of(ConfigCommand.class),
+                    RemoteCommand.tree(),
                     SecurityCommand.tree(),
                     UserCommand.tree(),
                     AclCommand.tree(),

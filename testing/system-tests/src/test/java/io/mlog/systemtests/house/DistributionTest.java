@@ -9,6 +9,7 @@ import io.mlog.systemtests.harness.JavaKafkaSpeaker;
 import io.mlog.systemtests.harness.Launch;
 import io.mlog.systemtests.harness.Lines;
 import io.mlog.systemtests.harness.Ran;
+import io.mlog.systemtests.harness.TlsBucket;
 import io.mlog.systemtests.harness.Tools;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -77,6 +78,24 @@ class DistributionTest {
             speaker.read(broker.address(), "lines", 100, folder.resolve("read"));
             assertThat(folder.resolve("read")).hasSameTextualContentAs(lines);
             clusterInDocker(broker.address());
+        }
+    }
+
+    /** Its runtime has only the modules that were found in the jars, and no trust store. */
+    @Test
+    void itsS3ClientTrustsTheSystemsAuthorities() throws Exception {
+        try (TlsBucket bucket = TlsBucket.start(folder)) {
+            Launch check =
+                    Launch.of(
+                                    copy.root().resolve("target/mlog/bin/mlog").toString(),
+                                    "remote",
+                                    "check")
+                            .env("MLOG_JAVA_HOME", "")
+                            .env("SSL_CERT_FILE", bucket.ca().toString());
+            for (var variable : bucket.environment().entrySet()) {
+                check = check.env(variable.getKey(), variable.getValue());
+            }
+            assertThat(Commands.run(LIMIT, check).out()).contains("write   ok", "delete  ok");
         }
     }
 

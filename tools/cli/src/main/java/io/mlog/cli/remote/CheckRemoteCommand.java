@@ -1,0 +1,91 @@
+package io.mlog.cli.remote;
+
+import io.mlog.broker.config.BrokerConfig;
+import io.mlog.broker.config.ConfigRefusedException;
+import io.mlog.broker.config.RemoteSettings;
+import io.mlog.broker.config.SettingValues;
+import io.mlog.broker.config.StoreUrl;
+import io.mlog.broker.tiering.ObjectStores;
+import io.mlog.cli.terminal.Printable;
+import io.mlog.storage.file.RealFileStore;
+import io.mlog.storage.remote.ObjectStore;
+import java.io.IOException;
+import java.io.PrintWriter;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.concurrent.Callable;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Model.CommandSpec;
+import picocli.CommandLine.ParameterException;
+import picocli.CommandLine.Spec;
+import picocli.CommandLine.Unmatched;
+
+/** Checks a remote store with a broker's settings; exit code 1 if a broker could not use it. */
+@Command(
+        name = "check",
+        description = {
+            "Check that a broker can use the remote store.",
+            "The command writes, reads, lists and deletes one small object, and reports each"
+                    + " missing permission. It needs no running broker. It reads the same flags,"
+                    + " MLOG_* variables and configuration file as mlog server; URL is short for"
+                    + " --remote-store URL. The exit code is 0 if the store is usable, and 1"
+                    + " otherwise."
+        },
+        customSynopsis = "mlog remote check [URL] [--config FILE] [--remote-SETTING VALUE]…",
+        mixinStandardHelpOptions = true,
+        footerHeading = "%nExamples:%n",
+        footer = {
+            "  mlog remote check --config /etc/mlog/mlog.conf",
+            "  mlog remote check file:///mnt/mlog",
+            "  mlog remote check s3://acme-logs/prod --remote-region eu-west-1"
+                    + " --remote-credentials chain"
+        })
+public final class CheckRemoteCommand implements Callable<Integer> {
+    @Spec private CommandSpec spec = CommandSpec.create();
+
+    /** The flags are those of the table of settings, so they are not declared here. */
+    @Unmatched private List<String> words = new ArrayList<>();
+
+    @Override
+    public Integer call() throws IOException {
+        SettingValues settings = settings();
+        StoreUrl url =
+                settings.find(RemoteSettings.STORE)
+                        .orElseThrow(() ->
+                                new ParameterException(
+                                        spec.commandLine(),
+                                        "remote-store is not set: give the store's URL, or a broker's configuration file with --config"));
+        PrintWriter out = spec.commandLine().getOut();
+        settings.warnings()
+                .forEach(line -> spec.commandLine().getErr().println(Printable.line(line)));
+        out.println(
+                Printable.line(
+                        "Checking "
+                                + url
+                                + settings.find(RemoteSettings.ENDPOINT)
+                                        .filter(_ -> url instanceof StoreUrl.InBucket)
+                                        .map(endpoint -> " at " + endpoint)
+                                        .orElse("")));
+        try (ObjectStore store = ObjectStores.open(settings, new RealFileStore())) {
+            StoreCheck check = new StoreCheck(store, out);
+            boolean usable = check.run();
+            if (!check.denied().isEmpty()) {
+                out.print(PermissionAdvice.text(url, check.denied()));
+            }
+            out.println(usable ? "The store is usable." : "The store is not usable.");
+            return usable ? 0 : 1;
+        }
+    }
+
+    private SettingValues settings() {
+        List<String> flags = new ArrayList<>(words);
+        if (!flags.isEmpty() && !flags.getFirst().startsWith("-")) {
+            flags.addFirst(RemoteSettings.STORE.flag());
+        }
+        try {
+            return BrokerConfig.read(flags, System.getenv()).settings();
+        } catch (ConfigRefusedException wrong) {
+            throw new ParameterException(spec.commandLine(), wrong.getMessage());
+        }
+    }
+}

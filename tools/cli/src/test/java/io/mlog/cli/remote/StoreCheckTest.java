@@ -1,0 +1,109 @@
+package io.mlog.cli.remote;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.mlog.broker.config.StoreUrl;
+import io.mlog.cli.remote.StoreCheck.Step;
+import io.mlog.storage.file.RealFileStore;
+import io.mlog.storage.remote.DirectoryObjectStore;
+import io.mlog.storage.remote.ObjectStore;
+import java.io.IOException;
+import java.io.PrintWriter;
+import java.io.StringWriter;
+import java.nio.channels.ReadableByteChannel;
+import java.nio.file.AccessDeniedException;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.Set;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.EnumSource;
+
+final class StoreCheckTest {
+    private final StringWriter out = new StringWriter();
+    private final Path directory;
+
+    StoreCheckTest(@TempDir Path directory) {
+        this.directory = directory;
+    }
+
+    private StoreCheck check(Set<Step> denied, Set<Step> wrong) {
+        ObjectStore real = new DirectoryObjectStore(new RealFileStore(), directory);
+        return new StoreCheck(new Faulty(real, denied, wrong), new PrintWriter(out));
+    }
+
+    @Test
+    void workingStorePassesAndIsLeftEmpty() {
+        assertThat(check(Set.of(), Set.of()).run()).isTrue();
+
+        assertThat(out.toString().lines()).hasSize(4).allMatch(line -> line.endsWith(" ok"));
+        assertThat(directory).isEmptyDirectory();
+    }
+
+    @ParameterizedTest
+    @EnumSource
+    void exactlyTheMissingPermissionIsReported(Step step) {
+        StoreCheck check = check(Set.of(step), Set.of());
+
+        assertThat(check.run()).isFalse();
+        assertThat(check.denied()).containsExactly(step);
+        assertThat(out.toString().lines()).filteredOn(line -> line.endsWith(" ok")).hasSize(3);
+        assertThat(out.toString().contains("remains in the store")).isEqualTo(step == Step.DELETE);
+    }
+
+    @ParameterizedTest
+    @CsvSource({"READ, other bytes", "LIST, does not list", "DELETE, still lists"})
+    void wrongResultFailsTheCheck(Step step, String message) {
+        StoreCheck check = check(Set.of(), Set.of(step));
+
+        assertThat(check.run()).isFalse();
+        assertThat(check.denied()).isEmpty();
+        assertThat(out.toString()).contains(message);
+    }
+
+    @Test
+    void policyCoversOnlyThePrefix() {
+        assertThat(PermissionAdvice.text(StoreUrl.parse("s3://logs/a*\"$"), Set.of(Step.LIST)))
+                .startsWith("Missing permissions: s3:ListBucket\n")
+                .contains("\"arn:aws:s3:::logs/a${*}\\\"${$}/*\"", "\"arn:aws:s3:::logs\"");
+    }
+
+    private record Faulty(ObjectStore real, Set<Step> denied, Set<Step> wrong)
+            implements ObjectStore {
+        private boolean isWrong(Step step) throws IOException {
+            if (denied.contains(step)) {
+                throw new AccessDeniedException(null, null, "access denied");
+            }
+            return wrong.contains(step);
+        }
+
+        @Override
+        public void put(String key, Content content) throws IOException {
+            if (!isWrong(Step.WRITE)) {
+                real.put(key, content);
+            }
+        }
+
+        @Override
+        public ReadableByteChannel get(String key, long position, long length) throws IOException {
+            return real.get(key, isWrong(Step.READ) ? 0 : position, length);
+        }
+
+        @Override
+        public void delete(String key) throws IOException {
+            if (!isWrong(Step.DELETE)) {
+                real.delete(key);
+            }
+        }
+
+        @Override
+        public List<String> list(String directory, String after) throws IOException {
+            return isWrong(Step.LIST) ? List.of() : real.list(directory, after);
+        }
+
+        @Override
+        public void close() {}
+    }
+}
