@@ -95,6 +95,7 @@ class MlogBrokerTest {
         refused(MlogBroker.with().setting("default-partitions", "many"), "many");
         refused(MlogBroker.with().setting("data-dir", "/srv"), "data-dir cannot be set");
         refused(MlogBroker.with().setting("rpc-port", "9092"), "use port(…)");
+        refused(MlogBroker.with().setting("remote-store", "s3://logs"), "includes no S3 client");
     }
 
     private static void refused(MlogBroker.Builder broker, String why) {

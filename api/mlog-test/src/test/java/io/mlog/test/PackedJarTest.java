@@ -79,6 +79,13 @@ class PackedJarTest {
     }
 
     @Test
+    void hasNoS3Client() throws Exception {
+        assertThat(names())
+                .contains("mlog-broker/io/mlog/storage/remote/ObjectStore.classdata")
+                .noneMatch(name -> name.matches(".*(software/amazon|awssdk|io/mlog/s3/).*"));
+    }
+
+    @Test
     void hasEveryCodecForMacOsWindowsAndArm() throws Exception {
         List<String> binaries =
                 names().stream()

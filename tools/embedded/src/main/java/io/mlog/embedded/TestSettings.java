@@ -78,6 +78,11 @@ final class TestSettings {
         if (name.equals("rpc-port")) {
             throw new IllegalArgumentException("rpc-port cannot be set as a setting: use port(…)");
         }
+        if (name.startsWith("remote-")) {
+            throw new IllegalArgumentException(
+                    name
+                            + " cannot be set: mlog-test includes no S3 client and writes no files, so it has no remote store. Test tiered storage with a broker process or container");
+        }
         if (FIXED.contains(name)) {
             throw new IllegalArgumentException(
                     name
