@@ -29,6 +29,30 @@ storage:
   # Defaults to the cluster's default storage class.
   className: ""
 
+# The remote store for tiered topics and the cluster's backup. See docs/operations/remote-store.md.
+remote:
+  # s3://BUCKET/PREFIX, or file:///PATH together with existingClaim. If empty, the brokers have no remote store.
+  store: ""
+  # Required for Amazon S3.
+  region: ""
+  # The URL of an S3-compatible server.
+  endpoint: ""
+  # keys reads existingSecret. chain uses an IAM role, such as the one in serviceAccount.annotations.
+  credentials: keys
+  # A Secret with the keys access-key and secret-key.
+  existingSecret: ""
+  # A Secret with the key ca.crt, for an endpoint whose certificate is from a private CA.
+  existingCaSecret: ""
+  # A ReadWriteMany PersistentVolumeClaim, which is mounted at the path of a file:// store.
+  existingClaim: ""
+
+serviceAccount:
+  create: false
+  # Defaults to the chart's name for a created account, and otherwise to the namespace's default account.
+  name: ""
+  # For IRSA: eks.amazonaws.com/role-arn: arn:aws:iam::ACCOUNT:role/ROLE
+  annotations: {}
+
 # The heap is half of the memory limit, up to 2 GiB. The rest is page cache.
 resources:
   requests:

@@ -23,6 +23,36 @@
   {{- $_ = set $settings "listeners" (printf "EXTERNAL://:%d" $port) -}}
   {{- $_ = set $settings "advertised-listeners" (printf "EXTERNAL://$(POD_NAME).%s:%d" (include "mlog.externalDomain" .) $port) -}}
 {{- end -}}
+{{- $remote := .Values.remote -}}
+{{- $store := trim $remote.store -}}
+{{- $inBucket := hasPrefix "s3://" (lower $store) -}}
+{{- $inDirectory := hasPrefix "file:///" (lower $store) -}}
+{{- $hasKeys := and $inBucket (eq (lower $remote.credentials) "keys") -}}
+{{- $hasCa := and $inBucket $remote.existingCaSecret -}}
+{{- if $inBucket -}}
+  {{- if not (or $remote.region $remote.endpoint) -}}
+    {{- fail "an s3:// store requires remote.region for Amazon S3, or remote.endpoint for another server" -}}
+  {{- end -}}
+  {{- if and $hasKeys (not $remote.existingSecret) -}}
+    {{- fail "an s3:// store requires remote.existingSecret, or remote.credentials=chain for an IAM role" -}}
+  {{- end -}}
+  {{- $_ = set $settings "remote-store" $store -}}
+  {{- range $field := list "region" "endpoint" "credentials" -}}
+    {{- with get $remote $field -}}
+      {{- $_ = set $settings (printf "remote-%s" $field) . -}}
+    {{- end -}}
+  {{- end -}}
+  {{- if $hasCa -}}
+    {{- $_ = set $settings "remote-ca" "/etc/mlog/remote/ca.crt" -}}
+  {{- end -}}
+{{- else if $inDirectory -}}
+  {{- $_ = set $settings "remote-store" $store -}}
+{{- else if $store -}}
+  {{- fail "remote.store must be s3://BUCKET/PREFIX or file:///PATH" -}}
+{{- end -}}
+{{- if hasKey .Values.settings "remote-secret-key" -}}
+  {{- fail "settings.remote-secret-key would be readable in the pod's specification: use remote.existingSecret" -}}
+{{- end -}}
 {{- range $setting, $value := .Values.settings -}}
   {{- /* YAML numbers arrive as floats, which would be printed with an exponent. */ -}}
   {{- if kindIs "float64" $value -}}
@@ -50,6 +80,9 @@ spec:
       labels: {{- include "mlog.labels" . | nindent 8 }}
       annotations: {{- toYaml .Values.podAnnotations | nindent 8 }}
     spec:
+      {{- if or .Values.serviceAccount.create .Values.serviceAccount.name }}
+      serviceAccountName: {{ .Values.serviceAccount.name | default $name }}
+      {{- end }}
       automountServiceAccountToken: false
       enableServiceLinks: false
       terminationGracePeriodSeconds: {{ add .Values.safeToStopSeconds 60 }}
@@ -93,6 +126,12 @@ spec:
             - name: MLOG_METRICS_TOKEN
               valueFrom: {secretKeyRef: {name: {{ include "mlog.secret" . }}, key: metrics-token}}
             {{- end }}
+            {{- if $hasKeys }}
+            - name: MLOG_REMOTE_ACCESS_KEY
+              valueFrom: {secretKeyRef: {name: {{ $remote.existingSecret | quote }}, key: access-key}}
+            - name: MLOG_REMOTE_SECRET_KEY
+              valueFrom: {secretKeyRef: {name: {{ $remote.existingSecret | quote }}, key: secret-key}}
+            {{- end }}
           ports:
             - {name: kafka, containerPort: 9092}
             - {name: raft, containerPort: 9093}
@@ -128,6 +167,12 @@ spec:
             - {name: tls, mountPath: /etc/mlog/tls, readOnly: true}
             - {name: admin, mountPath: /etc/mlog/admin, readOnly: true}
             {{- end }}
+            {{- if $hasCa }}
+            - {name: remote-ca, mountPath: /etc/mlog/remote, readOnly: true}
+            {{- end }}
+            {{- if $inDirectory }}
+            - {name: remote, mountPath: {{ substr 7 -1 $store | quote }}}
+            {{- end }}
       volumes:
         - name: tmp
           emptyDir: {sizeLimit: 64Mi}
@@ -138,6 +183,17 @@ spec:
           secret:
             secretName: {{ include "mlog.secret" . }}
             items: [{key: admin-password, path: password}]
+        {{- end }}
+        {{- if $hasCa }}
+        - name: remote-ca
+          secret:
+            secretName: {{ $remote.existingCaSecret | quote }}
+            items: [{key: ca.crt, path: ca.crt}]
+        {{- end }}
+        {{- if $inDirectory }}
+        - name: remote
+          persistentVolumeClaim:
+            claimName: {{ required "a file:// store requires remote.existingClaim, a volume that all brokers share" $remote.existingClaim | quote }}
         {{- end }}
   volumeClaimTemplates:
     - metadata:

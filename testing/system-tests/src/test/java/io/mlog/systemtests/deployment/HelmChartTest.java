@@ -2,13 +2,20 @@ package io.mlog.systemtests.deployment;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.mlog.broker.config.BrokerConfig;
+import io.mlog.broker.config.BucketConfig;
+import io.mlog.broker.config.RemoteSettings;
+import io.mlog.broker.config.SettingValues;
+import io.mlog.broker.config.StoreUrl;
 import io.mlog.fixtures.Await;
+import io.mlog.storage.remote.Bucket;
 import io.mlog.systemtests.harness.Checkout;
 import io.mlog.systemtests.harness.Child;
 import io.mlog.systemtests.harness.Folders;
 import io.mlog.systemtests.harness.Launch;
 import io.mlog.systemtests.harness.Ran;
 import io.mlog.systemtests.harness.Tools;
+import java.net.URI;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
@@ -21,6 +28,8 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestInstance;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 /**
  * Installs the chart against a real API server, and runs real brokers with the settings of its
@@ -174,6 +183,69 @@ final class HelmChartTest {
 
         assertThat(kubernetes(evict.formatted("mlog-0"))).contains("Success");
         assertThat(kubernetes(evict.formatted("mlog-1"))).contains("disruption budget");
+    }
+
+    @Test
+    void podsGetTheRemoteStoreAndItsKeysFromSecrets() throws Exception {
+        install(
+                "bucket",
+                "--set replicas=1,remote.store=s3://logs/prod,remote.endpoint=https://127.0.0.1:9000,remote.region=r1,remote.existingSecret=s3,remote.existingCaSecret=mlog-tls",
+                1);
+        kubernetes(
+                "kubectl create secret generic s3 --from-literal access-key=dummyaccess --from-literal secret-key=dummysecret");
+        SettingValues settings =
+                BrokerConfig.read(List.of(), new Pod("bucket", 0).variables).settings();
+
+        Bucket bucket =
+                BucketConfig.of((StoreUrl.InBucket) settings.of(RemoteSettings.STORE), settings);
+        assertThat(bucket.url("")).isEqualTo("s3://logs/prod/");
+        assertThat(bucket.endpoint()).contains(URI.create("https://127.0.0.1:9000"));
+        assertThat(bucket.region()).isEqualTo("r1");
+        assertThat(bucket.keys()).contains(new Bucket.Keys("dummyaccess", "dummysecret"));
+        assertThat(bucket.authorities()).hasSize(1);
+        assertThat(kubernetes("kubectl get pod mlog-0 -o json")).doesNotContain("dummysecret");
+    }
+
+    @Test
+    void podsCanUseAnIamRoleOrASharedVolume() throws Exception {
+        install(
+                "role",
+                "--set replicas=1,remote.store=s3://logs,remote.region=r1,remote.credentials=chain,serviceAccount.create=true,serviceAccount.annotations.role=writer",
+                1);
+        assertThat(new Pod("role", 0).variables)
+                .containsEntry("MLOG_REMOTE_CREDENTIALS", "chain")
+                .doesNotContainKey("MLOG_REMOTE_SECRET_KEY");
+        assertThat(
+                        kubernetes(
+                                "kubectl get serviceaccount $(kubectl get pod mlog-0 -o 'jsonpath={.spec.serviceAccountName}') -o 'jsonpath={.metadata.annotations.role}'"))
+                .contains("writer");
+
+        install(
+                "volume",
+                "--set replicas=1,remote.store=file:///mnt/store,remote.existingClaim=nfs",
+                1);
+        Pod pod = new Pod("volume", 0);
+        assertThat(pod.variables).containsEntry("MLOG_REMOTE_STORE", "file:///mnt/store");
+        assertThat(pod.field("volumeMounts[*].mountPath").split(" ")).contains("/mnt/store");
+    }
+
+    @ParameterizedTest
+    @CsvSource(
+            delimiter = '|',
+            textBlock =
+                    """
+                    remote.store=s3://logs,remote.existingSecret=s3 | requires remote.region
+                    remote.store=s3://logs,remote.region=r1         | requires remote.existingSecret
+                    remote.store=file:///mnt/store                  | requires remote.existingClaim
+                    remote.store=logs                               | must be s3://BUCKET/PREFIX
+                    settings.remote-secret-key=dummysecret          | use remote.existingSecret
+                    serviceAccount.annotations.role=writer          | requires serviceAccount.create
+                    """)
+    void incompleteRemoteStoreIsRejected(String values, String advice) throws Exception {
+        Ran ran = control.run(Launch.of("helm", "template", CHART, "--set", values));
+
+        assertThat(ran.exit()).isOne();
+        assertThat(ran.err()).contains(advice);
     }
 
     /** Installs the chart under the strictest pod security standard, and schedules its pods. */
