@@ -39,6 +39,7 @@ import io.mlog.broker.shares.ShareGroups;
 import io.mlog.broker.threads.BrokerThreads;
 import io.mlog.broker.threads.ScheduledTimer;
 import io.mlog.broker.tiering.BrokerTiering;
+import io.mlog.broker.tiering.TieringNotices;
 import io.mlog.broker.topics.ClientTopics;
 import io.mlog.broker.topics.DamagedLeads;
 import io.mlog.broker.topics.InitialTopics;
@@ -50,6 +51,7 @@ import io.mlog.broker.topics.PartitionAdmission;
 import io.mlog.broker.topics.PartitionMemory;
 import io.mlog.broker.topics.ProducerIds;
 import io.mlog.broker.topics.Reconciler;
+import io.mlog.broker.topics.TieringRules;
 import io.mlog.broker.transactions.BrokerTransactions;
 import io.mlog.core.metadata.command.MetadataLog;
 import io.mlog.core.metadata.image.MetadataImage;
@@ -241,6 +243,7 @@ final class BrokerStart {
                 features.add(new BrokerTransactions(broker, groups, producerIds));
         Balancing balancing = features.add(new Balancing(broker));
         Tiering tiering = features.add(BrokerTiering.of(broker));
+        features.add(new TieringNotices(tiering.status().configured()));
         return new Providers(
                 replication, shares, groups, transactions, producerIds, balancing, tiering);
     }
@@ -462,6 +465,7 @@ final class BrokerStart {
                         reconciler,
                         hosted,
                         () -> defaults(live.now().topics()),
+                        new TieringRules(() -> live.now().settings(), topicDefaults),
                         () -> newTopicId(random),
                         previews,
                         others::actedOn);
@@ -502,7 +506,8 @@ final class BrokerStart {
                                 topicDefaults,
                                 given.ports(),
                                 broker.directory().diskSpace(),
-                                selfCheck),
+                                selfCheck,
+                                providers.tiering()::status),
                         new StoredConfigs(
                                 self,
                                 log,

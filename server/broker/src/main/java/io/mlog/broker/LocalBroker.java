@@ -20,6 +20,7 @@ import io.mlog.services.ConfigEntry;
 import io.mlog.services.Health;
 import io.mlog.services.LogDirectory;
 import io.mlog.services.ProducerIdentity;
+import io.mlog.services.RemoteStoreStatus;
 import io.mlog.storage.file.DiskSpace;
 import java.util.ArrayList;
 import java.util.List;
@@ -27,6 +28,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
+import java.util.function.Supplier;
 
 /** This broker's data about itself: its configuration, its number, its place in the quorum. */
 final class LocalBroker implements BrokerService {
@@ -41,6 +43,7 @@ final class LocalBroker implements BrokerService {
     private final BrokerPorts ports;
     private final DiskSpace disk;
     private final SelfCheck selfCheck;
+    private final Supplier<RemoteStoreStatus> remoteStore;
 
     LocalBroker(
             LiveConfig live,
@@ -52,7 +55,8 @@ final class LocalBroker implements BrokerService {
             TopicDefaultConfigs topicDefaults,
             BrokerPorts ports,
             DiskSpace disk,
-            SelfCheck selfCheck) {
+            SelfCheck selfCheck,
+            Supplier<RemoteStoreStatus> remoteStore) {
         this.config = live.now();
         this.live = live;
         this.brokerId = brokerId;
@@ -64,6 +68,7 @@ final class LocalBroker implements BrokerService {
         this.ports = ports;
         this.disk = disk;
         this.selfCheck = selfCheck;
+        this.remoteStore = remoteStore;
     }
 
     @Override
@@ -204,5 +209,10 @@ final class LocalBroker implements BrokerService {
     @Override
     public boolean autoCreateTopics() {
         return live.now().topics().autoCreate();
+    }
+
+    @Override
+    public RemoteStoreStatus remoteStore() {
+        return remoteStore.get();
     }
 }

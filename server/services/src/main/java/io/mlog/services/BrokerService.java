@@ -63,4 +63,7 @@ public interface BrokerService {
 
     /** Whether requests for unknown topics may create them. */
     boolean autoCreateTopics();
+
+    /** This broker's use of the remote store. */
+    RemoteStoreStatus remoteStore();
 }

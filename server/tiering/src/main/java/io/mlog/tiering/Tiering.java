@@ -12,6 +12,7 @@ import io.mlog.model.TopicId;
 import io.mlog.model.TopicIdPartition;
 import io.mlog.partitions.RemoteTier;
 import io.mlog.services.Feature;
+import io.mlog.services.RemoteStoreStatus;
 import io.mlog.services.Timer;
 import io.mlog.storage.remote.Extent;
 import io.mlog.storage.remote.Footer;
@@ -152,6 +153,15 @@ public final class Tiering implements Feature, RemoteTier {
         RunningTier tier = running();
         new WholeLog(tier.objects, tier.index, tier.context.memory(), partition)
                 .download(remote, sink);
+    }
+
+    /** The state of the store and of the metadata backup, for findings. */
+    public RemoteStoreStatus status() {
+        RunningTier present = running;
+        return present == null
+                ? new RemoteStoreStatus(settings.hasStore(), 0, "")
+                : new RemoteStoreStatus(
+                        settings.hasStore(), present.backups.lagMs(), present.backups.problem());
     }
 
     @Override

@@ -161,6 +161,9 @@ class SettingsTest {
         given.put("segment-ms", "3600000");
         given.put("retention-ms", "7200000");
         given.put("retention-bytes", "8388608");
+        given.put("local-retention-ms", "3600000");
+        given.put("local-retention-bytes", "4194304");
+        given.put("remote-storage-default", "true");
         given.put("retention-check-interval-ms", "50000");
         given.put("compaction-check-interval-ms", "20000");
         given.put("compaction-memory-bytes", "2097152");

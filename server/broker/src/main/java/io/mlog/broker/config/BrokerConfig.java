@@ -49,12 +49,14 @@ public record BrokerConfig(
         FlagWords flags = FlagWords.parse(words);
         Optional<String> file =
                 flags.configFile().map(Quotes::without).or(new Variables(environment)::configFile);
-        return from(
+        SettingValues values =
                 SettingValues.resolve(
                         flags,
                         environment,
                         file.map(name -> ConfigFile.read(Path.of(name)))
-                                .orElseGet(ConfigFile::empty)));
+                                .orElseGet(ConfigFile::empty));
+        TieringDefaults.requireWithinRetention(values, TieringDefaults.ALL);
+        return from(values);
     }
 
     /** The configuration from these flags alone: for tests and for brokers inside a JVM. */
@@ -76,6 +78,7 @@ public record BrokerConfig(
         requireAddressForOthers(node);
         requireNoQuotedDirectory(values);
         BucketConfig.requireComplete(values);
+        TieringDefaults.requireStore(values);
         NetworkConfig network = NetworkConfig.from(values);
         return new BrokerConfig(
                 node,

@@ -26,7 +26,10 @@ public final class ChangeableSettings {
                     BalanceSettings.DISK_PERCENT,
                     SchemaSettings.SCHEMA_REGISTRY,
                     ShareSettings.DEAD_LETTER_TOPIC_PREFIX,
-                    ShareSettings.DEAD_LETTER_AUTO_CREATE);
+                    ShareSettings.DEAD_LETTER_AUTO_CREATE,
+                    TieringDefaults.REMOTE_STORAGE_DEFAULT,
+                    TieringDefaults.LOCAL_RETENTION_MS,
+                    TieringDefaults.LOCAL_RETENTION_BYTES);
 
     private ChangeableSettings() {}
 

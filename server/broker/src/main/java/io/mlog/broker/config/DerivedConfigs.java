@@ -46,6 +46,11 @@ final class DerivedConfigs {
                         List.copyOf(listeners.keySet()).getLast(),
                         ConfigEntry.Type.STRING,
                         "Brokers connect to each other's client port."),
+                entry(
+                        "remote.log.storage.system.enable",
+                        values.find(RemoteSettings.STORE).isPresent(),
+                        ConfigEntry.Type.BOOLEAN,
+                        "Whether the setting remote-store is set."),
                 hours("log.retention.hours", values, Settings.RETENTION_MS),
                 hours("log.roll.hours", values, Settings.SEGMENT_MS),
                 topicDefault("log.cleanup.policy", "cleanup.policy", ConfigEntry.Type.LIST),

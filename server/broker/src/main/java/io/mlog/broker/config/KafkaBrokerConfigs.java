@@ -43,6 +43,14 @@ final class KafkaBrokerConfigs {
                             "log.index.interval.bytes",
                             Settings.INDEX_INTERVAL_BYTES,
                             ConfigEntry.Type.INT),
+                    same(
+                            "log.local.retention.bytes",
+                            TieringDefaults.LOCAL_RETENTION_BYTES,
+                            ConfigEntry.Type.LONG),
+                    same(
+                            "log.local.retention.ms",
+                            TieringDefaults.LOCAL_RETENTION_MS,
+                            ConfigEntry.Type.LONG),
                     same("log.retention.bytes", Settings.RETENTION_BYTES, ConfigEntry.Type.LONG),
                     same("log.retention.ms", Settings.RETENTION_MS, ConfigEntry.Type.LONG),
                     same("log.roll.ms", Settings.SEGMENT_MS, ConfigEntry.Type.LONG),

@@ -69,7 +69,8 @@ public final class LiveConfig {
      * @throws ConfigRefusedException when it is not allowed, or not beside the other settings
      */
     public void check(Setting<?> setting, String text) {
-        var _ = now.with(setting, text, Source.THIS_BROKER);
+        TieringDefaults.requireWithinRetention(
+                now.with(setting, text, Source.THIS_BROKER).settings(), List.of(setting));
     }
 
     /** A value that does not fit this broker is left out, since its others are to hold anyhow. */

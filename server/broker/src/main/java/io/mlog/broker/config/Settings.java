@@ -560,6 +560,7 @@ public final class Settings {
                             SchemaSettings.ALL,
                             ShareSettings.ALL,
                             RemoteSettings.ALL,
+                            TieringDefaults.ALL,
                             SecuritySettings.ALL)
                     .flatMap(List::stream)
                     .toList();

@@ -11,6 +11,8 @@ public final class TopicDefaultConfigs implements Supplier<Map<String, String>> 
             Map.of(
                     TopicConfigs.RETENTION_MS, Settings.RETENTION_MS,
                     TopicConfigs.RETENTION_BYTES, Settings.RETENTION_BYTES,
+                    TopicConfigs.LOCAL_RETENTION_MS, TieringDefaults.LOCAL_RETENTION_MS,
+                    TopicConfigs.LOCAL_RETENTION_BYTES, TieringDefaults.LOCAL_RETENTION_BYTES,
                     TopicConfigs.SEGMENT_BYTES, Settings.SEGMENT_BYTES,
                     TopicConfigs.SEGMENT_MS, Settings.SEGMENT_MS,
                     TopicConfigs.MAX_MESSAGE_BYTES, Settings.MAX_MESSAGE_BYTES,

@@ -1,11 +1,13 @@
 package io.mlog.broker.topics;
 
+import io.mlog.broker.tiering.TieringNotices;
 import io.mlog.core.metadata.MetadataMachine;
 import io.mlog.core.metadata.command.CommandResult;
 import io.mlog.core.metadata.command.MetadataCommand;
 import io.mlog.core.metadata.command.MetadataLog;
 import io.mlog.core.metadata.image.ConfigEdit;
 import io.mlog.core.metadata.image.MetadataImage;
+import io.mlog.core.metadata.image.TopicConfigs;
 import io.mlog.core.metadata.image.TopicImage;
 import io.mlog.model.ErrorCode;
 import io.mlog.model.MlogException;
@@ -39,6 +41,7 @@ public final class MetadataTopics implements TopicService {
     private final Reconciler reconciler;
     private final HostedPartitions hosted;
     private final Supplier<Defaults> defaults;
+    private final TieringRules tiering;
     private final Supplier<TopicId> newTopicIds;
     private final Executor previews;
     private final Others others;
@@ -54,6 +57,11 @@ public final class MetadataTopics implements TopicService {
          * or after {@code timeoutMs}; never fails.
          */
         CompletableFuture<?> actedOn(long index, int timeoutMs);
+    }
+
+    /** Computes a topic's configs after a change, at a metadata version. */
+    private interface Reconfiguration {
+        Map<String, String> after(Map<String, String> before, int level);
     }
 
     /**
@@ -76,6 +84,7 @@ public final class MetadataTopics implements TopicService {
             Reconciler reconciler,
             HostedPartitions hosted,
             Supplier<Defaults> defaults,
+            TieringRules tiering,
             Supplier<TopicId> newTopicIds,
             Executor previews,
             Others others) {
@@ -83,6 +92,7 @@ public final class MetadataTopics implements TopicService {
         this.reconciler = reconciler;
         this.hosted = hosted;
         this.defaults = defaults;
+        this.tiering = tiering;
         this.newTopicIds = newTopicIds;
         this.previews = previews;
         this.others = others;
@@ -121,14 +131,21 @@ public final class MetadataTopics implements TopicService {
     public CompletableFuture<TopicImage> create(NewTopic topic, boolean validateOnly) {
         boolean counted =
                 topic.partitions() != MetadataCommand.DEFAULT || !topic.assignments().isEmpty();
-        return run(
+        Map<String, String> configs;
+        try {
+            configs = tiering.ofNewTopic(topic.name(), topic.configs(), log.image().level());
+        } catch (MlogException refusal) {
+            return CompletableFuture.failedFuture(refusal);
+        }
+        return configuring(
+                Map.of(),
                 new MetadataCommand.CreateTopic(
                         topic.name(),
                         newTopicIds.get(),
                         counted ? topic.partitions() : defaults.get().partitions(),
                         topic.replicas(),
                         topic.assignments(),
-                        topic.configs()),
+                        configs),
                 validateOnly);
     }
 
@@ -183,9 +200,11 @@ public final class MetadataTopics implements TopicService {
     public CompletableFuture<TopicImage> alterConfigs(
             String topic, List<ConfigChange> changes, boolean validateOnly) {
         try {
-            return run(
-                    new MetadataCommand.SetTopicConfigs(
-                            topic, changes.stream().map(MetadataTopics::edit).toList()),
+            List<ConfigEdit> edits = changes.stream().map(MetadataTopics::edit).toList();
+            return reconfigure(
+                    topic,
+                    (before, level) -> TopicConfigs.edited(before, edits, level),
+                    new MetadataCommand.SetTopicConfigs(topic, edits),
                     validateOnly);
         } catch (MlogException refusal) {
             return CompletableFuture.failedFuture(refusal);
@@ -212,7 +231,41 @@ public final class MetadataTopics implements TopicService {
     @Override
     public CompletableFuture<TopicImage> replaceConfigs(
             String topic, Map<String, String> configs, boolean validateOnly) {
-        return run(new MetadataCommand.ReplaceTopicConfigs(topic, configs), validateOnly);
+        return reconfigure(
+                topic,
+                (_, level) -> TopicConfigs.check(configs, level),
+                new MetadataCommand.ReplaceTopicConfigs(topic, configs),
+                validateOnly);
+    }
+
+    /**
+     * The rules of tiering need the present configs, which another broker may just have changed.
+     */
+    private CompletableFuture<TopicImage> reconfigure(
+            String topic, Reconfiguration change, MetadataCommand command, boolean validateOnly) {
+        CompletableFuture<MetadataImage> present =
+                tiering.hasStore() ? caughtUp() : CompletableFuture.completedFuture(log.image());
+        return present.thenCompose(image -> {
+            Optional<Map<String, String>> before = image.topic(topic).map(TopicImage::configs);
+            if (tiering.hasStore() && before.isPresent()) {
+                tiering.check(topic, before.get(), change.after(before.get(), image.level()));
+            }
+            return configuring(before.orElse(Map.of()), command, validateOnly);
+        });
+    }
+
+    private CompletableFuture<TopicImage> configuring(
+            Map<String, String> before, MetadataCommand command, boolean validateOnly) {
+        return run(command, validateOnly)
+                .thenApply(topic -> {
+                    if (!validateOnly
+                            && TopicConfigs.enablesTiering(topic.configs())
+                            && !TopicConfigs.enablesTiering(before)) {
+                        TieringNotices.warnIfInactive(
+                                tiering.hasStore(), log.image().level(), List.of(topic.name()));
+                    }
+                    return topic;
+                });
     }
 
     private CompletableFuture<TopicImage> run(MetadataCommand command, boolean validateOnly) {

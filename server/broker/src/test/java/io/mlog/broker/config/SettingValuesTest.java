@@ -189,6 +189,7 @@ final class SettingValuesTest {
                                 + SchemaSettings.ALL.size()
                                 + ShareSettings.ALL.size()
                                 + RemoteSettings.ALL.size()
+                                + TieringDefaults.ALL.size()
                                 + SecuritySettings.ALL.size());
         assertThat(Settings.all()).extracting(Setting::name).doesNotHaveDuplicates();
         for (Setting<?> setting : Settings.all()) {

@@ -2,6 +2,7 @@ package io.mlog.broker.topics;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.mlog.broker.config.BrokerConfig;
 import io.mlog.core.metadata.command.MetadataCommand;
 import io.mlog.core.metadata.image.MetadataImage;
 import io.mlog.core.metadata.image.TopicImage;
@@ -128,6 +129,7 @@ class MetadataTopicsTest {
                 reconciler,
                 hosted,
                 () -> new MetadataTopics.Defaults(true, 1),
+                new TieringRules(BrokerConfig.ofFlags()::settings, Map::of),
                 () -> new TopicId(1, 1),
                 executor,
                 MetadataTopics.Others.NONE);

@@ -3,6 +3,7 @@ package io.mlog.cli.image;
 import io.mlog.broker.config.ConfigRefusedException;
 import io.mlog.broker.config.Setting;
 import io.mlog.broker.config.Settings;
+import io.mlog.broker.config.TieringDefaults;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
@@ -40,6 +41,8 @@ public record KafkaTranslation(
                             "GROUP_MAX_SESSION_TIMEOUT_MS", Settings.GROUP_MAX_SESSION_TIMEOUT_MS),
                     Map.entry(
                             "GROUP_MIN_SESSION_TIMEOUT_MS", Settings.GROUP_MIN_SESSION_TIMEOUT_MS),
+                    Map.entry("LOG_LOCAL_RETENTION_BYTES", TieringDefaults.LOCAL_RETENTION_BYTES),
+                    Map.entry("LOG_LOCAL_RETENTION_MS", TieringDefaults.LOCAL_RETENTION_MS),
                     Map.entry("LOG_RETENTION_BYTES", Settings.RETENTION_BYTES),
                     Map.entry(
                             "LOG_RETENTION_CHECK_INTERVAL_MS",

@@ -43,7 +43,7 @@ public final class MetadataLevel {
     static final int OLDEST_TIMESTAMP = 4;
 
     /** From this level on topics may set all configs that Kafka has, and names that it has not. */
-    static final int ALL_CONFIGS = 5;
+    public static final int ALL_CONFIGS = 5;
 
     /** From this level on a new topic needs no more in-sync replicas than there are. */
     public static final int WRITABLE_AT_ONCE = 5;

@@ -204,6 +204,11 @@ public final class TopicConfigs {
         return new ResolvedConfig(config, value, ResolvedConfig.Source.DEFAULT);
     }
 
+    /** Whether a topic's own configs enable tiered storage. No broker default does. */
+    public static boolean enablesTiering(Map<String, String> configs) {
+        return "true".equals(configs.get(REMOTE_STORAGE_ENABLE));
+    }
+
     /** More than half of the copies: any two such sets have a copy in common. */
     public static int defaultMinIsr(int replicas) {
         return replicas / 2 + 1;
