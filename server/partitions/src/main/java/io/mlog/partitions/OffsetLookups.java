@@ -41,7 +41,8 @@ final class OffsetLookups {
                     now(() -> new OffsetFound(tiered.startOffset(), -1, partition.leaderEpoch()));
             case OffsetWanted.EarliestLocal() -> now(tiered::earliestLocal);
             case OffsetWanted.LatestUploaded() -> now(tiered::latestUploaded);
-            case OffsetWanted.EarliestPending() -> now(tiered::earliestPending);
+            case OffsetWanted.EarliestPending() ->
+                    now(() -> tiered.earliestPending(partition.reader().latestOffset(isolation)));
             case OffsetWanted.Latest() ->
                     now(() ->
                             new OffsetFound(

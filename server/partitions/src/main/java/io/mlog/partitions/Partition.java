@@ -392,6 +392,7 @@ public final class Partition implements FetchTarget {
 
     /** Any thread; does not take the partition's lock. */
     LogSummary summary() {
+        PartitionStatus.Remote remote = tiered().status().orElse(null);
         return new LogSummary(
                 tiered().startOffset(),
                 highWatermark(),
@@ -399,9 +400,9 @@ public final class Partition implements FetchTarget {
                 replica.stopped() == null
                         && replica.firstTransactional() == Long.MAX_VALUE
                         && maintenance.problem().isEmpty()
-                        && tiered().status()
-                                .map(remote -> !remote.overdue() && remote.problem().isEmpty())
-                                .orElse(true));
+                        && (remote == null || !remote.needsAttention()),
+                remote == null ? 0 : remote.bytes(),
+                remote == null ? 0 : remote.waitingMs());
     }
 
     private Optional<PartitionStatus.Stability> stability(long highWatermark) {

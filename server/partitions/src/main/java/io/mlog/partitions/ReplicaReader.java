@@ -103,6 +103,7 @@ final class ReplicaReader implements FetchSource {
 
     /** A retriable error. OFFSET_OUT_OF_RANGE would make consumers reset their offsets. */
     PartitionFetched remoteFailure(long offset, String problem) {
+        replica.tiered().readFailed(offset, problem);
         return failed(
                 ErrorCode.STORAGE_ERROR,
                 "offset %d of %s cannot be read from the remote store at present: %s"

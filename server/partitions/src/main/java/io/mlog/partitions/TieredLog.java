@@ -23,6 +23,9 @@ import org.jspecify.annotations.Nullable;
  * unless a method says so.
  */
 public final class TieredLog {
+    /** How long a failed read is reported if no consumer repeats it. */
+    private static final long FAILED_READ_MS = 60_000;
+
     private final ReplicaState replica;
 
     /**
@@ -32,6 +35,9 @@ public final class TieredLog {
 
     private volatile Uploads uploads = Uploads.IDLE;
     private volatile boolean rewriting;
+    private volatile @Nullable FailedRead failedRead;
+
+    private record FailedRead(long offset, long atMs, String problem) {}
 
     /** What the uploader reports; see {@link PartitionStatus.Remote}. */
     public record Uploads(long waitingMs, boolean overdue, String problem) {
@@ -94,14 +100,32 @@ public final class TieredLog {
             waking = () -> replica.locked(replica::wakeConsumers);
             wake = waking;
         }
-        return tier().read(
-                        new RemoteTier.Range(
-                                id(),
-                                offset,
-                                replica.log().logStartOffset(),
-                                maxBytes,
-                                atLeastOneBatch),
-                        waking);
+        RemoteTier.Read read =
+                tier().read(
+                                new RemoteTier.Range(
+                                        id(),
+                                        offset,
+                                        replica.log().logStartOffset(),
+                                        maxBytes,
+                                        atLeastOneBatch),
+                                waking);
+        FailedRead failed = failedRead;
+        if (failed != null && failed.offset == offset && read instanceof RemoteTier.Read.Ready) {
+            failedRead = null;
+        }
+        return read;
+    }
+
+    /** Notes for {@link #status} that a consumer gets an error instead of this offset. */
+    void readFailed(long offset, String problem) {
+        failedRead = new FailedRead(offset, replica.context().timer().nowMs(), problem);
+    }
+
+    private String readProblem() {
+        FailedRead failed = failedRead;
+        return failed != null && replica.context().timer().nowMs() - failed.atMs < FAILED_READ_MS
+                ? failed.problem
+                : "";
     }
 
     /**
@@ -213,6 +237,15 @@ public final class TieredLog {
                 .read(offset, maxBytes, limitOffset, true, replica.firstTransactional());
     }
 
+    /** An estimate of the local bytes that a new replica does not copy, because they are remote. */
+    public long uploadedLocalBytes() {
+        RemoteLog remote = remote();
+        PartitionLog log = replica.log();
+        return isReadable(remote)
+                ? Math.max(0, log.sizeBytes() - log.estimateBytesFrom(remote.end()))
+                : 0;
+    }
+
     public void report(Uploads now) {
         uploads = now;
     }
@@ -240,14 +273,18 @@ public final class TieredLog {
                                 : 0,
                         now.waitingMs(),
                         now.overdue(),
-                        problem));
+                        problem,
+                        readProblem(),
+                        replica.role() instanceof RebuildingLeader,
+                        isKeptLocally()));
     }
 
     // ---- ListOffsets
 
     OffsetFound earliestLocal() {
         long start = Math.max(replica.log().logStartOffset(), startOffset());
-        return new OffsetFound(start, -1, replica.role().leaderEpoch());
+        return new OffsetFound(
+                start, -1, isInUse() ? epochAt(start) : replica.role().leaderEpoch());
     }
 
     OffsetFound latestUploaded() {
@@ -257,12 +294,22 @@ public final class TieredLog {
                 : new OffsetFound(remote.end() - 1, -1, remote.lastEpoch());
     }
 
-    OffsetFound earliestPending() {
+    /** As in Kafka, the result is -1 unless a record below {@code readableEnd} is waiting. */
+    OffsetFound earliestPending(long readableEnd) {
         RemoteLog remote = remote();
-        if (remote.isEmpty() && !policy().uploads()) {
-            return new OffsetFound(-1, -1, -1);
-        }
+        TopicSettings.Remote configs = replica.settings().topic().remote();
+        boolean paused = configs.enabled() && configs.copyDisabled();
+        boolean tiered = !remote.isEmpty() || policy().uploads() || paused;
         long pending = TierPlan.firstWaiting(remote, replica.log().logStartOffset());
-        return new OffsetFound(pending, -1, replica.log().epochForOffset(pending));
+        return tiered && pending < readableEnd
+                ? new OffsetFound(pending, -1, epochAt(pending))
+                : new OffsetFound(-1, -1, -1);
+    }
+
+    /** The leader epoch of a local record, or of the next one to be appended. */
+    private int epochAt(long offset) {
+        return offset < replica.log().logEndOffset()
+                ? replica.log().epochForOffset(offset)
+                : replica.role().leaderEpoch();
     }
 }

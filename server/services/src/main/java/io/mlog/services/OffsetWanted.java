@@ -11,7 +11,7 @@ public sealed interface OffsetWanted {
     /** The last offset that is in the remote store; -1 if there is none. */
     record LatestUploaded() implements OffsetWanted {}
 
-    /** The first offset that is still to be uploaded; -1 if the topic is not tiered. */
+    /** The first offset that is still to be uploaded; -1 if none is, or the topic is not tiered. */
     record EarliestPending() implements OffsetWanted {}
 
     /** The high watermark. */

@@ -72,7 +72,13 @@ public record PartitionStatus(
      * @param waitingMs how long the oldest committed record has waited for its upload; 0 if none
      *     waits
      * @param overdue whether that is longer than the settings allow
-     * @param problem why the last use of the store failed; empty if it did not
+     * @param problem why the last upload failed, or why this replica cannot start at the remote
+     *     end; empty if nothing failed
+     * @param readProblem why a recent fetch could not be served from the store; empty if none
+     *     failed
+     * @param rebuilding whether this replica is elected, but serves nothing until its log is
+     *     rebuilt from the store
+     * @param keptLocally whether the store is only a backup, so that every replica has all records
      */
     public record Remote(
             long localStartOffset,
@@ -81,7 +87,15 @@ public record PartitionStatus(
             long waitingBytes,
             long waitingMs,
             boolean overdue,
-            String problem) {}
+            String problem,
+            String readProblem,
+            boolean rebuilding,
+            boolean keptLocally) {
+        /** Whether an operator should know about this state. */
+        public boolean needsAttention() {
+            return overdue || rebuilding || !problem.isEmpty() || !readProblem.isEmpty();
+        }
+    }
 
     public PartitionStatus {
         followers = List.copyOf(followers);
