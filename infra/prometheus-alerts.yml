@@ -74,3 +74,27 @@ groups:
           summary: "{{ $labels.instance }} uses more than 80% of its memory limit for {{ $labels.kind }}"
           description: "Delete unused state or raise MLOG_HEAP."
           runbook: "docs/operations/alerts.md#mlogmemorynearlimit"
+      - alert: MlogUploadsBehind
+        expr: max by (instance) (mlog_remote_upload_lag_seconds and mlog_remote_upload_overdue == 1)
+        for: 2m
+        labels: {severity: warning}
+        annotations:
+          summary: "Uploads from {{ $labels.instance }} to the remote store are {{ $value | humanizeDuration }} behind"
+          description: "Run 'mlog why cluster' for the waiting bytes and the last error."
+          runbook: "docs/operations/alerts.md#mloguploadsbehind"
+      - alert: MlogRemoteReadsFail
+        expr: increase(mlog_remote_failed_downloads_total[3m]) > 0
+        for: 5m
+        labels: {severity: critical}
+        annotations:
+          summary: "{{ $labels.instance }} cannot read records from the remote store"
+          description: "Consumers of older records are retrying. Run 'mlog why cluster' for the partitions and the last error."
+          runbook: "docs/operations/alerts.md#mlogremotereadsfail"
+      - alert: MlogBackupOverdue
+        expr: mlog_remote_backup_lag_seconds > 300
+        for: 1m
+        labels: {severity: warning}
+        annotations:
+          summary: "The backup of the cluster's metadata is {{ $value | humanizeDuration }} overdue"
+          description: "A restore would lack the latest changes and uploads. Run 'mlog why cluster' for the last error."
+          runbook: "docs/operations/alerts.md#mlogbackupoverdue"

@@ -26,7 +26,21 @@ final class ClusterFindings {
     /** What others see of a broker; when it says itself what is wrong, that is the cause. */
     private static final Set<String> SYMPTOMS = Set.of("BROKER_AWAY", "BROKER_BEHIND");
 
+    /** These concern the remote store, and do not explain why a broker is offline or behind. */
+    private static final Set<String> OF_TIERING =
+            Set.of(
+                    "UPLOADS_BEHIND",
+                    "REMOTE_READ_FAILED",
+                    "LEADER_REBUILDING",
+                    "FOLLOWER_NEEDS_STORE",
+                    "BACKUP_OVERDUE",
+                    "TIERING_INACTIVE");
+
     private ClusterFindings() {}
+
+    static boolean isOfTiering(Finding finding) {
+        return OF_TIERING.contains(finding.cause());
+    }
 
     static List<Finding> of(LiveNodes nodes, Optional<String> topic, OptionalInt partition) {
         var answers = nodes.ask(new ListFindings.Request(topic, partition, false));
@@ -55,6 +69,7 @@ final class ClusterFindings {
                 all.stream()
                         .filter(each ->
                                 each.about().equals("broker") && !SYMPTOMS.contains(each.cause()))
+                        .filter(each -> !isOfTiering(each))
                         .map(Finding::name)
                         .collect(Collectors.toSet());
         Map<String, Finding> byCause = new TreeMap<>();

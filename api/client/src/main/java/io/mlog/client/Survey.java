@@ -60,6 +60,7 @@ public record Survey(
                                     findings.stream()
                                             .noneMatch(each ->
                                                     each.about().equals("broker")
+                                                            && !ClusterFindings.isOfTiering(each)
                                                             && each.name().equals(id)))
                             .toList();
             if (!silent.isEmpty()) {
@@ -86,7 +87,9 @@ public record Survey(
                 one.led() + other.led(),
                 one.records() + other.records(),
                 one.written() + other.written(),
-                one.bytes() + other.bytes());
+                one.bytes() + other.bytes(),
+                one.remoteBytes() + other.remoteBytes(),
+                Math.max(one.uploadLagMs(), other.uploadLagMs()));
     }
 
     private static Finding groupsUnknown(String sentence) {

@@ -13,7 +13,8 @@ import java.util.stream.LongStream;
  * @param fromMs the start time of the first bar
  * @param barMs the duration of one bar
  * @param bars the number of offsets in each bar; empty if no record has a timestamp
- * @param missing the number of partitions whose leader did not respond
+ * @param missing the number of partitions whose leader did not respond or cannot read the remote
+ *     store
  */
 public record Volume(long fromMs, long barMs, List<Long> bars, int missing) {
     /** The end of the year 9999; the last bar takes what is stamped later. */

@@ -38,6 +38,17 @@ public final class DescribeDisk {
         }
     }
 
-    /** The size of one replica's log. */
-    public record Replica(String topicId, int partition, long bytes) {}
+    /**
+     * The size of one replica's log.
+     *
+     * @param uploadedBytes the part of it that is in the remote store, and that a new replica does
+     *     not copy
+     */
+    public record Replica(
+            String topicId, int partition, long bytes, @OmitDefault long uploadedBytes) {
+        /** A replica that does not use the remote store. */
+        public Replica(String topicId, int partition, long bytes) {
+            this(topicId, partition, bytes, 0);
+        }
+    }
 }

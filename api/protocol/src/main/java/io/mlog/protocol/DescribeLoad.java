@@ -29,7 +29,9 @@ public final class DescribeLoad {
      * @param led the number of partitions included in the sums
      * @param records the number of offsets between the log start offsets and the high watermarks
      * @param written the sum of the high watermarks
-     * @param bytes the size of the leaders' logs
+     * @param bytes the size of the leaders' logs on their local disks
+     * @param remoteBytes the size of the records in the remote store; some of them are also local
+     * @param uploadLagMs the longest time for which a committed record has waited for its upload
      */
     public record Topic(
             String name,
@@ -38,5 +40,19 @@ public final class DescribeLoad {
             int led,
             long records,
             long written,
-            long bytes) {}
+            long bytes,
+            @OmitDefault long remoteBytes,
+            @OmitDefault long uploadLagMs) {
+        /** A topic that does not use the remote store. */
+        public Topic(
+                String name,
+                int partitions,
+                int replicas,
+                int led,
+                long records,
+                long written,
+                long bytes) {
+            this(name, partitions, replicas, led, records, written, bytes, 0, 0);
+        }
+    }
 }

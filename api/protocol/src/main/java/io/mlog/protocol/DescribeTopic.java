@@ -127,13 +127,14 @@ public final class DescribeTopic {
      * @param highWatermark first offset that consumers cannot read yet
      * @param logEndOffset offset that the next record gets
      * @param flushedOffset first offset not yet durable on this disk
-     * @param sizeBytes bytes of its segments
+     * @param sizeBytes bytes of its segments on the local disk
      * @param followers state of the other replicas while it leads, otherwise empty
      * @param online false once the log is offline; {@code problem} then says why
      * @param refusals rejected requests by error code, most recent first
      * @param lastStableOffset first offset that {@code read_committed} consumers cannot read yet;
      *     empty while the partition has seen no transaction
      * @param openTransactions the oldest open transactions, oldest first
+     * @param remote empty unless the partition uses the remote store
      */
     public record Log(
             long logStartOffset,
@@ -147,11 +148,42 @@ public final class DescribeTopic {
             @NullIfEmpty Optional<String> problem,
             @Default List<Refusals> refusals,
             OptionalLong lastStableOffset,
-            @OmitDefault List<OpenTransaction> openTransactions) {
+            @OmitDefault List<OpenTransaction> openTransactions,
+            Optional<Remote> remote) {
         public Log {
             followers = List.copyOf(followers);
             refusals = List.copyOf(refusals);
             openTransactions = List.copyOf(openTransactions);
+        }
+
+        /** A log that does not use the remote store. */
+        public Log(
+                long logStartOffset,
+                long highWatermark,
+                long logEndOffset,
+                long flushedOffset,
+                long sizeBytes,
+                int segments,
+                List<Follower> followers,
+                boolean online,
+                Optional<String> problem,
+                List<Refusals> refusals,
+                OptionalLong lastStableOffset,
+                List<OpenTransaction> openTransactions) {
+            this(
+                    logStartOffset,
+                    highWatermark,
+                    logEndOffset,
+                    flushedOffset,
+                    sizeBytes,
+                    segments,
+                    followers,
+                    online,
+                    problem,
+                    refusals,
+                    lastStableOffset,
+                    openTransactions,
+                    Optional.empty());
         }
 
         /** A log without transactions. */
@@ -212,4 +244,27 @@ public final class DescribeTopic {
      *     the epoch
      */
     public record OpenTransaction(long producerId, long firstOffset, long sinceMs) {}
+
+    /**
+     * A partition's use of the remote store. Only the leader reports waiting records.
+     *
+     * @param localStartOffset first offset on the responding broker's disk
+     * @param endOffset first offset that is not uploaded
+     * @param sizeBytes size of the records in the store
+     * @param waitingBytes an estimate of the bytes that are not uploaded
+     * @param waitingMs how long the oldest committed record has waited for its upload
+     * @param overdue whether that is longer than the broker's settings and the topic's configs
+     *     allow
+     * @param keptLocally whether the store is only a backup, so that every replica has all records
+     * @param problem why the last use of the store failed
+     */
+    public record Remote(
+            long localStartOffset,
+            long endOffset,
+            long sizeBytes,
+            @Default long waitingBytes,
+            @Default long waitingMs,
+            @Default boolean overdue,
+            @Default boolean keptLocally,
+            @NullIfEmpty Optional<String> problem) {}
 }

@@ -180,7 +180,8 @@ public final class Inspections {
                                             new DescribeDisk.Replica(
                                                     id.topicId().toString(),
                                                     id.partition(),
-                                                    bytes)));
+                                                    bytes,
+                                                    report.uploadedBytes().getOrDefault(id, 0L))));
                     return new DescribeDisk.Response(
                             report.totalBytes(),
                             report.usedBytes(),
@@ -194,6 +195,8 @@ public final class Inspections {
         long records = 0;
         long written = 0;
         long bytes = 0;
+        long remoteBytes = 0;
+        long uploadLagMs = 0;
         for (PartitionImage partition : topic.partitions()) {
             LogSummary log = logs.summary(topic, partition.partition()).orElse(null);
             if (log != null) {
@@ -201,6 +204,8 @@ public final class Inspections {
                 records += Math.max(0, log.highWatermark() - log.logStartOffset());
                 written += log.highWatermark();
                 bytes += log.sizeBytes();
+                remoteBytes += log.remoteBytes();
+                uploadLagMs = Math.max(uploadLagMs, log.uploadLagMs());
             }
         }
         return new DescribeLoad.Topic(
@@ -210,7 +215,9 @@ public final class Inspections {
                 led,
                 records,
                 written,
-                bytes);
+                bytes,
+                remoteBytes,
+                uploadLagMs);
     }
 
     private static <T> CompletableFuture<T> on(Executor thread, Supplier<T> work) {

@@ -3,16 +3,19 @@ package io.mlog.inspection;
 import io.mlog.core.metadata.image.BrokerImage;
 import io.mlog.core.metadata.image.MetadataImage;
 import io.mlog.core.metadata.image.PartitionImage;
+import io.mlog.core.metadata.image.TopicConfigs;
 import io.mlog.core.metadata.image.TopicImage;
 import io.mlog.core.producer.SavedProducer;
 import io.mlog.model.Operation;
 import io.mlog.model.Plural;
 import io.mlog.model.ResourceType;
+import io.mlog.model.TopicPartition;
 import io.mlog.protocol.Finding;
 import io.mlog.protocol.ListFindings;
 import io.mlog.services.Caller;
 import io.mlog.services.Health;
 import io.mlog.services.PartitionStatus;
+import io.mlog.services.RemoteStoreStatus;
 import io.mlog.services.Services;
 import java.util.ArrayList;
 import java.util.Collection;
@@ -34,6 +37,8 @@ final class NodeFindings {
     private final long nowMs;
     private final MetadataImage image;
     private final LedLogs logs;
+    private final RemoteFindings remote;
+    private final boolean usesStore;
     private final Map<Integer, Effects> byBroker = new TreeMap<>();
     private final List<Finding> findings = new ArrayList<>();
 
@@ -52,6 +57,12 @@ final class NodeFindings {
         this.nowMs = nowMs;
         this.image = services.topics().metadata();
         this.logs = new LedLogs(services);
+        BrokerImage self = image.brokers().get(services.broker().brokerId());
+        RemoteStoreStatus store = services.broker().remoteStore();
+        this.remote =
+                new RemoteFindings(
+                        self == null ? "this broker" : self.nodeId(), store, image.level());
+        this.usesStore = store.configured() || !image.remote().logs().isEmpty();
     }
 
     ListFindings.Response run(Caller caller) {
@@ -77,9 +88,14 @@ final class NodeFindings {
                             0,
                             "The cluster has no controller: topic changes and leader elections are unavailable until a majority of the voters can reach each other."));
         }
-        if (request.topic().isEmpty()
-                && caller.may(
-                        Operation.DESCRIBE, ResourceType.CLUSTER, ResourceType.CLUSTER_NAME)) {
+        boolean ofCluster =
+                request.topic().isEmpty()
+                        && caller.may(
+                                Operation.DESCRIBE,
+                                ResourceType.CLUSTER,
+                                ResourceType.CLUSTER_NAME);
+        findings.addAll(remote.all(ofCluster));
+        if (ofCluster) {
             services.balance()
                     .lastStatus()
                     .ifPresent(status ->
@@ -105,6 +121,9 @@ final class NodeFindings {
             boolean explained = blame(partition, minIsr);
             leaderless += !partition.hasLeader() && !explained ? 1 : 0;
             tooFew += partition.replicas().size() < minIsr ? 1 : 0;
+            if (usesStore) {
+                noteRemote(topic, partition);
+            }
             if (logs.summary(topic, partition.partition())
                     .filter(log -> !log.unremarkable())
                     .isPresent()) {
@@ -132,6 +151,22 @@ final class NodeFindings {
                             .formatted(topic.name()));
         }
         logs(topic, led);
+        if (TopicConfigs.enablesTiering(topic.configs())) {
+            remote.enabled(topic.name());
+        }
+    }
+
+    /** Followers use the remote store too, so this is not limited to the led partitions. */
+    private void noteRemote(TopicImage topic, PartitionImage partition) {
+        TopicPartition name = new TopicPartition(topic.name(), partition.partition());
+        boolean leads = partition.leader() == services.broker().brokerId();
+        services.records()
+                .summary(name)
+                .filter(summary -> !summary.unremarkable())
+                .flatMap(_ -> services.records().status(name))
+                .filter(PartitionStatus::online)
+                .flatMap(PartitionStatus::remote)
+                .ifPresent(state -> remote.replica(name, leads, state));
     }
 
     /** Counts the partition for the brokers that it lacks; true when one of them is away. */

@@ -41,9 +41,25 @@ final class VolumeLookup {
             if (next > request.fromPartition() && System.nanoTime() - endNanos > 0) {
                 return new DescribeVolume.Response(partitions, found, OptionalInt.of(next));
             }
-            logs.status(topic, next).flatMap(this::describe).ifPresent(found::add);
+            logs.status(topic, next)
+                    .filter(this::canBeRead)
+                    .flatMap(this::describe)
+                    .ifPresent(found::add);
         }
         return new DescribeVolume.Response(partitions, found, OptionalInt.empty());
+    }
+
+    /**
+     * The first timestamp is remote. Waiting for a failing store in each partition would delay all
+     * lookups.
+     */
+    private boolean canBeRead(PartitionStatus log) {
+        return !request.stamps()
+                || log.remote()
+                        .filter(remote -> remote.localStartOffset() > log.logStartOffset())
+                        .filter(remote ->
+                                !remote.problem().isEmpty() || !remote.readProblem().isEmpty())
+                        .isEmpty();
     }
 
     private Optional<DescribeVolume.Log> describe(PartitionStatus log) {

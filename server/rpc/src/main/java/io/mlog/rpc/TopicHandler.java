@@ -31,6 +31,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.concurrent.CompletableFuture;
+import java.util.stream.Stream;
 
 /** CreateTopic, AlterTopic, DeleteTopic, DeleteRecords, ListTopics and DescribeTopic. */
 final class TopicHandler {
@@ -286,7 +287,22 @@ final class TopicHandler {
                 status.stability().stream()
                         .flatMap(each -> each.open().stream())
                         .map(TopicHandler::open)
-                        .toList());
+                        .toList(),
+                status.remote().map(TopicHandler::remote));
+    }
+
+    private static DescribeTopic.Remote remote(PartitionStatus.Remote remote) {
+        return new DescribeTopic.Remote(
+                remote.localStartOffset(),
+                remote.endOffset(),
+                remote.bytes(),
+                remote.waitingBytes(),
+                remote.waitingMs(),
+                remote.overdue(),
+                remote.keptLocally(),
+                Stream.of(remote.problem(), remote.readProblem())
+                        .filter(problem -> !problem.isEmpty())
+                        .findFirst());
     }
 
     private static DescribeTopic.OpenTransaction open(SavedProducer producer) {

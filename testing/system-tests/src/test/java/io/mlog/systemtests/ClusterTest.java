@@ -123,7 +123,8 @@ class ClusterTest {
                         "infra/grafana-dashboard.json",
                         "docs/operations/monitoring.md")) {
             Matcher named =
-                    Pattern.compile("mlog_[a-z_]+[a-z]")
+                    // This cluster has no remote store; RemoteStoreOutageTest checks those metrics.
+                    Pattern.compile("mlog_(?!remote_)[a-z_]+[a-z]")
                             .matcher(Files.readString(Checkout.root().resolve(file)));
             while (named.find()) {
                 assertThat(page).as(file).contains("\n" + named.group());

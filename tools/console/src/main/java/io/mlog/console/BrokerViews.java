@@ -95,7 +95,13 @@ final class BrokerViews {
     }
 
     private static Optional<Long> percent(ListReassignments.Move move, DescribeTopic.Log log) {
-        long records = Math.max(1, log.logEndOffset() - log.logStartOffset());
+        // A new replica of a tiered partition starts at the end of the uploaded records.
+        long first =
+                log.remote()
+                        .filter(remote -> !remote.keptLocally())
+                        .map(DescribeTopic.Remote::endOffset)
+                        .orElse(0L);
+        long records = Math.max(1, log.logEndOffset() - Math.max(first, log.logStartOffset()));
         return log.followers().stream()
                 .filter(follower -> move.adding().contains(follower.nodeId()))
                 .map(follower ->

@@ -46,6 +46,7 @@ final class ClusterViews {
             long partitions,
             long records,
             long bytes,
+            long remoteBytes,
             int brokers,
             long unexamined) {}
 
@@ -97,6 +98,7 @@ final class ClusterViews {
                 topics.stream().mapToLong(DescribeLoad.Topic::partitions).sum(),
                 topics.stream().mapToLong(DescribeLoad.Topic::records).sum(),
                 topics.stream().mapToLong(DescribeLoad.Topic::bytes).sum(),
+                topics.stream().mapToLong(DescribeLoad.Topic::remoteBytes).sum(),
                 survey.brokers().size(),
                 groups.stream()
                         .filter(each ->

@@ -26,19 +26,27 @@ final class TopicViews {
 
     private static final Map<String, Comparator<DescribeTopic.Partition>> PARTITION_COLUMNS =
             Map.of(
-                    "partition", comparing(DescribeTopic.Partition::partition),
-                    "leader", comparing(each -> each.leaderNodeId().orElse("")),
-                    "replicas", comparing(each -> each.replicas().toString()),
-                    "isr", comparing(each -> each.isr().size()),
+                    "partition",
+                    comparing(DescribeTopic.Partition::partition),
+                    "leader",
+                    comparing(each -> each.leaderNodeId().orElse("")),
+                    "replicas",
+                    comparing(each -> each.replicas().toString()),
+                    "isr",
+                    comparing(each -> each.isr().size()),
                     "start",
-                            comparing(each ->
-                                    each.log().map(DescribeTopic.Log::logStartOffset).orElse(-1L)),
+                    comparing(
+                            each -> each.log().map(DescribeTopic.Log::logStartOffset).orElse(-1L)),
                     "end",
-                            comparing(each ->
-                                    each.log().map(DescribeTopic.Log::highWatermark).orElse(-1L)),
+                    comparing(each -> each.log().map(DescribeTopic.Log::highWatermark).orElse(-1L)),
                     "bytes",
-                            comparing(each ->
-                                    each.log().map(DescribeTopic.Log::sizeBytes).orElse(-1L)));
+                    comparing(each -> each.log().map(DescribeTopic.Log::sizeBytes).orElse(-1L)),
+                    "remoteBytes",
+                    comparing(
+                            each -> remote(each).map(DescribeTopic.Remote::sizeBytes).orElse(-1L)),
+                    "uploadLag",
+                    comparing(
+                            each -> remote(each).map(DescribeTopic.Remote::waitingMs).orElse(-1L)));
 
     private TopicViews() {}
 
@@ -48,6 +56,8 @@ final class TopicViews {
             int replicas,
             long records,
             long bytes,
+            long remoteBytes,
+            long uploadLagMs,
             Optional<Double> perSecond) {
         static Summary of(DescribeLoad.Topic topic, Visit.Look look) {
             return new Summary(
@@ -56,13 +66,15 @@ final class TopicViews {
                     topic.replicas(),
                     topic.records(),
                     topic.bytes(),
+                    topic.remoteBytes(),
+                    topic.uploadLagMs(),
                     Optional.ofNullable(look.rates().get(topic.name())));
         }
     }
 
     record Topic(Summary summary, boolean internal, List<Finding> findings) {}
 
-    record Extent(long start, long end, long bytes) {}
+    record Extent(long start, long end, long bytes, Optional<DescribeTopic.Remote> remote) {}
 
     /** {@code readers} has an offset, or -1, for each row of {@link Partitions#readers}. */
     record Partition(
@@ -87,12 +99,20 @@ final class TopicViews {
                         .toList(),
                 query,
                 Map.of(
-                        "name", comparing(DescribeLoad.Topic::name),
-                        "records", comparing(DescribeLoad.Topic::records),
-                        "perSecond", comparing(look::rate),
-                        "bytes", comparing(DescribeLoad.Topic::bytes),
-                        "partitions", comparing(DescribeLoad.Topic::partitions),
-                        "replicas", comparing(DescribeLoad.Topic::replicas)),
+                        "name",
+                        comparing(DescribeLoad.Topic::name),
+                        "records",
+                        comparing(DescribeLoad.Topic::records),
+                        "perSecond",
+                        comparing(look::rate),
+                        "bytes",
+                        comparing(DescribeLoad.Topic::bytes),
+                        "remoteBytes",
+                        comparing(DescribeLoad.Topic::remoteBytes),
+                        "partitions",
+                        comparing(DescribeLoad.Topic::partitions),
+                        "replicas",
+                        comparing(DescribeLoad.Topic::replicas)),
                 topic -> Summary.of(topic, look));
     }
 
@@ -180,7 +200,8 @@ final class TopicViews {
                                 new Extent(
                                         log.logStartOffset(),
                                         log.highWatermark(),
-                                        log.sizeBytes())),
+                                        log.sizeBytes(),
+                                        log.remote())),
                 readers);
     }
 
@@ -188,5 +209,9 @@ final class TopicViews {
         return partition.leaderNodeId().isPresent()
                 && partition.isr().size() == partition.replicas().size()
                 && partition.log().filter(log -> log.problem().isEmpty()).isPresent();
+    }
+
+    private static Optional<DescribeTopic.Remote> remote(DescribeTopic.Partition partition) {
+        return partition.log().flatMap(DescribeTopic.Log::remote);
     }
 }

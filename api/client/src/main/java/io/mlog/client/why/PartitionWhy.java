@@ -287,6 +287,7 @@ final class PartitionWhy {
         if (log.online()) {
             DamagedLeader.sentences(partition).forEach(this::say);
             highWatermark(log);
+            log.remote().ifPresent(remote -> remote(log, remote));
         } else {
             say(
                     "The partition's log is offline: %s."
@@ -295,6 +296,16 @@ final class PartitionWhy {
         log.refusals().stream()
                 .filter(each -> nowMs - each.lastMs() < RECENT_MS)
                 .forEach(this::refused);
+    }
+
+    private void remote(DescribeTopic.Log log, DescribeTopic.Remote remote) {
+        say(
+                remote.sizeBytes() == 0
+                        ? "The remote store has no records of this partition."
+                        : "The remote store has the records below offset %d, and the leader's disk has those from offset %d."
+                                .formatted(
+                                        remote.endOffset(),
+                                        Math.max(log.logStartOffset(), remote.localStartOffset())));
     }
 
     private void highWatermark(DescribeTopic.Log log) {

@@ -13,6 +13,7 @@ import io.mlog.core.metadata.image.PartitionImage;
 import io.mlog.metrics.Samples;
 import io.mlog.model.TopicId;
 import io.mlog.model.TopicIdPartition;
+import io.mlog.partitions.Partition;
 import io.mlog.protocol.DescribeDisk;
 import io.mlog.services.BalanceService;
 import io.mlog.services.Feature;
@@ -63,11 +64,24 @@ public final class Balancing implements Feature, BalanceService {
     @Override
     public DiskReport diskReport(boolean withReplicas) {
         DiskSpace.Capacity disk = broker.directory().diskSpace().capacity();
+        Map<TopicIdPartition, Long> sizes = withReplicas ? replicaBytes() : Map.of();
         return new DiskReport(
                 disk.usedBytes() + disk.usableBytes(),
                 disk.usedBytes(),
                 PartitionMemory.replicaRoom(broker.memory()),
-                withReplicas ? replicaBytes() : Map.of());
+                sizes,
+                sizes.isEmpty() ? Map.of() : uploadedBytes());
+    }
+
+    private Map<TopicIdPartition, Long> uploadedBytes() {
+        Map<TopicIdPartition, Long> uploaded = new HashMap<>();
+        for (Partition each : broker.hosted().all()) {
+            long bytes = each.tiered().uploadedLocalBytes();
+            if (bytes > 0) {
+                uploaded.put(each.tiered().id(), bytes);
+            }
+        }
+        return uploaded;
     }
 
     private Map<TopicIdPartition, Long> replicaBytes() {
@@ -103,12 +117,17 @@ public final class Balancing implements Feature, BalanceService {
 
     private static DiskReport reportOf(DescribeDisk.Response disk) {
         Map<TopicIdPartition, Long> sizes = new HashMap<>();
+        Map<TopicIdPartition, Long> uploaded = new HashMap<>();
         for (DescribeDisk.Replica each : disk.replicas()) {
-            sizes.put(
-                    new TopicIdPartition(TopicId.parse(each.topicId()), each.partition()),
-                    each.bytes());
+            TopicIdPartition id =
+                    new TopicIdPartition(TopicId.parse(each.topicId()), each.partition());
+            sizes.put(id, each.bytes());
+            if (each.uploadedBytes() > 0) {
+                uploaded.put(id, each.uploadedBytes());
+            }
         }
-        return new DiskReport(disk.totalBytes(), disk.usedBytes(), disk.replicaRoom(), sizes);
+        return new DiskReport(
+                disk.totalBytes(), disk.usedBytes(), disk.replicaRoom(), sizes, uploaded);
     }
 
     @Override

@@ -4,6 +4,7 @@ import io.mlog.metrics.MetricSource;
 import io.mlog.metrics.Samples;
 import io.mlog.partitions.HostedPartitions;
 import io.mlog.partitions.Partition;
+import io.mlog.partitions.PartitionWriter;
 import io.mlog.partitions.flush.FlushMeter;
 import io.mlog.services.PartitionStatus;
 
@@ -47,7 +48,7 @@ public final class LogMetrics implements MetricSource {
                     labels);
             samples.gauge(
                     "mlog_log_size_bytes",
-                    "Total size of the partition's segments.",
+                    "Total size of the partition's segments on the local disk.",
                     (double) status.sizeBytes(),
                     labels);
             samples.gauge(
@@ -63,7 +64,34 @@ public final class LogMetrics implements MetricSource {
             status.stability()
                     .ifPresent(stability ->
                             collect(samples, status.highWatermark(), stability, labels));
+            if (status.remote().isPresent()
+                    && partition.writer().leaderEpoch() != PartitionWriter.NOT_LEADING) {
+                collect(samples, status.remote().get(), labels);
+            }
         }
+    }
+
+    private static void collect(Samples samples, PartitionStatus.Remote remote, String[] labels) {
+        samples.gauge(
+                "mlog_remote_upload_lag_seconds",
+                "How long the partition's oldest committed record has waited for its upload.",
+                remote.waitingMs() / 1e3,
+                labels);
+        samples.gauge(
+                "mlog_remote_upload_overdue",
+                "1 if that record has waited longer than the settings and configs allow.",
+                remote.overdue() ? 1 : 0,
+                labels);
+        samples.gauge(
+                "mlog_remote_waiting_bytes",
+                "Estimated size of the partition's records that are not uploaded.",
+                (double) remote.waitingBytes(),
+                labels);
+        samples.gauge(
+                "mlog_remote_size_bytes",
+                "Size of the partition's records in the remote store.",
+                (double) remote.bytes(),
+                labels);
     }
 
     private static void collect(

@@ -55,6 +55,10 @@ final class BalancedCluster {
     final Set<Integer> stuck = new HashSet<>();
 
     ToLongFunction<TopicIdPartition> sizes = _ -> 100;
+
+    /** The part of each replica that is in the remote store. */
+    long uploadedBytes;
+
     BalanceMode mode = BalanceMode.AUTO;
     boolean mixedVersions;
     boolean watched;
@@ -219,7 +223,9 @@ final class BalancedCluster {
                         foreignBytes.getOrDefault(id, 0L)
                                 + replicas.values().stream().mapToLong(bytes -> bytes).sum();
                 int room = replicaRoom.getOrDefault(id, Integer.MAX_VALUE) - replicas.size();
-                reports.put(id, new DiskReport(DISK_BYTES, used, room, replicas));
+                Map<TopicIdPartition, Long> uploaded = new HashMap<>(replicas);
+                uploaded.replaceAll((_, _) -> uploadedBytes);
+                reports.put(id, new DiskReport(DISK_BYTES, used, room, replicas, uploaded));
             }
         });
         return reports;

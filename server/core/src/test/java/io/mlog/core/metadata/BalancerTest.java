@@ -139,6 +139,21 @@ class BalancerTest {
     }
 
     @Test
+    void movesOfTieredPartitionsCountOnlyWhatIsNotUploaded() {
+        BalancedCluster cluster = BalancedCluster.of("---").withTopic("t", 12, 3);
+        cluster.uploadedBytes = 90;
+        cluster.add("-");
+        cluster.stuck.add(4);
+        for (int minute = 0; minute < 60 && cluster.started.isEmpty(); minute++) {
+            cluster.run(BalancedCluster.MINUTE_MS);
+        }
+
+        assertThat(cluster.status().running()).isNotEmpty();
+        assertThat(cluster.status().planned()).isNotEmpty();
+        assertThat(cluster.status().remainingBytes()).isEqualTo(9 * 10);
+    }
+
+    @Test
     void anUpgradedClusterOnlyShowsThePlanUntilAnOperatorAppliesIt() {
         BalancedCluster cluster =
                 new BalancedCluster(Commands.clusterOf(3, 8)).withTopic("t", 12, 3);

@@ -101,6 +101,20 @@ final class TopicJson {
                                         "lastMs", each.lastMs(),
                                         "message", each.message()))
                         .toList());
+        log.remote().ifPresent(remote -> object.put("remote", remote(remote)));
+        return object;
+    }
+
+    private static Map<String, Object> remote(DescribeTopic.Remote remote) {
+        Map<String, Object> object = new LinkedHashMap<>();
+        object.put("localStartOffset", remote.localStartOffset());
+        object.put("endOffset", remote.endOffset());
+        object.put("sizeBytes", remote.sizeBytes());
+        object.put("waitingBytes", remote.waitingBytes());
+        object.put("waitingMs", remote.waitingMs());
+        object.put("overdue", remote.overdue());
+        object.put("keptLocally", remote.keptLocally());
+        object.put("problem", remote.problem());
         return object;
     }
 

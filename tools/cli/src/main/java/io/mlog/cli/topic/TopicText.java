@@ -74,13 +74,50 @@ final class TopicText {
                         "FOLLOWER LAG",
                         "STATE");
         topic.partitions().forEach(partition -> row(partitions, partition));
-        return "topic %s   id %s   replication factor %d\n\n%s\n%s"
+        return "topic %s   id %s   replication factor %d\n\n%s\n%s%s"
                 .formatted(
                         topic.topic(),
                         topic.topicId(),
                         topic.replicas(),
                         partitions.text(),
+                        remote(topic.partitions()),
                         configs(topic.configs(), all));
+    }
+
+    /** A second table, with the partitions that use the remote store. */
+    private static String remote(List<DescribeTopic.Partition> partitions) {
+        Table table =
+                new Table(
+                        "PARTITION",
+                        "LOCAL START",
+                        "REMOTE END",
+                        "REMOTE BYTES",
+                        "WAITING BYTES",
+                        "UPLOAD LAG",
+                        "REMOTE STATE");
+        boolean any = false;
+        for (DescribeTopic.Partition partition : partitions) {
+            DescribeTopic.Remote remote =
+                    partition.log().flatMap(DescribeTopic.Log::remote).orElse(null);
+            if (remote != null) {
+                any = true;
+                table.row(
+                        partition.partition(),
+                        remote.localStartOffset(),
+                        remote.endOffset(),
+                        remote.sizeBytes(),
+                        remote.waitingBytes(),
+                        remote.waitingMs() / 1000 + " s",
+                        state(remote));
+            }
+        }
+        return any ? table.text() + "\n" : "";
+    }
+
+    private static String state(DescribeTopic.Remote remote) {
+        return remote.problem()
+                .map(problem -> "FAILING: " + problem)
+                .orElse(remote.overdue() ? "OVERDUE" : "ok");
     }
 
     private static String configs(List<DescribeTopic.Config> configs, boolean all) {

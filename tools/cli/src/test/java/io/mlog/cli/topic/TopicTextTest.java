@@ -9,6 +9,7 @@ import io.mlog.protocol.DescribeTopic;
 import io.mlog.protocol.ListTopics;
 import java.util.List;
 import java.util.Optional;
+import java.util.OptionalLong;
 import org.junit.jupiter.api.Test;
 
 final class TopicTextTest {
@@ -122,5 +123,38 @@ final class TopicTextTest {
                 List.of("node-1"),
                 List.of("node-1"),
                 log);
+    }
+
+    @Test
+    void aTieredTopicHasASecondTableAndAFieldInJson() {
+        DescribeTopic.Remote remote =
+                new DescribeTopic.Remote(
+                        70, 90, 8192, 512, 61_000, true, false, Optional.of("403 \u001b[2J"));
+        DescribeTopic.Log log =
+                new DescribeTopic.Log(
+                        0,
+                        95,
+                        95,
+                        95,
+                        1024,
+                        1,
+                        List.of(),
+                        true,
+                        Optional.empty(),
+                        List.of(),
+                        OptionalLong.empty(),
+                        List.of(),
+                        Optional.of(remote));
+        DescribeTopic.Response tiered =
+                new DescribeTopic.Response(
+                        "orders", ID, 1, List.of(), List.of(partition(0, Optional.of(log))));
+
+        assertThat(TopicText.describe(tiered, false))
+                .containsPattern(
+                        "PARTITION +LOCAL START +REMOTE END +REMOTE BYTES +WAITING BYTES +UPLOAD LAG +REMOTE STATE\n *0 +70 +90 +8192 +512 +61 s +FAILING: 403")
+                .doesNotContain("\u001b");
+        assertThat(TopicJson.of(tiered))
+                .contains(
+                        "\"remote\":{\"localStartOffset\":70,\"endOffset\":90,\"sizeBytes\":8192,\"waitingBytes\":512,\"waitingMs\":61000,\"overdue\":true,");
     }
 }

@@ -12,7 +12,8 @@ const RARELY = { everyMs: 10_000 };
 
 /** A config belongs to the first group that matches its name. */
 const GROUPS = [
-  ['Stored, but without effect', /^(remote|local)\.|throttled|preallocate|file\.delete|segment\.index|compression\.\w+\.level/],
+  ['Stored, but without effect', /throttled|preallocate|file\.delete|segment\.index|compression\.\w+\.level/],
+  ['Tiered storage', /^(remote|local)\./],
   ['Retention and compaction', /retention|cleanup|compaction|cleanable/],
   ['Replication and durability', /insync|unclean|flush/],
   ['Records', /message|compression|schema|deadletter/],

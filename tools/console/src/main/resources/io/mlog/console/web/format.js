@@ -32,6 +32,8 @@ export function inUnits(name, text) {
   if (!units || !/^-?\d+$/.test(text ?? '')) return undefined;
   const value = Number(text);
   if (value >= 2 ** 63 || (value === -1 && /retention/.test(name))) return 'unlimited';
+  if (value === -2 && /^local.retention/.test(name)) return 'same as the total retention';
+  if (value === -1 && /^remote\.copy\.lag/.test(name)) return 'same as the local retention';
   const [size, unit] = units.find(([least]) => value >= least) ?? [];
   if (!unit) return undefined;
   const scaled = Math.round((10 * value) / size) / 10;

@@ -24,9 +24,11 @@ const Top = ({ title, of, columns, more, empty }) => html`
     ${of.all > of.rows.length && html`<p><a href=${url(`/${more}`)}>View all ${number(of.all)} ${more}</a></p>`}
   </section>`;
 
+const size = all => (all.remoteBytes ? `${bytes(all.bytes)} local, ${bytes(all.remoteBytes)} remote` : bytes(all.bytes));
+
 const totals = all => [
   plural(all.brokers, 'broker'), plural(all.topics.all, 'topic'), plural(all.partitions, 'partition'),
-  `${plural(all.records, 'record')} (${bytes(all.bytes)})`, plural(all.groups.all, 'consumer group'),
+  `${plural(all.records, 'record')} (${size(all)})`, plural(all.groups.all, 'consumer group'),
 ].join(' · ');
 
 export function Overview() {

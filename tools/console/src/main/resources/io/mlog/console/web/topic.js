@@ -3,7 +3,7 @@ import { html } from './ui.js';
 import { parameters, topicUrl } from './address.js';
 import { useAnswer } from './api.js';
 import { Action } from './dialog.js';
-import { bytes, number, plural } from './format.js';
+import { bytes, duration, number, plural } from './format.js';
 import { TopicConfigs } from './configs.js';
 import { Findings } from './findings.js';
 import { groupColumns } from './groups.js';
@@ -21,7 +21,9 @@ const VIEWS = new Map([['charts', Charts], ['partitions', Partitions], ['setting
 
 // The number of records is left to the list, because a difference of offsets also counts markers and removed records.
 const totals = summary => [
-  bytes(summary.bytes),
+  summary.remoteBytes ? `${bytes(summary.bytes)} local` : bytes(summary.bytes),
+  summary.remoteBytes && `${bytes(summary.remoteBytes)} in the remote store`,
+  summary.uploadLagMs >= 1000 && `upload lag ${duration(summary.uploadLagMs)}`,
   plural(summary.partitions, 'partition'),
   `replication factor ${summary.replicas}`,
   summary.perSecond && `${plural(summary.perSecond, 'record')} per second`,
@@ -49,7 +51,15 @@ function replicas({ replicas: all, isr, well }) {
 
 const committed = (offsets, groups) => offsets.map((offset, at) => ({ offset, group: groups[at].name })).filter(({ offset }) => offset >= 0);
 
-const partitionColumns = (topic, groups, internal) => [
+const uploadLag = ({ waitingMs, waitingBytes, overdue, problem }) => html`
+  <span class=${overdue || problem ? 'late' : ''} title=${problem}>${waitingBytes ? `${duration(waitingMs)} (${bytes(waitingBytes)})` : 'none'}</span>`;
+
+const REMOTE_COLUMNS = [
+  ['Remote size', ({ log }) => log?.remote && bytes(log.remote.sizeBytes), 'number wide', 'remoteBytes'],
+  ['Upload lag', ({ log }) => log?.remote && uploadLag(log.remote), 'number', 'uploadLag'],
+];
+
+const partitionColumns = (topic, groups, internal, tiered) => [
   ['Partition', row => row.partition, '', 'partition'],
   ['Leader', row => row.leader ?? html`<span class="late">none</span>`, 'whole', 'leader'],
   ['Replicas', row => row.replicas.join(', '), 'wide word', 'replicas'],
@@ -57,7 +67,8 @@ const partitionColumns = (topic, groups, internal) => [
   ['Log start offset', ({ log }) => log && number(log.start), 'number wide', 'start'],
   ['Committed offsets', ({ log, readers }) => log && html`<${Track} ...${log} readers=${committed(readers, groups)} />`, 'wide'],
   ['High watermark', ({ log }) => log && number(log.end), 'number', 'end'],
-  ['Size', ({ log }) => log && bytes(log.bytes), 'number wide', 'bytes'],
+  [tiered ? 'Local size' : 'Size', ({ log }) => log && bytes(log.bytes), 'number wide', 'bytes'],
+  ...(tiered ? REMOTE_COLUMNS : []),
   ['Actions', ({ partition, log }) => !internal && log?.end > log?.start && html`
     <${Action} label="Delete records…" name="Delete records of partition ${partition}" dialog=${DeleteRecords}
       topic=${topic} partition=${partition} log=${log} />`, 'actions wide'],
@@ -73,7 +84,8 @@ function Partitions({ topic, summary, internal }) {
         : html`<p>No consumer group has committed an offset for this topic.</p>`}
       ${readers.all > readers.rows.length && html`<p class="quiet">Showing the ${readers.rows.length} of ${number(readers.all)} groups with the highest time lag.</p>`}
       <div class="apart history"><h2>Partitions</h2><${Action} label="Reassign replicas…" dialog=${Reassign} summary=${summary} /></div>
-      <${PagedTable} label="Partitions" of=${partitions} columns=${partitionColumns(topic, readers.rows, internal)} id=${row => row.partition} />`}
+      <${PagedTable} label="Partitions" of=${partitions} id=${row => row.partition}
+        columns=${partitionColumns(topic, readers.rows, internal, partitions.rows.some(row => row.log?.remote))} />`}
     <//>`;
 }
 

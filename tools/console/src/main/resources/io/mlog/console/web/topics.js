@@ -16,8 +16,11 @@ export const TOPIC_COLUMNS = [
   ['Size', topic => bytes(topic.bytes), 'number', 'bytes'],
 ];
 
-const COLUMNS = [
+const REMOTE_SIZE = ['Remote size', topic => (topic.remoteBytes ? bytes(topic.remoteBytes) : '–'), 'number wide', 'remoteBytes'];
+
+const columns = topics => [
   ...TOPIC_COLUMNS,
+  ...(topics.some(topic => topic.remoteBytes) ? [REMOTE_SIZE] : []),
   ['Partitions', topic => number(topic.partitions), 'number wide', 'partitions'],
   ['Replication factor', topic => topic.replicas, 'number wide', 'replicas'],
 ];
@@ -34,6 +37,6 @@ export function Topics() {
     <${Title} text="Topics"><${NewTopic} /><//>
     <${NameFilter} />
     <${Answered} answer=${useAnswer('topics', parameters())}>${topics => html`
-      <${PagedTable} label="Topics" of=${topics} columns=${COLUMNS} id=${topic => topic.name} empty=${none} />`}
+      <${PagedTable} label="Topics" of=${topics} columns=${columns(topics.rows)} id=${topic => topic.name} empty=${none} />`}
     <//>`;
 }

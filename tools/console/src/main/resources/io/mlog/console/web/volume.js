@@ -6,8 +6,9 @@ import { plural, second } from './format.js';
 export function Volume({ topic, before, onPick }) {
   const { data } = useAnswer('volume', { topic }, { everyMs: 30_000 });
   if (!data) return html`<div class="volume"></div>`;
-  const { fromMs, barMs, bars } = data;
-  if (!bars.length) return null;
+  const { fromMs, barMs, bars, missing } = data;
+  const gap = missing > 0 && html`<span>The history of ${plural(missing, 'partition')} cannot be read at present.</span>`;
+  if (!bars.length) return gap && html`<p class="quiet">${gap}</p>`;
 
   const last = bars.length - 1;
   const endOf = bar => fromMs + (bar + 1) * barMs;
@@ -37,6 +38,6 @@ export function Volume({ topic, before, onPick }) {
             <rect x=${bar + 0.08} y=${1 - height(count)} width="0.84" height=${height(count)} />
           </g>`)}
       </svg>
-      <div class="apart quiet"><span>${second(fromMs)}</span><span>${second(endOf(last))}</span></div>
+      <div class="apart quiet"><span>${second(fromMs)}</span>${gap}<span>${second(endOf(last))}</span></div>
     </div>`;
 }

@@ -10,12 +10,23 @@ import java.util.Map;
  * @param usedBytes including files of other programs
  * @param replicaRoom how many more replicas fit into the broker's memory budget
  * @param replicaBytes the sizes of its replicas; a replica that is not listed counts as empty
+ * @param uploadedBytes the part of those sizes that is in the remote store, and that a new replica
+ *     does not copy
  */
 public record DiskReport(
         long totalBytes,
         long usedBytes,
         int replicaRoom,
-        Map<TopicIdPartition, Long> replicaBytes) {
+        Map<TopicIdPartition, Long> replicaBytes,
+        Map<TopicIdPartition, Long> uploadedBytes) {
+    /** Of a broker without tiered partitions. */
+    public DiskReport(
+            long totalBytes,
+            long usedBytes,
+            int replicaRoom,
+            Map<TopicIdPartition, Long> replicaBytes) {
+        this(totalBytes, usedBytes, replicaRoom, replicaBytes, Map.of());
+    }
 
     /** The bytes in use when the disk is filled to {@code percent}. */
     long bytesAt(int percent) {
@@ -24,5 +35,10 @@ public record DiskReport(
 
     long bytesOf(TopicIdPartition partition) {
         return replicaBytes.getOrDefault(partition, 0L);
+    }
+
+    /** The bytes of a replica that a new replica copies. */
+    long tailBytesOf(TopicIdPartition partition) {
+        return Math.max(0, bytesOf(partition) - uploadedBytes.getOrDefault(partition, 0L));
     }
 }

@@ -80,6 +80,18 @@ final class Layout {
                 new PlannedPartition(topic, image, id, bytes, resting.contains(id), replicas));
     }
 
+    /**
+     * What a new replica copies. It grows to the full local size later, so it needs room for that.
+     */
+    private long tailBytes(PlannedPartition partition) {
+        long bytes = 0;
+        for (Integer replica : partition.image.replicas()) {
+            DiskReport report = broker(replica).report;
+            bytes = Math.max(bytes, report == null ? 0 : report.tailBytesOf(partition.id));
+        }
+        return bytes;
+    }
+
     private static long bytesOn(PlannedBroker broker, TopicIdPartition partition) {
         return broker.report == null ? 0 : broker.report.bytesOf(partition);
     }
@@ -138,7 +150,7 @@ final class Layout {
                                 from,
                                 to,
                                 copies > 0 ? goal : BalanceGoal.LEADERS,
-                                copies * partition.bytes));
+                                copies == 0 ? 0 : copies * tailBytes(partition)));
             }
         }
         moves.sort(Comparator.comparing(Move::goal));

@@ -94,6 +94,11 @@ final class RunningMoves {
         return report == null ? 0 : report.bytesOf(move.id());
     }
 
+    private long tailBytesOn(int broker, Move move) {
+        DiskReport report = reports.get(broker);
+        return report == null ? 0 : report.tailBytesOf(move.id());
+    }
+
     boolean isEmpty() {
         return running.isEmpty();
     }
@@ -108,8 +113,9 @@ final class RunningMoves {
 
     private Move withRemainingBytes(Running each) {
         Move move = each.move;
-        long size = move.from().stream().mapToLong(from -> bytesOn(from, move)).max().orElse(0);
-        long left = Math.max(0, size * move.receivers().size() - each.copiedBytes);
+        long size = move.from().stream().mapToLong(from -> tailBytesOn(from, move)).max().orElse(0);
+        long copied = move.receivers().stream().mapToLong(to -> tailBytesOn(to, move)).sum();
+        long left = Math.max(0, size * move.receivers().size() - copied);
         return new Move(
                 move.partition(),
                 move.id(),
