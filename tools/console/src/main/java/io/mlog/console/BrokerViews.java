@@ -76,7 +76,7 @@ final class BrokerViews {
                                                                 new TopicPartition(
                                                                         move.topic(),
                                                                         move.partition())))
-                                                .flatMap(log -> percent(move, log))))
+                                                .flatMap(log -> percent(move.adding(), log))))
                         .toList());
     }
 
@@ -94,7 +94,7 @@ final class BrokerViews {
         }
     }
 
-    private static Optional<Long> percent(ListReassignments.Move move, DescribeTopic.Log log) {
+    static Optional<Long> percent(List<String> adding, DescribeTopic.Log log) {
         // A new replica of a tiered partition starts at the end of the uploaded records.
         long first =
                 log.remote()
@@ -103,7 +103,7 @@ final class BrokerViews {
                         .orElse(0L);
         long records = Math.max(1, log.logEndOffset() - Math.max(first, log.logStartOffset()));
         return log.followers().stream()
-                .filter(follower -> move.adding().contains(follower.nodeId()))
+                .filter(follower -> adding.contains(follower.nodeId()))
                 .map(follower ->
                         follower.inSync()
                                 ? 100
