@@ -38,6 +38,9 @@ final class FollowerReplica implements Role {
     private boolean cutting;
     private boolean paused;
 
+    /** A {@link RemoteRestart} is in progress. Unlike a pause, no timer ends it. */
+    private boolean restarting;
+
     /** The copy is damaged and is to be replaced: until then nothing is fetched. */
     private boolean damaged;
 
@@ -156,7 +159,7 @@ final class FollowerReplica implements Role {
         if (durableStart < Math.min(takenLogStart, replica.log().logStartOffset())) {
             return Optional.empty();
         }
-        return paused || damaged || !replica.isSafe()
+        return paused || restarting || damaged || !replica.isSafe()
                 ? Optional.empty()
                 : Optional.of(
                         new FetchPosition(
@@ -196,6 +199,7 @@ final class FollowerReplica implements Role {
                 && replica.role() == this
                 && !cutting
                 && !paused
+                && !restarting
                 && followership.takes(
                         asked.leaderId(),
                         asked.leaderEpoch(),
@@ -208,7 +212,7 @@ final class FollowerReplica implements Role {
     /** Appends the answer, unless the log must be truncated first: then returns the truncation. */
     private @Nullable FollowerTruncation take(ReplicaData data, CopiedRun run) {
         if (remoteRestart.isNeeded(data)) {
-            paused = true;
+            restarting = true;
             replica.defer(() -> remoteRestart.plan(data, this::restart));
             return null;
         }
@@ -222,12 +226,19 @@ final class FollowerReplica implements Role {
         return cut;
     }
 
-    /** Blocks on the disk, without the lock. The replica is paused meanwhile. */
+    /** Blocks on the disk, without the lock. */
     private void restart(Optional<FollowerTruncation> cut) {
         if (cut.isPresent() && beginCut()) {
             carryOut(cut.get());
         }
-        replica.locked(cut.isPresent() ? this::resume : this::pause);
+        replica.locked(() -> {
+            restarting = false;
+            if (cut.isPresent()) {
+                fetchable();
+            } else {
+                pause();
+            }
+        });
     }
 
     private boolean beginCut() {
@@ -264,6 +275,10 @@ final class FollowerReplica implements Role {
         }
         OffsetAndEpoch leaderEnd = data.divergence().get();
         long offset = truncationPoint(leaderEnd);
+        if (offset >= replica.log().logEndOffset()) {
+            // The log is empty. Only a restart removes the leader epoch that it remembers.
+            return FollowerTruncation.anew(replica.log().logEndOffset());
+        }
         LOG.info(
                 "truncating {} from offset {} to {}: on the leader, epoch {} ended at offset {}",
                 replica.name(),

@@ -60,7 +60,8 @@ final class RemoteRestart {
     }
 
     /**
-     * Finds the restart in the background. Called without the lock, while the follower is paused.
+     * Finds the restart in the background. Called without the lock, while the follower fetches
+     * nothing.
      *
      * @param done receives nothing if the follower must try again later; it may block
      */

@@ -4,6 +4,7 @@ import io.mlog.storage.file.Damage;
 import io.mlog.storage.file.FileStore;
 import io.mlog.storage.file.StoreFile;
 import io.mlog.storage.segment.BatchBoundary;
+import io.mlog.storage.segment.LeaderEpochs;
 import io.mlog.storage.segment.LogConfig;
 import io.mlog.storage.segment.LogContext;
 import io.mlog.storage.segment.Segment;
@@ -56,8 +57,7 @@ final class TailScan {
 
     void run() throws IOException {
         if (point != null) {
-            // The checkpoint's epochs may belong to a tail that was truncated.
-            notes.epochs = notes.epochs.endingAt(pointOffset());
+            notes.epochs = trustedEpochs();
         }
         for (int i = from; i < found.size(); i++) {
             SegmentFiles files = found.get(i);
@@ -76,6 +76,19 @@ final class TailScan {
                 || notes.lastSegment().isSealed()) {
             startBehindPoint();
         }
+    }
+
+    /**
+     * Saved epochs after the recovery point may belong to a tail that was truncated, so the scan
+     * reads them from the batches. If retention has dropped such batches, no earlier epoch is kept
+     * either: its end would be too late, and a replica that diverges there would seem to agree.
+     */
+    private LeaderEpochs trustedEpochs() {
+        LeaderEpochs before = notes.epochs.endingAt(pointOffset());
+        long firstOffset = found.isEmpty() ? 0 : found.getFirst().baseOffset();
+        return notes.epochs.endingAt(firstOffset).size() > before.size()
+                ? LeaderEpochs.EMPTY
+                : before;
     }
 
     /** Some bytes before the recovery point are missing: their offsets stay unused. */
