@@ -179,6 +179,7 @@ public final class Partition implements FetchTarget {
             stopLeading(former, rebuilding);
             replica.defer(rebuilding::begin);
         } else {
+            replica.producers().forgetDistant(replica.log().logEndOffset());
             replica.become(new LeaderReplica(replica, view, former));
         }
     }

@@ -37,6 +37,9 @@ public final class ProducerStates {
     /** Beyond this number, a partition keeps only producers that are within the retry window. */
     public static final int MOST_IDLE = 10_000;
 
+    /** No producer retries a batch that this many offsets follow. A restore skips as many. */
+    public static final long DISTANT_OFFSETS = 1L << 30;
+
     private final int limit;
     private final long expirationMs;
     private final ProducerAccount account;
@@ -438,6 +441,26 @@ public final class ProducerStates {
             }
         });
         return last;
+    }
+
+    /**
+     * Forgets the producers that have not written in the last {@link #DISTANT_OFFSETS} offsets.
+     * Before a restore, an empty cluster may have given their IDs to other producers, whose batches
+     * would then count as duplicates.
+     */
+    public void forgetDistant(long logEndOffset) {
+        long first = logEndOffset - DISTANT_OFFSETS;
+        if (first > 0 && size() > 0) {
+            ProducerTable near = new ProducerTable();
+            producers.forEach(entry -> {
+                if (entry.isInTransaction()
+                        || Math.max(entry.markerOffset, entry.lastBelow(logEndOffset)) >= first) {
+                    near.put(entry);
+                }
+            });
+            producers = near;
+            report();
+        }
     }
 
     /** Forgets every producer. */

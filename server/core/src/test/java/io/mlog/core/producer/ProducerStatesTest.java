@@ -38,6 +38,17 @@ class ProducerStatesTest {
     }
 
     @Test
+    void aProducerIsForgottenOnlyWhenItsLastBatchIsDistant() {
+        append(0, 0, 1, 100);
+
+        states.forgetDistant(100 + ProducerStates.DISTANT_OFFSETS);
+        assertThat(check(0, 0, 1)).isEqualTo(new Duplicate(100, 100));
+
+        states.forgetDistant(101 + ProducerStates.DISTANT_OFFSETS);
+        assertThat(check(0, 0, 1)).isEqualTo(new Accept());
+    }
+
+    @Test
     void eachOfTheLastFiveBatchesIsAnsweredWithItsOldOffsets() {
         for (int i = 0; i < 6; i++) {
             append(0, i * 10, 10, 100 + i * 10);
