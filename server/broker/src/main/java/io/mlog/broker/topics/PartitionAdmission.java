@@ -120,6 +120,7 @@ public final class PartitionAdmission implements CommandAdmission {
                     MetadataCommand.ResizePartitions _,
                     MetadataCommand.MovePartitions _ ->
                     "the reassignment";
+            case MetadataCommand.Restore _ -> "the restored topics";
             case MetadataCommand.ChangeAccess _ -> "the change of users, ACLs or quotas";
             default -> "the config change";
         };

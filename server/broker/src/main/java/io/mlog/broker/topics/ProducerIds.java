@@ -3,6 +3,7 @@ package io.mlog.broker.topics;
 import io.mlog.core.metadata.command.CommandResult;
 import io.mlog.core.metadata.command.MetadataCommand;
 import io.mlog.core.metadata.command.MetadataLog;
+import io.mlog.core.metadata.image.RestoreState;
 import io.mlog.services.ProducerIdentity;
 import java.util.concurrent.CompletableFuture;
 import org.jspecify.annotations.Nullable;
@@ -28,12 +29,17 @@ public final class ProducerIds {
     public CompletableFuture<ProducerIdentity> next() {
         CompletableFuture<Void> reservation;
         synchronized (this) {
-            if (next < end) {
+            if (next < end && next >= firstUnused()) {
                 return CompletableFuture.completedFuture(new ProducerIdentity(next++, (short) 0));
             }
             reservation = reserving == null ? reserve() : reserving;
         }
         return reservation.thenCompose(reserved -> next());
+    }
+
+    /** A block that was reserved before a restore has the IDs of the source's producers. */
+    private long firstUnused() {
+        return log.image().remote().restore().map(RestoreState::firstProducerId).orElse(0L);
     }
 
     /** Starts the one reservation that all waiting callers share; the monitor is held. */

@@ -19,8 +19,10 @@ final class CommandDispatcher {
                     case MetadataCommand.CreateCluster c -> BrokerDecider.found(image, c);
                     case MetadataCommand.RaiseLevel c -> LevelDecider.raise(image, c);
                     case MetadataCommand.RegisterBroker c -> BrokerDecider.register(image, c);
-                    case MetadataCommand.CreateTopic c -> TopicDecider.create(image, c);
-                    case MetadataCommand.DeleteTopic c -> TopicDecider.delete(image, c);
+                    case MetadataCommand.CreateTopic c ->
+                            TopicDecider.create(RestoreDecider.unlessRestoring(image), c);
+                    case MetadataCommand.DeleteTopic c ->
+                            TopicDecider.delete(RestoreDecider.unlessRestoring(image), c);
                     case MetadataCommand.CreatePartitions c -> TopicDecider.addPartitions(image, c);
                     case MetadataCommand.SetTopicConfigs c -> TopicConfigDecider.edit(image, c);
                     case MetadataCommand.ReplaceTopicConfigs c ->
@@ -44,6 +46,7 @@ final class CommandDispatcher {
                     case MetadataCommand.SetBalanceProgress c -> BalanceDecider.progress(image, c);
                     case MetadataCommand.MarkLeaving c -> BrokerDecider.markLeaving(image, c);
                     case MetadataCommand.CommitRemote c -> RemoteDecider.commit(image, c);
+                    case MetadataCommand.Restore c -> RestoreDecider.restore(image, c);
                     case MetadataCommand.CompareImage c -> Decision.accept(List.of());
                     case MetadataCommand.Retired c ->
                             throw new MlogException(

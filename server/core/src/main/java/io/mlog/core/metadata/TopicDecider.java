@@ -35,6 +35,10 @@ final class TopicDecider {
     private TopicDecider() {}
 
     static Decision create(MetadataImage image, CreateTopic command) {
+        return Decision.acceptTopic(command.name(), creation(image, command));
+    }
+
+    static List<MetadataRecord> creation(MetadataImage image, CreateTopic command) {
         String name = TopicName.check(command.name());
         image.topic(name).ifPresent(TopicDecider::refuseExisting);
         TopicId id = command.topicId();
@@ -52,7 +56,7 @@ final class TopicDecider {
         List<MetadataRecord> records = new ArrayList<>(replicas.size() + 1);
         records.add(new TopicCreated(name, id, configs));
         addPartitionRecords(image, name, 0, replicas, !command.assignments().isEmpty(), records);
-        return Decision.acceptTopic(name, records);
+        return records;
     }
 
     /**

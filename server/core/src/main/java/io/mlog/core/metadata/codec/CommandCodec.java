@@ -83,6 +83,7 @@ public final class CommandCodec {
     private static final int MARK_LEAVING = 27;
     private static final int SET_BALANCE_PROGRESS = 28;
     private static final int COMMIT_REMOTE = 29;
+    private static final int RESTORE = 30;
 
     private static final int PUT = 0;
     private static final int RESET = 1;
@@ -205,6 +206,10 @@ public final class CommandCodec {
                 out.putByte(COMMIT_REMOTE);
                 RemoteFields.put(c, out);
             }
+            case MetadataCommand.Restore c -> {
+                out.putByte(RESTORE);
+                RestoreFields.put(c, out);
+            }
             case MarkLeaving c -> {
                 out.putByte(MARK_LEAVING);
                 out.putInt(c.brokerId());
@@ -282,6 +287,7 @@ public final class CommandCodec {
                     case UNPIN_PARTITIONS ->
                             new UnpinPartitions(ClusterCommandFields.takePartitions(in));
                     case COMMIT_REMOTE -> RemoteFields.takeCommit(in);
+                    case RESTORE -> RestoreFields.takeCommand(in);
                     case MARK_LEAVING -> new MarkLeaving(in.takeInt(), in.takeFlag());
                     case SET_BALANCE_PROGRESS ->
                             new SetBalanceProgress(BalanceFields.takeProgress(in));

@@ -8,10 +8,11 @@ import io.mlog.model.TopicId;
 import io.mlog.model.TopicIdPartition;
 import java.util.Comparator;
 import java.util.Map;
+import java.util.Optional;
 
 /** The fields of remote logs and their commands, from metadata version 10 on. */
 final class RemoteFields {
-    private static final int LOG_BYTES = 8 * Long.BYTES + 4 * Integer.BYTES;
+    static final int LOG_BYTES = 8 * Long.BYTES + 4 * Integer.BYTES;
     private static final int LEAST_CHANGE_BYTES = 2 * Long.BYTES + 2 * Integer.BYTES + 1;
     private static final int DELETED = 0;
     private static final int UPLOADED = 1;
@@ -35,6 +36,7 @@ final class RemoteFields {
                                 put(log, out);
                             });
                 });
+        out.putOptional(remote.restore().orElse(null), state -> RestoreFields.put(state, out));
     }
 
     static RemoteImage takeImage(FieldReader in) {
@@ -47,7 +49,8 @@ final class RemoteFields {
                                         in.takeMap(
                                                 Integer.BYTES + LOG_BYTES,
                                                 in::takeInt,
-                                                () -> takeLog(in)))));
+                                                () -> takeLog(in)))),
+                Optional.ofNullable(in.takeOptional(() -> RestoreFields.takeState(in))));
     }
 
     static void put(CommitRemote command, FieldWriter out) {

@@ -23,6 +23,7 @@ public interface CommandAdmission {
      */
     static boolean appliesTo(MetadataCommand command) {
         return command instanceof MetadataCommand.CreateTopic
+                || command instanceof MetadataCommand.Restore
                 || command instanceof MetadataCommand.DeleteTopic
                 || command instanceof MetadataCommand.CreatePartitions
                 || command instanceof MetadataCommand.ReassignPartitions

@@ -324,6 +324,20 @@ public sealed interface MetadataCommand {
         record Rebuilt(TopicIdPartition partition, int leaderEpoch) implements RemoteChange {}
     }
 
+    /**
+     * Applies steps of a restore in their order, all of them or none. From {@link MetadataLevel} 10
+     * on.
+     *
+     * @param source ID of the cluster that wrote the backup
+     * @param backupIndex a cluster only ever accepts the steps of one backup
+     */
+    record Restore(String source, long backupIndex, List<RestoreStep> steps)
+            implements MetadataCommand {
+        public Restore {
+            steps = List.copyOf(steps);
+        }
+    }
+
     /** Records the work that the balancer has begun. From {@link MetadataLevel} 9 on. */
     record SetBalanceProgress(BalanceProgress progress) implements MetadataCommand {}
 

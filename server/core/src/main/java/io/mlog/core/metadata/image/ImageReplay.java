@@ -111,6 +111,7 @@ public final class ImageReplay {
             }
             case MetadataRecord.RemoteLogChanged changed ->
                     remote.put(changed.partition(), changed.log());
+            case MetadataRecord.RestoreChanged changed -> remote.put(changed.state());
             case ProducerIdsAllocated allocated -> nextProducerId = allocated.nextProducerId();
             case MetadataRecord.AccessChanged changed -> access = access.with(changed.edits());
             case ConfigsReplaced replaced -> {

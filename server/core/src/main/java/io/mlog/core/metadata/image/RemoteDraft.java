@@ -4,14 +4,21 @@ import io.mlog.model.TopicId;
 import io.mlog.model.TopicIdPartition;
 import java.util.HashMap;
 import java.util.Map;
+import java.util.Optional;
 
 /** A {@link RemoteImage} during the replay of one command. Each topic is copied at most once. */
 final class RemoteDraft {
     private final RemoteImage before;
     private final Map<TopicId, Map<Integer, RemoteLog>> changed = new HashMap<>();
+    private Optional<RestoreState> restore;
 
     RemoteDraft(RemoteImage before) {
         this.before = before;
+        this.restore = before.restore();
+    }
+
+    void put(RestoreState state) {
+        restore = Optional.of(state);
     }
 
     void put(TopicIdPartition partition, RemoteLog log) {
@@ -26,13 +33,13 @@ final class RemoteDraft {
     }
 
     RemoteImage image() {
-        if (changed.isEmpty()) {
+        if (changed.isEmpty() && restore.equals(before.restore())) {
             return before;
         }
         Map<TopicId, Map<Integer, RemoteLog>> logs = new HashMap<>(before.logs());
         changed.forEach((topic, partitions) ->
                 logs.compute(
                         topic, (id, old) -> partitions.isEmpty() ? null : Map.copyOf(partitions)));
-        return new RemoteImage(logs);
+        return new RemoteImage(logs, restore);
     }
 }

@@ -3,18 +3,31 @@ package io.mlog.core.metadata.image;
 import io.mlog.model.TopicId;
 import io.mlog.model.TopicIdPartition;
 import java.util.Map;
+import java.util.Optional;
 
 /**
  * What the metadata knows about the remote store. It is separate from the topics, so an upload
  * neither raises a partition epoch nor makes brokers reapply a partition.
  *
  * @param logs by topic and partition number; only partitions that have used the store
+ * @param restore empty unless the cluster was, or is being, restored from a backup
  */
-public record RemoteImage(Map<TopicId, Map<Integer, RemoteLog>> logs) {
+public record RemoteImage(
+        Map<TopicId, Map<Integer, RemoteLog>> logs, Optional<RestoreState> restore) {
     public static final RemoteImage EMPTY = new RemoteImage(Map.of());
 
     public RemoteImage {
         logs = Map.copyOf(logs);
+    }
+
+    /** Of a cluster that was not restored. */
+    public RemoteImage(Map<TopicId, Map<Integer, RemoteLog>> logs) {
+        this(logs, Optional.empty());
+    }
+
+    /** Whether a restore has begun and not finished. */
+    public boolean isRestoring() {
+        return restore.isPresent() && !restore.get().finished();
     }
 
     /** The remote logs of a topic, by partition number. */
