@@ -45,6 +45,7 @@ import io.mlog.protocol.NewRecord;
 import io.mlog.protocol.PartitionOffset;
 import io.mlog.protocol.Produce;
 import io.mlog.protocol.ReassignPartitions;
+import io.mlog.protocol.RestoreCluster;
 import io.mlog.protocol.RpcRequest;
 import io.mlog.protocol.RpcResponse;
 import io.mlog.protocol.SetOffsets;
@@ -250,6 +251,14 @@ public final class AdminClient implements AutoCloseable {
     /** Makes the controller carry out the balancer's plan now, and returns when it has begun. */
     public StartBalance.Response startBalance() {
         return read(new StartBalance.Request());
+    }
+
+    /**
+     * Plans, starts or continues the restore of an empty cluster from a backup in its remote store.
+     * Call it periodically until the restore is done.
+     */
+    public RestoreCluster.Response restore(RestoreCluster.Request request) {
+        return read(request);
     }
 
     /** Lists the consumer groups of the brokers that respond, sorted by name. */

@@ -39,6 +39,7 @@ import io.mlog.broker.shares.ShareGroups;
 import io.mlog.broker.threads.BrokerThreads;
 import io.mlog.broker.threads.ScheduledTimer;
 import io.mlog.broker.tiering.BrokerTiering;
+import io.mlog.broker.tiering.ClusterRestore;
 import io.mlog.broker.tiering.TieringNotices;
 import io.mlog.broker.topics.ClientTopics;
 import io.mlog.broker.topics.DamagedLeads;
@@ -168,7 +169,8 @@ final class BrokerStart {
             BrokerTransactions transactions,
             ProducerIds producerIds,
             Balancing balancing,
-            Tiering tiering) {}
+            Tiering tiering,
+            ClusterRestore restore) {}
 
     private BrokerStart(Surroundings given) {
         this.given = given;
@@ -244,8 +246,16 @@ final class BrokerStart {
         Balancing balancing = features.add(new Balancing(broker));
         Tiering tiering = features.add(BrokerTiering.of(broker));
         features.add(new TieringNotices(tiering.status().configured()));
+        ClusterRestore restore = features.add(new ClusterRestore(broker, tiering));
         return new Providers(
-                replication, shares, groups, transactions, producerIds, balancing, tiering);
+                replication,
+                shares,
+                groups,
+                transactions,
+                producerIds,
+                balancing,
+                tiering,
+                restore);
     }
 
     /** The features that use open partitions. They are closed before the partitions stop. */
@@ -525,6 +535,7 @@ final class BrokerStart {
                                                 groupService,
                                                 peers,
                                                 clock))),
+                        providers.restore(),
                         providers.shares()::service);
         return new RunningBroker(
                 closing,

@@ -84,6 +84,12 @@ final class SelfCheck implements Feature {
                             Kind.CUT_OFF,
                             "writes are rejected because this broker has lost contact with the controller"));
         }
+        if (records.isCutOff(From.RESTORE)) {
+            problems.add(
+                    new Problem(
+                            Kind.RESTORING,
+                            "writes are rejected until the cluster is restored from its backup; if 'mlog cluster restore' was interrupted, run it again"));
+        }
         boolean serves = descriptors(problems);
         serves &= replicas(problems);
         problems.addAll(ofPartitions.of(metadata.get()));

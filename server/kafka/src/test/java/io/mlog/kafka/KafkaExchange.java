@@ -21,6 +21,7 @@ import io.mlog.services.BalanceService;
 import io.mlog.services.GroupRequest;
 import io.mlog.services.HistoryService;
 import io.mlog.services.MemoryBudget;
+import io.mlog.services.RestoreService;
 import io.mlog.services.SchemaService;
 import io.mlog.services.Services;
 import io.mlog.services.WaitingFetch;
@@ -93,6 +94,7 @@ final class KafkaExchange {
                 new FakeSecurity(),
                 Unused.service(SchemaService.class),
                 Unused.service(HistoryService.class),
+                Unused.service(RestoreService.class),
                 shares::start);
     }
 

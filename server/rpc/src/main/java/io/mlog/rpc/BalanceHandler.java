@@ -1,15 +1,12 @@
 package io.mlog.rpc;
 
-import io.mlog.core.metadata.image.MetadataImage;
 import io.mlog.inspection.Inspections;
 import io.mlog.model.ResourceType;
 import io.mlog.protocol.DescribeBalance;
 import io.mlog.protocol.DescribeDisk;
-import io.mlog.protocol.ErrorResponse;
 import io.mlog.protocol.StartBalance;
 import io.mlog.services.Caller;
 import io.mlog.services.Services;
-import java.util.Optional;
 
 /** DescribeBalance, StartBalance and DescribeDisk. */
 record BalanceHandler(Services services, Inspections inspections) {
@@ -24,14 +21,14 @@ record BalanceHandler(Services services, Inspections inspections) {
     }
 
     private void describe(Call call) {
-        if (!redirected(call)) {
+        if (!ControllerRedirect.sent(services, call, "the balancer")) {
             call.answerWhenDone(
                     services.balance().plan(false).thenCompose(inspections::balance), plan -> plan);
         }
     }
 
     private void start(Call call) {
-        if (!redirected(call)) {
+        if (!ControllerRedirect.sent(services, call, "the balancer")) {
             call.answerWhenDone(
                     call.caller()
                             .audited(
@@ -44,25 +41,5 @@ record BalanceHandler(Services services, Inspections inspections) {
                                     status.running().size() + status.planned().size(),
                                     status.remainingBytes()));
         }
-    }
-
-    /** Responds with the controller's address, if another broker is known to be the controller. */
-    private boolean redirected(Call call) {
-        MetadataImage image = services.topics().metadata();
-        Optional<ErrorResponse> elsewhere =
-                services.broker()
-                        .raftLeaderNodeId()
-                        .flatMap(image::broker)
-                        .filter(controller -> controller.id() != services.broker().brokerId())
-                        .flatMap(controller ->
-                                new AdvertisedNodes(services.broker(), image, call)
-                                        .address(controller.id())
-                                        .map(address ->
-                                                ErrorResponse.notController(
-                                                        "the balancer runs on the controller, which is "
-                                                                + controller.nodeId(),
-                                                        address)));
-        elsewhere.ifPresent(call::answer);
-        return elsewhere.isPresent();
     }
 }

@@ -28,6 +28,7 @@ import io.mlog.protocol.CallSchemaRegistry;
 import io.mlog.protocol.CancelLeave;
 import io.mlog.protocol.CheckAccess;
 import io.mlog.protocol.CommitOffset;
+import io.mlog.protocol.CountServed;
 import io.mlog.protocol.CreateTopic;
 import io.mlog.protocol.DecodeRecords;
 import io.mlog.protocol.DeleteGroup;
@@ -71,6 +72,7 @@ import io.mlog.protocol.ListUsers;
 import io.mlog.protocol.Produce;
 import io.mlog.protocol.ProduceBatch;
 import io.mlog.protocol.ReassignPartitions;
+import io.mlog.protocol.RestoreCluster;
 import io.mlog.protocol.RpcRequest;
 import io.mlog.protocol.Search;
 import io.mlog.protocol.SetOffsets;
@@ -195,6 +197,7 @@ final class RpcAccess {
             case DescribeQuorum.Request _,
                     AwaitMetadata.Request _,
                     DescribeBalance.Request _,
+                    CountServed.Request _,
                     DescribeDisk.Request _ ->
                     caller.requireCluster(DESCRIBE);
             case ListReassignments.Request r ->
@@ -208,6 +211,7 @@ final class RpcAccess {
                     LeaveCluster.Request _,
                     CancelLeave.Request _,
                     StartBalance.Request _,
+                    RestoreCluster.Request _,
                     ReassignPartitions.Request _ ->
                     caller.requireCluster(ALTER);
             // Their handlers leave out what the caller may not see.

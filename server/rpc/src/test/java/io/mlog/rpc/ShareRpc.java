@@ -72,6 +72,7 @@ final class ShareRpc implements ShareService, JsonExchange {
                         security,
                         unused.schemas(),
                         unused.history(),
+                        unused.restore(),
                         () -> this);
         ByteArrayOutputStream payload = new ByteArrayOutputStream();
         RequestCodec.encode(1, request, payload);

@@ -37,6 +37,8 @@ public record Health(boolean serves, List<Problem> problems) {
         NO_FILE_DESCRIPTORS,
         /** No metadata has arrived for seconds, so nothing is written. */
         CUT_OFF,
+        /** A restore from a backup is in progress, so nothing is written. */
+        RESTORING,
         /** Replicas of this broker cannot be used. */
         OFFLINE_REPLICAS,
         /** Partitions of which this broker has a replica have no leader. */

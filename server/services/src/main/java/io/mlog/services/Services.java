@@ -21,4 +21,5 @@ public record Services(
         SecurityService security,
         SchemaService schemas,
         HistoryService history,
+        RestoreService restore,
         Supplier<ShareService> shares) {}

@@ -64,7 +64,8 @@ final class RunningTier {
                                 context.random(),
                                 settings.uploadBytesPerSecond(),
                                 settings.producerExpirationMs()));
-        this.backups = new MetadataBackups(objects, threads.uploads(), context.clock());
+        this.backups =
+                new MetadataBackups(objects, threads.uploads(), context.clock(), context.cipher());
         this.collector =
                 new Collector(
                         objects,

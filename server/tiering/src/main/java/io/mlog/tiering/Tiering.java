@@ -16,6 +16,7 @@ import io.mlog.services.RemoteStoreStatus;
 import io.mlog.services.Timer;
 import io.mlog.storage.remote.Extent;
 import io.mlog.storage.remote.Footer;
+import io.mlog.tiering.objects.RemoteObjects;
 import io.mlog.tiering.objects.RemotePointers;
 import io.mlog.tiering.read.WholeLog;
 import java.io.IOException;
@@ -64,6 +65,11 @@ public final class Tiering implements Feature, RemoteTier {
                 && (settings.hasStore() || !image.remote().logs().isEmpty())) {
             var _ = running();
         }
+    }
+
+    /** This cluster's objects, for a restore. */
+    public RemoteObjects objects() {
+        return running().objects;
     }
 
     private RunningTier running() {

@@ -3,6 +3,7 @@ package io.mlog.tiering;
 import io.mlog.partitions.HostedPartitions;
 import io.mlog.services.MemoryBudget;
 import io.mlog.services.Timer;
+import io.mlog.tiering.backup.BackupCipher;
 import io.mlog.tiering.objects.RemoteObjects;
 import io.mlog.tiering.objects.TransferBuffers;
 import io.mlog.tiering.read.ChunkCache;
@@ -25,7 +26,32 @@ public record TieringContext(
         TransferBuffers buffers,
         MemoryBudget memory,
         InstantSource clock,
-        RandomGenerator random) {
+        RandomGenerator random,
+        BackupCipher cipher) {
+
+    /** Of a broker without a cluster key. */
+    public TieringContext(
+            RemoteObjects.Opener store,
+            HostedPartitions hosted,
+            BooleanSupplier isController,
+            Threads threads,
+            ChunkCache.Disk cache,
+            TransferBuffers buffers,
+            MemoryBudget memory,
+            InstantSource clock,
+            RandomGenerator random) {
+        this(
+                store,
+                hosted,
+                isController,
+                threads,
+                cache,
+                buffers,
+                memory,
+                clock,
+                random,
+                BackupCipher.NONE);
+    }
 
     /**
      * The threads. Only {@code lookups} may reject a task. None may be interrupted, because an

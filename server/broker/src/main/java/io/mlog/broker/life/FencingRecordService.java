@@ -48,7 +48,9 @@ public final class FencingRecordService implements RecordService {
     /** The causes of being cut off. */
     public enum From {
         METADATA,
-        DISK
+        DISK,
+        /** The cluster is being restored from a backup. */
+        RESTORE
     }
 
     /** The partitions that other brokers may lead, and why writes to them are refused here. */

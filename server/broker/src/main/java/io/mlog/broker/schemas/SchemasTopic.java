@@ -267,7 +267,7 @@ final class SchemasTopic implements RegistryLog {
         return hosted.writer().appendAt(endOffset, batch.build(), COMMIT_TIMEOUT_MS);
     }
 
-    private static @Nullable ByteBuffer view(@Nullable Bytes bytes) {
+    static @Nullable ByteBuffer view(@Nullable Bytes bytes) {
         return bytes == null ? null : bytes.asByteBuffer();
     }
 

@@ -40,17 +40,18 @@ public final class BrokerTiering {
 
     /** Starts no thread and loads no client before the store is used. */
     public static Tiering of(FeatureContext broker) {
+        return new Tiering(settings(broker), broker.log(), broker.timer(), () -> context(broker));
+    }
+
+    static TieringSettings settings(FeatureContext broker) {
         SettingValues values = broker.config().settings();
-        ObjectStores.requireUsable(values);
-        TieringSettings settings =
-                new TieringSettings(
-                        values.find(RemoteSettings.STORE).isPresent(),
-                        values.of(RemoteSettings.UPLOAD_MS),
-                        values.of(RemoteSettings.UPLOAD_BYTES_PER_SECOND),
-                        values.of(RemoteSettings.DELETE_DELAY_MS),
-                        broker.config().storage().producerIdExpirationMs(),
-                        values.of(SchemaSettings.SCHEMAS_TOPIC));
-        return new Tiering(settings, broker.log(), broker.timer(), () -> context(broker));
+        return new TieringSettings(
+                values.find(RemoteSettings.STORE).isPresent(),
+                values.of(RemoteSettings.UPLOAD_MS),
+                values.of(RemoteSettings.UPLOAD_BYTES_PER_SECOND),
+                values.of(RemoteSettings.DELETE_DELAY_MS),
+                broker.config().storage().producerIdExpirationMs(),
+                values.of(SchemaSettings.SCHEMAS_TOPIC));
     }
 
     private static TieringContext context(FeatureContext broker) {
@@ -75,7 +76,8 @@ public final class BrokerTiering {
                 new TransferBuffers(() -> ByteBuffer.allocateDirect(TransferBuffers.BYTES)),
                 broker.memory(),
                 InstantSource.system(),
-                new Random(new SecureRandom().nextLong()));
+                new Random(new SecureRandom().nextLong()),
+                ClusterKeyCipher.of(config));
     }
 
     private static TieringContext.Threads threads(Consumer<Throwable> fatal) {

@@ -49,6 +49,7 @@ import io.mlog.services.MemoryBudget;
 import io.mlog.services.PlacementService;
 import io.mlog.services.RemoteOffsets;
 import io.mlog.services.ReplicaIdentity;
+import io.mlog.services.RestoreService;
 import io.mlog.services.SchemaService;
 import io.mlog.services.SecurityService;
 import io.mlog.services.Services;
@@ -231,6 +232,7 @@ final class TestBroker implements AutoCloseable {
                         Unused.service(SecurityService.class),
                         Unused.service(SchemaService.class),
                         Unused.service(HistoryService.class),
+                        Unused.service(RestoreService.class),
                         () -> Unused.service(ShareService.class));
         bound.serve(
                 new RequestServices(

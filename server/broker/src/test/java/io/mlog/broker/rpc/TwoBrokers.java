@@ -24,6 +24,7 @@ import io.mlog.services.HistoryService;
 import io.mlog.services.LeaveProgress;
 import io.mlog.services.NewTopic;
 import io.mlog.services.ReplicaService;
+import io.mlog.services.RestoreService;
 import io.mlog.services.SchemaService;
 import io.mlog.services.SecurityService;
 import io.mlog.services.Services;
@@ -114,6 +115,7 @@ final class TwoBrokers {
                 Unused.service(SecurityService.class),
                 Unused.service(SchemaService.class),
                 Unused.service(HistoryService.class),
+                Unused.service(RestoreService.class),
                 () -> Unused.service(ShareService.class));
     }
 

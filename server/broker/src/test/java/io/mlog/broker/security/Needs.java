@@ -201,10 +201,10 @@ final class Needs {
                     row("DescribeTransaction", "DESCRIBE TRANSACTIONAL_ID"),
                     row("ListTransactions", "DESCRIBE TRANSACTIONAL_ID").listing(),
                     row(
-                            "ListUsers ListAcls CheckAccess DescribeSecurity DescribeQuorum AwaitMetadata DescribeBalance DescribeDisk",
+                            "ListUsers ListAcls CheckAccess DescribeSecurity DescribeQuorum AwaitMetadata DescribeBalance CountServed DescribeDisk",
                             "DESCRIBE CLUSTER"),
                     row(
-                            "AlterUser AlterAcls ElectLeaders ReassignPartitions LeaveCluster CancelLeave StartBalance AbortInPartition",
+                            "AlterUser AlterAcls ElectLeaders ReassignPartitions LeaveCluster CancelLeave StartBalance RestoreCluster AbortInPartition",
                             "ALTER CLUSTER"),
                     row("DescribeConfigs ListQuotas", "DESCRIBE_CONFIGS CLUSTER"),
                     row("AlterConfigs AlterQuota", "ALTER_CONFIGS CLUSTER"));

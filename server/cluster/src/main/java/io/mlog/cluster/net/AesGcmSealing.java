@@ -29,7 +29,8 @@ public final class AesGcmSealing implements FrameCipher {
     public enum Purpose {
         GOSSIP("mlog gossip 1"),
         RAFT_CALLS("mlog raft calls 1"),
-        RAFT_REPLIES("mlog raft replies 1");
+        RAFT_REPLIES("mlog raft replies 1"),
+        BACKUP("mlog backup 1");
 
         private final String label;
 

@@ -1,7 +1,5 @@
 package io.mlog.tiering.backup;
 
-import io.mlog.core.access.AccessImage;
-import io.mlog.core.metadata.codec.ImageCodec;
 import io.mlog.core.metadata.image.MetadataFormatException;
 import io.mlog.core.metadata.image.MetadataImage;
 import io.mlog.storage.file.CheckedFile;
@@ -53,39 +51,28 @@ public record Backup(String cluster, long index, long timeMs) {
         return found;
     }
 
-    /** Stores the image without its users, ACLs and quotas. Blocks. */
-    void write(ObjectStore store, MetadataImage image) throws IOException {
-        MetadataImage open =
-                new MetadataImage(
-                        image.appliedIndex(),
-                        image.commandCount(),
-                        image.level(),
-                        image.clusterId(),
-                        image.topicsByName(),
-                        image.topicNames(),
-                        image.brokers(),
-                        image.nextBrokerId(),
-                        image.nextProducerId(),
-                        image.configs(),
-                        AccessImage.EMPTY,
-                        image.balance(),
-                        image.remote());
+    /** Blocks. */
+    void write(ObjectStore store, BackupContents contents) throws IOException {
         store.put(
                 key(),
                 ObjectStore.Content.of(
-                        CheckedFile.encode(
-                                FileKind.CLUSTER_BACKUP,
-                                ByteBuffer.wrap(ImageCodec.encode(open)))));
+                        CheckedFile.encode(FileKind.CLUSTER_BACKUP, contents.encode())));
     }
 
-    /** The image, without users, ACLs and quotas. Blocks. */
+    /** The image, without its users. Blocks. */
     public MetadataImage read(ObjectStore store) throws IOException {
+        return contents(store).image();
+    }
+
+    /** Blocks. */
+    public BackupContents contents(ObjectStore store) throws IOException {
         try (ReadableByteChannel in = store.get(key(), 0, -1)) {
             ByteBuffer bytes = ByteBuffer.wrap(Channels.newInputStream(in).readNBytes(MOST_BYTES));
             return CheckedFile.decode(FileKind.CLUSTER_BACKUP, bytes)
-                    .map(ImageCodec::decode)
-                    .filter(image ->
-                            image.appliedIndex() == index && image.clusterId().equals(cluster))
+                    .flatMap(BackupContents::decode)
+                    .filter(read ->
+                            read.image().appliedIndex() == index
+                                    && read.image().clusterId().equals(cluster))
                     .orElseThrow(() ->
                             new CorruptObjectException(
                                     "the remote store returned corrupt data for " + key()));

@@ -68,10 +68,11 @@ public final class Collector {
      */
     private final Map<TopicId, Long> unknownSince = new ConcurrentHashMap<>();
 
+    private final InheritedObjects inherited;
     private final AtomicLong rounds = new AtomicLong();
     private final AtomicBoolean warned = new AtomicBoolean();
 
-    private interface Work {
+    interface Work {
         void run() throws IOException;
     }
 
@@ -86,6 +87,7 @@ public final class Collector {
         this.workers = workers;
         this.clock = clock;
         this.delayMs = delayMs;
+        this.inherited = new InheritedObjects(objects, this::delete);
     }
 
     /** Starts a round, unless one is in progress. */
@@ -96,6 +98,7 @@ public final class Collector {
         warned.set(false);
         if (rounds.getAndIncrement() % FULL_ROUNDS == 0) {
             collected.clear();
+            inherited.forget();
         }
         // A topic that has objects before the barrier, and is unknown after it, is deleted.
         var _ =
@@ -121,7 +124,7 @@ public final class Collector {
         return topics;
     }
 
-    private static Optional<TopicId> topicOf(String name) {
+    static Optional<TopicId> topicOf(String name) {
         try {
             return name.endsWith("/")
                     ? Optional.of(TopicId.parse(name.substring(0, name.length() - 1)))
@@ -133,6 +136,10 @@ public final class Collector {
 
     private Queue<Work> plan(List<TopicId> topics) {
         MetadataImage now = log.image();
+        if (now.remote().isRestoring()) {
+            // A restore writes a topic's objects before the metadata has the topic.
+            return new ConcurrentLinkedQueue<>();
+        }
         unknownSince.keySet().retainAll(new HashSet<>(topics));
         for (TopicId topic : topics) {
             unknownSince.compute(
@@ -147,6 +154,7 @@ public final class Collector {
             MetadataImage horizon = horizon();
             if (horizon != null) {
                 topics.forEach(topic -> plan(topic, horizon, work));
+                inherited.plan(horizon, work);
             }
         });
         return work;
@@ -166,6 +174,9 @@ public final class Collector {
         }
         if (last < 0) {
             return null;
+        }
+        if (backups.get(last).index() > log.appliedIndex()) {
+            throw wentBack("the backup " + backups.get(last).key());
         }
         MetadataImage horizon = backups.get(last).read(store);
         for (Backup older : backups.subList(0, last)) {
@@ -218,6 +229,7 @@ public final class Collector {
      */
     private void collect(TopicIdPartition partition, RemoteLog remote, int leaderEpoch)
             throws IOException {
+        requireNotAhead(partition, remote);
         References references = References.of(objects, partition, remote);
         String directory = Keys.directory(objects.cluster(), partition);
         objects.store()
@@ -233,6 +245,24 @@ public final class Collector {
                                 delete(directory + name);
                             }
                         });
+    }
+
+    private void requireNotAhead(TopicIdPartition partition, RemoteLog ofHorizon)
+            throws IOException {
+        MetadataImage now = log.image();
+        RemoteLog.Version present = now.remote().of(partition).version();
+        if (now.topic(partition.topicId()).isPresent()
+                && !ofHorizon.version().equals(present)
+                && ofHorizon.version().sequence() >= present.sequence()) {
+            throw wentBack("the backup of the remote log of " + partition);
+        }
+    }
+
+    /** What such a backup no longer refers to, the present metadata may still need. */
+    private static IOException wentBack(String what) {
+        return new IOException(
+                what
+                        + " is newer than this cluster's metadata, so the brokers run on old copies of their data directories: restore a new cluster with 'mlog cluster restore'");
     }
 
     private void deleteAll(String directory) throws IOException {

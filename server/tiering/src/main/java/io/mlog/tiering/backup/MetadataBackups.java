@@ -18,6 +18,8 @@ public final class MetadataBackups {
     private final RemoteObjects objects;
     private final Executor workers;
     private final InstantSource clock;
+    private final BackupCipher cipher;
+    private final AtomicBoolean warnedOfUsers = new AtomicBoolean();
     private final AtomicBoolean busy = new AtomicBoolean();
     private volatile long savedIndex = -1;
 
@@ -26,10 +28,12 @@ public final class MetadataBackups {
 
     private volatile String problem = "";
 
-    public MetadataBackups(RemoteObjects objects, Executor workers, InstantSource clock) {
+    public MetadataBackups(
+            RemoteObjects objects, Executor workers, InstantSource clock, BackupCipher cipher) {
         this.objects = objects;
         this.workers = workers;
         this.clock = clock;
+        this.cipher = cipher;
     }
 
     /** Starts the upload of {@code image}, unless it is stored or an upload is in progress. */
@@ -42,8 +46,13 @@ public final class MetadataBackups {
 
     private void save(MetadataImage image) {
         try {
+            BackupContents contents = BackupContents.of(image, cipher);
+            if (contents.lacksUsers() && warnedOfUsers.compareAndSet(false, true)) {
+                LOG.warn(
+                        "users are left out of the backup in the remote store, because their credentials cannot be encrypted: set cluster-key");
+            }
             new Backup(image.clusterId(), image.appliedIndex(), clock.millis())
-                    .write(objects.store(), image);
+                    .write(objects.store(), contents);
             savedIndex = image.appliedIndex();
             resign();
         } catch (IOException | RuntimeException failure) {

@@ -122,6 +122,7 @@ final class ArchitectureTest {
                                     "services",
                                     "console",
                                     "rest",
+                                    "tiering",
                                     "broker",
                                     "protocol")),
                     Map.entry(

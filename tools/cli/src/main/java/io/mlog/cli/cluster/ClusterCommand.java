@@ -40,6 +40,7 @@ public final class ClusterCommand implements Callable<Integer> {
                 ClusterCommand.class,
                 CommandTree.of(BalanceCommand.class),
                 CommandTree.of(LeaveCommand.class),
+                CommandTree.of(RestoreCommand.class),
                 CommandTree.of(AwaitSafeToStopCommand.class));
     }
 

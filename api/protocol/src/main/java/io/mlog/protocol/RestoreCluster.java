@@ -1,0 +1,109 @@
+package io.mlog.protocol;
+
+import java.io.IOException;
+import java.util.List;
+import java.util.Locale;
+import java.util.OptionalLong;
+
+/**
+ * Rebuilds an empty cluster from a backup in its remote store. Each request starts or continues the
+ * restore; repeat it until the phase is {@link Phase#DONE}. A broker that is not the controller
+ * responds with NOT_CONTROLLER and the controller's address.
+ */
+public final class RestoreCluster {
+    private RestoreCluster() {}
+
+    /** The phases of a restore. */
+    public enum Phase {
+        /** Nothing has been changed. */
+        PLANNED,
+        /** The topics are being created, and the cluster is closed to writes. */
+        CREATING,
+        /** The leaders are rebuilding their logs. */
+        LOADING,
+        /** Every partition is served. */
+        DONE;
+
+        private String word() {
+            return name().toLowerCase(Locale.ROOT);
+        }
+
+        @Codec
+        static void write(JsonWriter out, Phase phase) throws IOException {
+            out.value(phase.word());
+        }
+
+        @Codec
+        static Phase read(JsonReader in) throws IOException {
+            return in.oneOf(values(), Phase::word);
+        }
+    }
+
+    /**
+     * The request.
+     *
+     * @param from the brokers' {@code remote-store}, optionally followed by a slash and the ID of
+     *     the source cluster
+     * @param dryRun whether to return the plan and change nothing
+     * @param backupIndex the backup that a plan has named; empty for the newest intact one
+     * @param takeOver declares that the source never runs again, so that its backups and unused
+     *     objects are deleted
+     * @param withoutUsers whether to leave out the users, who need the source's cluster key
+     * @param withoutRecords topics that are restored without their records
+     */
+    public record Request(
+            String from,
+            @OmitDefault boolean dryRun,
+            OptionalLong backupIndex,
+            @OmitDefault boolean takeOver,
+            @OmitDefault boolean withoutUsers,
+            @OmitDefault List<String> withoutRecords)
+            implements RpcRequest<Response> {
+        public Request {
+            withoutRecords = List.copyOf(withoutRecords);
+        }
+
+        @Override
+        public Class<Response> responseType() {
+            return Response.class;
+        }
+    }
+
+    /**
+     * The plan or the progress.
+     *
+     * @param source the ID of the cluster that wrote the backup
+     * @param completed the number of partitions that have passed the present phase
+     * @param topics only after a dry run, until all topics are created
+     */
+    public record Response(
+            String source,
+            long backupIndex,
+            long backupAgeMs,
+            Phase phase,
+            int partitions,
+            int completed,
+            @OmitDefault boolean takenOver,
+            @OmitDefault List<Topic> topics,
+            @OmitDefault List<String> warnings)
+            implements RpcResponse {
+        public Response {
+            topics = List.copyOf(topics);
+            warnings = List.copyOf(warnings);
+        }
+    }
+
+    /**
+     * A topic of the backup.
+     *
+     * @param withRecords false if the topic comes back empty
+     * @param bytes the size of its records in the remote store
+     * @param uploadAgeMs the time since its last upload; empty if there was none
+     */
+    public record Topic(
+            String name,
+            int partitions,
+            boolean withRecords,
+            long bytes,
+            OptionalLong uploadAgeMs) {}
+}

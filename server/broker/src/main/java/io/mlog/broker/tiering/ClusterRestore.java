@@ -1,0 +1,183 @@
+package io.mlog.broker.tiering;
+
+import io.mlog.broker.config.RemoteSettings;
+import io.mlog.broker.config.StoreUrl;
+import io.mlog.broker.feature.FeatureContext;
+import io.mlog.broker.life.FencingRecordService.From;
+import io.mlog.broker.life.PeerCalls;
+import io.mlog.broker.schemas.RestoredSchemaIds;
+import io.mlog.broker.threads.BrokerThreads;
+import io.mlog.core.metadata.image.MetadataImage;
+import io.mlog.model.ErrorCode;
+import io.mlog.model.MlogException;
+import io.mlog.partitions.Partition;
+import io.mlog.partitions.PartitionWriter;
+import io.mlog.services.Feature;
+import io.mlog.services.PartitionStatus;
+import io.mlog.services.RestoreService;
+import io.mlog.tiering.Tiering;
+import io.mlog.tiering.restore.RestoreContext;
+import io.mlog.tiering.restore.Restorer;
+import java.io.IOException;
+import java.security.SecureRandom;
+import java.time.InstantSource;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ExecutorService;
+import java.util.concurrent.RejectedExecutionException;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * A restore as one broker sees it: rejects produce requests while the metadata has one in progress,
+ * and runs the {@link Restorer} from the first request on. Any thread.
+ */
+public final class ClusterRestore implements Feature, RestoreService {
+    private static final int MAX_WAITING_REQUESTS = 16;
+    private static final int MOST_PROBLEMS = 3;
+
+    private final FeatureContext broker;
+    private final Tiering tiering;
+    private @Nullable Started started; // guarded by this
+
+    private record Started(Restorer restorer, ExecutorService requests, ExecutorService workers) {}
+
+    private interface Request {
+        Status of(Restorer restorer) throws IOException;
+    }
+
+    public ClusterRestore(FeatureContext broker, Tiering tiering) {
+        this.broker = broker;
+        this.tiering = tiering;
+    }
+
+    @Override
+    public void published(MetadataImage image) {
+        boolean rejecting = broker.records().isCutOff(From.RESTORE);
+        if (image.remote().isRestoring() && !rejecting) {
+            broker.records()
+                    .cutOff(
+                            From.RESTORE,
+                            partition -> true,
+                            "the cluster is being restored from a backup; retry later");
+        } else if (!image.remote().isRestoring() && rejecting) {
+            broker.records().rejoined(From.RESTORE);
+        }
+    }
+
+    @Override
+    public CompletableFuture<Status> plan(Order order) {
+        return run(restorer -> restorer.plan(normalized(order)));
+    }
+
+    @Override
+    public CompletableFuture<Status> advance(Order order) {
+        return run(restorer -> restorer.advance(normalized(order)));
+    }
+
+    /** With its URL spelled as the setting's. A malformed URL may contain a secret. */
+    private static Order normalized(Order order) {
+        try {
+            return new Order(
+                    StoreUrl.parse(order.from()).toString(),
+                    order.backupIndex(),
+                    order.takeOver(),
+                    order.withoutUsers(),
+                    order.withoutRecords());
+        } catch (IllegalArgumentException malformed) {
+            throw new MlogException(
+                    ErrorCode.INVALID_REQUEST,
+                    "--from must be s3://BUCKET/PREFIX or file:///PATH, optionally followed by /CLUSTER_ID: "
+                            + malformed.getMessage());
+        }
+    }
+
+    private CompletableFuture<Status> run(Request request) {
+        String url =
+                broker.config()
+                        .settings()
+                        .find(RemoteSettings.STORE)
+                        .map(StoreUrl::toString)
+                        .orElse(null);
+        if (url == null) {
+            return CompletableFuture.failedFuture(
+                    new MlogException(
+                            ErrorCode.INVALID_REQUEST,
+                            "remote-store is not set on this broker: start the new brokers with the same remote-store as the source cluster"));
+        }
+        Started parts = started(url);
+        try {
+            return CompletableFuture.supplyAsync(
+                    () -> run(request, parts.restorer), parts.requests);
+        } catch (RejectedExecutionException full) {
+            return CompletableFuture.failedFuture(
+                    new MlogException(
+                            ErrorCode.REQUEST_TIMED_OUT,
+                            "too many requests of a restore are waiting; retry later"));
+        }
+    }
+
+    private static Status run(Request request, Restorer restorer) {
+        try {
+            return request.of(restorer);
+        } catch (IOException failure) {
+            throw new MlogException(
+                    ErrorCode.UNKNOWN_SERVER_ERROR,
+                    "the backups in the remote store cannot be read: " + failure.getMessage());
+        }
+    }
+
+    private synchronized Started started(String url) {
+        if (started == null) {
+            ExecutorService workers =
+                    BrokerThreads.onDemand(
+                            "mlog-restore-", RestoreContext.THREADS, RestoreContext.THREADS);
+            RestoreContext context =
+                    new RestoreContext(
+                            url,
+                            BrokerTiering.settings(broker),
+                            tiering.objects(),
+                            broker.log(),
+                            ClusterKeyCipher.of(broker.config()),
+                            new PartitionLeaders(broker.log(), new PeerCalls(broker.peers())),
+                            RestoredSchemaIds::new,
+                            broker.memory(),
+                            workers,
+                            InstantSource.system(),
+                            new SecureRandom());
+            started =
+                    new Started(
+                            new Restorer(context),
+                            BrokerThreads.onDemand("mlog-restorer-", 1, MAX_WAITING_REQUESTS),
+                            workers);
+        }
+        return started;
+    }
+
+    @Override
+    public Served served() {
+        int count = 0;
+        List<String> problems = new ArrayList<>();
+        for (Partition partition : broker.hosted().all()) {
+            if (partition.writer().leaderEpoch() != PartitionWriter.NOT_LEADING) {
+                count++;
+            } else if (problems.size() < MOST_PROBLEMS) {
+                partition
+                        .tiered()
+                        .status()
+                        .map(PartitionStatus.Remote::problem)
+                        .filter(problem -> !problem.isEmpty())
+                        .ifPresent(problem -> problems.add(partition.name() + ": " + problem));
+            }
+        }
+        return new Served(count, problems);
+    }
+
+    @Override
+    public synchronized void close() {
+        if (started != null) {
+            started.requests.shutdown();
+            started.workers.shutdown();
+        }
+    }
+}

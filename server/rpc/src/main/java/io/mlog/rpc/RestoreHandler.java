@@ -1,0 +1,81 @@
+package io.mlog.rpc;
+
+import io.mlog.model.ResourceType;
+import io.mlog.protocol.CountServed;
+import io.mlog.protocol.RestoreCluster;
+import io.mlog.services.Caller;
+import io.mlog.services.RestoreService;
+import io.mlog.services.Services;
+import java.util.Set;
+import java.util.concurrent.CompletableFuture;
+
+/** RestoreCluster and CountServed. */
+record RestoreHandler(Services services) {
+
+    void addTo(RequestHandlers requests) {
+        requests.on(RestoreCluster.Request.class, this::restore)
+                .on(CountServed.Request.class, (_, call) -> count(call));
+    }
+
+    private void restore(RestoreCluster.Request request, Call call) {
+        if (ControllerRedirect.sent(services, call, "a restore")) {
+            return;
+        }
+        RestoreService.Order order =
+                new RestoreService.Order(
+                        request.from(),
+                        request.backupIndex(),
+                        request.takeOver(),
+                        request.withoutUsers(),
+                        Set.copyOf(request.withoutRecords()));
+        call.answerWhenDone(
+                request.dryRun() ? services.restore().plan(order) : advance(order, call.caller()),
+                RestoreHandler::response);
+    }
+
+    /** The requests that only follow the progress are left out of the audit log. */
+    private CompletableFuture<RestoreService.Status> advance(
+            RestoreService.Order order, Caller caller) {
+        boolean changes =
+                services.topics()
+                        .metadata()
+                        .remote()
+                        .restore()
+                        .map(state -> order.takeOver() && state.finished() && !state.takenOver())
+                        .orElse(true);
+        CompletableFuture<RestoreService.Status> status = services.restore().advance(order);
+        return changes
+                ? caller.audited(
+                        order.takeOver() ? "restore and take over" : "restore",
+                        Caller.resource(ResourceType.CLUSTER, ResourceType.CLUSTER_NAME),
+                        status)
+                : status;
+    }
+
+    private static RestoreCluster.Response response(RestoreService.Status status) {
+        return new RestoreCluster.Response(
+                status.source(),
+                status.backupIndex(),
+                status.backupAgeMs(),
+                RestoreCluster.Phase.valueOf(status.phase().name()),
+                status.partitions(),
+                status.completed(),
+                status.takenOver(),
+                status.topics().stream().map(RestoreHandler::topic).toList(),
+                status.warnings());
+    }
+
+    private static RestoreCluster.Topic topic(RestoreService.Topic topic) {
+        return new RestoreCluster.Topic(
+                topic.name(),
+                topic.partitions(),
+                topic.withRecords(),
+                topic.bytes(),
+                topic.uploadAgeMs());
+    }
+
+    private void count(Call call) {
+        RestoreService.Served served = services.restore().served();
+        call.answer(new CountServed.Response(served.partitions(), served.problems()));
+    }
+}

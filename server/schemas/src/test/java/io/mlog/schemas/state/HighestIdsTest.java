@@ -1,0 +1,39 @@
+package io.mlog.schemas.state;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.mlog.protocol.Bytes;
+import org.junit.jupiter.api.Test;
+
+class HighestIdsTest {
+    private final HighestIds ids = new HighestIds();
+
+    private void register(String subject, int id) {
+        ids.note(
+                LogKey.of(Subject.parse(subject), 1).bytes(),
+                Bytes.utf8("{\"id\":" + id + ",\"schema\":\"\\\"int\\\"\"}"));
+    }
+
+    private RegistryState restored() {
+        RegistryState state = new RegistryState();
+        ids.raised().forEach(record -> LogRecords.apply(record.key(), record.value(), state));
+        return state;
+    }
+
+    @Test
+    void everyContextContinuesFarAboveItsHighestIdAndTheDefaultOneAlways() {
+        register(":.staging:a", 7);
+        register(":.staging:b", 3);
+        ids.note(Bytes.utf8("not JSON"), null);
+
+        assertThat(restored().highestId(".staging")).isEqualTo(1_000_007);
+        assertThat(restored().highestId(Subject.DEFAULT_CONTEXT)).isEqualTo(1_000_000);
+    }
+
+    @Test
+    void anImportedIdNearTheLimitLeavesRoomForNewSchemas() {
+        register("a", Integer.MAX_VALUE - 100);
+
+        assertThat(restored().highestId(Subject.DEFAULT_CONTEXT)).isEqualTo(Integer.MAX_VALUE - 50);
+    }
+}

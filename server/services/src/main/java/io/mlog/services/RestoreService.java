@@ -1,0 +1,96 @@
+package io.mlog.services;
+
+import java.util.List;
+import java.util.OptionalLong;
+import java.util.Set;
+import java.util.concurrent.CompletableFuture;
+
+/**
+ * Rebuilds this cluster from another cluster's backup in the remote store. Any thread; does not
+ * block. Futures fail with {@link io.mlog.model.MlogException}.
+ */
+public interface RestoreService {
+
+    /** What the restore would do. Changes nothing. */
+    CompletableFuture<Status> plan(Order order);
+
+    /** Starts or continues the restore in the background, and returns its progress. */
+    CompletableFuture<Status> advance(Order order);
+
+    /** The partitions that this broker leads and has rebuilt. */
+    Served served();
+
+    /**
+     * What an operator asks for.
+     *
+     * @param from the URL of the remote store, optionally followed by the source's cluster ID
+     * @param backupIndex empty for the newest intact backup
+     * @param withoutRecords topics whose objects are not read, so that they come back empty
+     */
+    record Order(
+            String from,
+            OptionalLong backupIndex,
+            boolean takeOver,
+            boolean withoutUsers,
+            Set<String> withoutRecords) {
+        public Order {
+            withoutRecords = Set.copyOf(withoutRecords);
+        }
+    }
+
+    /** The phases of a restore, in their order. */
+    enum Phase {
+        PLANNED,
+        /** The topics are being created, and the cluster is closed to writes. */
+        CREATING,
+        /** Leaders are rebuilding their logs. */
+        LOADING,
+        DONE
+    }
+
+    /**
+     * The state of a restore.
+     *
+     * @param completed the partitions that have passed the present phase
+     * @param topics only in a plan
+     */
+    record Status(
+            String source,
+            long backupIndex,
+            long backupAgeMs,
+            Phase phase,
+            int partitions,
+            int completed,
+            boolean takenOver,
+            List<Topic> topics,
+            List<String> warnings) {
+        public Status {
+            topics = List.copyOf(topics);
+            warnings = List.copyOf(warnings);
+        }
+    }
+
+    /**
+     * A topic of the backup.
+     *
+     * @param withRecords false if it comes back empty
+     * @param uploadAgeMs the time since its last upload; empty if there was none
+     */
+    record Topic(
+            String name,
+            int partitions,
+            boolean withRecords,
+            long bytes,
+            OptionalLong uploadAgeMs) {}
+
+    /**
+     * How many partitions clients can use.
+     *
+     * @param problems why others cannot be rebuilt
+     */
+    record Served(int partitions, List<String> problems) {
+        public Served {
+            problems = List.copyOf(problems);
+        }
+    }
+}

@@ -1,0 +1,216 @@
+package io.mlog.tiering.restore;
+
+import io.mlog.core.access.AccessImage;
+import io.mlog.core.metadata.command.MetadataCommand.Restore;
+import io.mlog.core.metadata.command.RestoreStep;
+import io.mlog.core.metadata.image.ConfigOwner;
+import io.mlog.core.metadata.image.MetadataImage;
+import io.mlog.core.metadata.image.PartitionImage;
+import io.mlog.core.metadata.image.RemoteLog;
+import io.mlog.core.metadata.image.RestoreState;
+import io.mlog.core.metadata.image.TopicImage;
+import io.mlog.core.metadata.image.TopicSettings;
+import io.mlog.core.tiering.TierPolicy;
+import io.mlog.model.ErrorCode;
+import io.mlog.model.InternalTopics;
+import io.mlog.model.MlogException;
+import io.mlog.model.Plural;
+import io.mlog.model.TopicId;
+import io.mlog.services.RestoreService;
+import io.mlog.tiering.backup.Backup;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Map;
+import java.util.OptionalLong;
+import java.util.Set;
+
+/** What one backup turns into. It does no I/O. Immutable. */
+final class RestorePlan {
+    /** Far more than the source can have used after its last backup. */
+    private static final int SKIPPED_EPOCHS = 1_000_000;
+
+    private static final long SKIPPED_PRODUCER_IDS = 1_000_000_000;
+
+    private final StoredBackups.Found found;
+    private final MetadataImage source;
+    private final AccessImage access;
+    private final String schemasTopic;
+    private final Set<String> withoutRecords;
+    private final List<TopicImage> topics;
+
+    /**
+     * @throws MlogException if the backup cannot be restored as ordered
+     */
+    RestorePlan(StoredBackups.Found found, RestoreService.Order order, RestoreContext context) {
+        this.found = found;
+        this.source = found.contents().image();
+        this.schemasTopic = context.settings().schemasTopic();
+        this.withoutRecords = order.withoutRecords();
+        check();
+        this.access =
+                order.withoutUsers()
+                        ? source.access()
+                        : found.contents().access(context.cipher()).orElseThrow(this::wrongKey);
+        this.topics =
+                source.topicsInOrder().stream()
+                        .filter(topic -> !topic.name().equals(InternalTopics.TRANSACTION_STATE))
+                        .sorted(Comparator.comparingInt(this::rank))
+                        .toList();
+    }
+
+    private void check() {
+        if (source.remote().isRestoring()) {
+            throw new MlogException(
+                    ErrorCode.INVALID_REQUEST,
+                    "cluster %s was itself being restored and is incomplete: restore its source, cluster %s, instead"
+                            .formatted(
+                                    source.clusterId(),
+                                    source.remote().restore().orElseThrow().source()));
+        }
+        for (String name : withoutRecords) {
+            if (source.topic(name).isEmpty()) {
+                throw new MlogException(
+                        ErrorCode.INVALID_REQUEST,
+                        "--without-records names the topic '%s', which is not in the backup"
+                                .formatted(name));
+            }
+        }
+    }
+
+    private MlogException wrongKey() {
+        return new MlogException(
+                ErrorCode.POLICY_VIOLATION,
+                "the users in the backup are encrypted with a cluster key that this broker does not have: add the source's key to cluster-key on the new brokers, or use --without-users if that key is lost");
+    }
+
+    /**
+     * Records need their schemas. Groups come last, so that no offset can be committed before the
+     * restore has finished.
+     */
+    private int rank(TopicImage topic) {
+        return switch (topic.name()) {
+            case InternalTopics.CONSUMER_OFFSETS -> 3;
+            case InternalTopics.SHARE_GROUP_STATE -> 2;
+            default -> isSchemas(topic) ? 0 : 1;
+        };
+    }
+
+    Backup backup() {
+        return found.backup();
+    }
+
+    AccessImage access() {
+        return access;
+    }
+
+    Map<ConfigOwner, Map<String, String>> configs() {
+        return source.configs();
+    }
+
+    /** In the order of their creation. */
+    List<TopicImage> topics() {
+        return topics;
+    }
+
+    int partitions() {
+        return topics.stream().mapToInt(topic -> topic.partitions().size()).sum();
+    }
+
+    boolean isSchemas(TopicImage topic) {
+        return topic.name().equals(schemasTopic);
+    }
+
+    /** Whether the backup knows, apart from the last records, where the topic's logs ended. */
+    boolean isBackedUp(TopicImage topic) {
+        return TierPolicy.of(topic.name(), TopicSettings.of(topic, Map.of()), true, schemasTopic, 0)
+                        .uploads()
+                || source.remote().of(topic.id()).values().stream().anyMatch(log -> !log.isEmpty());
+    }
+
+    /** The part of the source's remote log that is restored. */
+    RemoteLog logOf(TopicImage topic, int partition) {
+        RemoteLog log = source.remote().of(topic.id(), partition);
+        return withoutRecords.contains(topic.name()) ? log.startingAt(log.end()) : log;
+    }
+
+    /** Clients that outlive the source ignore metadata with a lower epoch than they have seen. */
+    int leaderEpochOf(TopicImage topic) {
+        int highest =
+                topic.partitions().stream().mapToInt(PartitionImage::leaderEpoch).max().orElse(0);
+        return highest + Math.min(SKIPPED_EPOCHS, (Integer.MAX_VALUE - highest) / 2);
+    }
+
+    Restore command(List<RestoreStep> steps) {
+        return new Restore(backup().cluster(), backup().index(), steps);
+    }
+
+    RestoreStep begin(List<TopicId> unused) {
+        return new RestoreStep.Begin(
+                backup().timeMs(),
+                source.remote().restore().map(RestoreState::inherited).orElse(List.of()),
+                source.nextProducerId() + SKIPPED_PRODUCER_IDS,
+                unused);
+    }
+
+    RestoreStep creation(TopicImage topic, List<RemoteLog> logs) {
+        return new RestoreStep.Topic(
+                topic.name(),
+                topic.id(),
+                topic.replicationFactor(),
+                topic.configs(),
+                leaderEpochOf(topic),
+                logs);
+    }
+
+    RestoreService.Topic describe(TopicImage topic, long nowMs) {
+        List<RemoteLog> logs =
+                topic.partitions().stream().map(each -> logOf(topic, each.partition())).toList();
+        OptionalLong uploadAgeMs =
+                logs.stream()
+                        .filter(RemoteLog::hasManifest)
+                        .mapToLong(log -> Math.max(0, nowMs - log.uploadedMs()))
+                        .min();
+        return new RestoreService.Topic(
+                topic.name(),
+                logs.size(),
+                isBackedUp(topic) && !withoutRecords.contains(topic.name()),
+                logs.stream().filter(log -> !log.isEmpty()).mapToLong(RemoteLog::bytes).sum(),
+                uploadAgeMs);
+    }
+
+    /** What will differ from the source, apart from the records. */
+    List<String> warnings(MetadataImage target) {
+        List<String> warnings = new ArrayList<>();
+        if (!found.skipped().isEmpty()) {
+            warnings.add(
+                    "the newest backup, %s, is corrupt, so an older one is used"
+                            .formatted(found.skipped().getFirst().key()));
+        }
+        if (found.contents().users() > access.users().size()) {
+            warnings.add(
+                    "%s must be created again with 'mlog user set', because %s"
+                            .formatted(
+                                    Plural.of(found.contents().users(), "user"),
+                                    found.contents().lacksUsers()
+                                            ? "the source had no cluster-key with which to encrypt credentials"
+                                            : "of --without-users"));
+        }
+        int brokers = target.brokers().size();
+        long lowered = topics.stream().filter(each -> each.replicationFactor() > brokers).count();
+        if (lowered > 0) {
+            warnings.add(
+                    "the replication factor of %s is lowered to %d, the number of brokers: start all brokers before the restore"
+                            .formatted(Plural.of(lowered, "topic"), brokers));
+        }
+        if (configs().keySet().stream().anyMatch(owner -> !isRestored(owner))) {
+            warnings.add("settings that were changed for a single broker are not restored");
+        }
+        return warnings;
+    }
+
+    /** The broker IDs of the source mean nothing in the new cluster. */
+    static boolean isRestored(ConfigOwner owner) {
+        return owner.kind() == ConfigOwner.Kind.GROUP || owner.equals(ConfigOwner.ALL_BROKERS);
+    }
+}

@@ -1,0 +1,86 @@
+package io.mlog.tiering.restore;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.mlog.core.access.AccessEdit;
+import io.mlog.core.access.AccessImage;
+import io.mlog.core.access.Credential;
+import io.mlog.core.metadata.command.MetadataCommand;
+import io.mlog.core.metadata.image.ConfigEdit;
+import io.mlog.core.metadata.image.ConfigOwner;
+import io.mlog.model.ScramMechanism;
+import io.mlog.tiering.StoredCluster;
+import java.io.IOException;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import org.junit.jupiter.api.Test;
+
+class RestoredSettingsTest {
+    private static final Credential FIRST =
+            Credential.ofPassword(ScramMechanism.values()[0], new byte[16], "one");
+    private static final Credential SECOND =
+            Credential.ofPassword(ScramMechanism.values()[1], new byte[16], "one");
+
+    private final StoredCluster cluster;
+
+    RestoredSettingsTest() throws IOException {
+        cluster = new StoredCluster("new");
+    }
+
+    @Test
+    void aRestoreThatIsInterruptedAfterEveryCommandLosesNoCredential() {
+        List<AccessEdit> edits = new ArrayList<>(List.of(new AccessEdit.SetCredential("a", FIRST)));
+        for (int i = 0; i < 250; i++) {
+            edits.add(new AccessEdit.SetCredential("user" + i, FIRST));
+            edits.add(new AccessEdit.SetCredential("user" + i, SECOND));
+        }
+        AccessImage source = AccessImage.EMPTY.with(edits);
+
+        for (int left = 3; left > 0; left--) {
+            List<MetadataCommand> commands =
+                    RestoredSettings.access(source, cluster.image().access());
+            assertThat(commands).hasSize(left);
+            cluster.apply(commands.getFirst());
+        }
+
+        assertThat(cluster.image().access()).isEqualTo(source);
+    }
+
+    @Test
+    void aUserOfTheNewClusterGetsNoOldPassword() {
+        AccessImage source =
+                AccessImage.EMPTY.with(List.of(new AccessEdit.SetCredential("admin", SECOND)));
+        AccessImage target =
+                AccessImage.EMPTY.with(List.of(new AccessEdit.SetCredential("admin", FIRST)));
+
+        assertThat(RestoredSettings.access(source, target)).isEmpty();
+    }
+
+    @Test
+    void configsOfTheNewClusterWinAndThoseOfSingleBrokersAreLeftOut() {
+        cluster.apply(
+                new MetadataCommand.SetConfigs(
+                        ConfigOwner.ALL_BROKERS, false, List.of(new ConfigEdit.Put("a", "new"))));
+        Map<String, String> old = Map.of("a", "old", "b", "old");
+
+        RestoredSettings.configs(
+                        Map.of(
+                                ConfigOwner.ALL_BROKERS,
+                                old,
+                                ConfigOwner.broker(1),
+                                old,
+                                ConfigOwner.group("g"),
+                                old),
+                        cluster.image())
+                .forEach(cluster::apply);
+
+        assertThat(cluster.image().configs())
+                .isEqualTo(
+                        Map.of(
+                                ConfigOwner.ALL_BROKERS,
+                                Map.of("a", "new", "b", "old"),
+                                ConfigOwner.group("g"),
+                                old));
+    }
+}

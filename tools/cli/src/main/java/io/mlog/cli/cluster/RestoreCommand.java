@@ -1,0 +1,191 @@
+package io.mlog.cli.cluster;
+
+import io.mlog.cli.terminal.BrokerOptions;
+import io.mlog.cli.terminal.OutputOption;
+import io.mlog.cli.terminal.Printable;
+import io.mlog.cli.terminal.Terminal;
+import io.mlog.client.AdminClient;
+import io.mlog.protocol.RestoreCluster;
+import io.mlog.protocol.RestoreCluster.Phase;
+import java.io.BufferedReader;
+import java.io.IOException;
+import java.io.InputStreamReader;
+import java.io.PrintWriter;
+import java.nio.charset.Charset;
+import java.util.ArrayList;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Locale;
+import java.util.OptionalLong;
+import java.util.Set;
+import java.util.concurrent.Callable;
+import java.util.concurrent.TimeUnit;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Model.CommandSpec;
+import picocli.CommandLine.Option;
+import picocli.CommandLine.Spec;
+
+/** Rebuilds an empty cluster from a backup in the remote store. */
+@Command(
+        name = "restore",
+        description = {
+            "Rebuild an empty cluster from another cluster's backup in the remote store.",
+            "Start the new brokers with the same remote-store and cluster-key as the source"
+                    + " cluster. The command shows what it will restore and asks for confirmation."
+                    + " If it is interrupted, run it again. Without --take-over, nothing of the"
+                    + " source is changed or deleted."
+        },
+        mixinStandardHelpOptions = true,
+        footerHeading = "%nExamples:%n",
+        footer = {
+            "  mlog cluster restore --from s3://backups/mlog --dry-run",
+            "  mlog cluster restore --from s3://backups/mlog",
+            "  mlog cluster restore --from file:///mnt/mlog --take-over --yes"
+        })
+final class RestoreCommand implements Callable<Integer> {
+    private static final long POLL_MS = 250;
+
+    @Spec private CommandSpec spec = CommandSpec.create();
+    @Mixin private BrokerOptions connect = new BrokerOptions();
+    @Mixin private OutputOption output = new OutputOption();
+
+    @Option(
+            names = "--from",
+            paramLabel = "URL",
+            required = true,
+            description =
+                    "The brokers' remote-store. Add /CLUSTER_ID if the store has backups of"
+                            + " several clusters.")
+    private String from = "";
+
+    @Option(names = "--dry-run", description = "Show what would be restored, but change nothing.")
+    private boolean dryRun;
+
+    @Option(
+            names = {"-y", "--yes"},
+            description = "Do not ask for confirmation.")
+    private boolean yes;
+
+    @Option(
+            names = "--take-over",
+            description =
+                    "Declare that the source cluster never runs again. Its backups are then"
+                            + " deleted, and its records follow this cluster's retention. Can also"
+                            + " be given after the restore.")
+    private boolean takeOver;
+
+    @Option(
+            names = "--without-users",
+            description = "Do not restore users. Use it if the source's cluster-key is lost.")
+    private boolean withoutUsers;
+
+    @Option(
+            names = "--without-records",
+            paramLabel = "TOPIC,...",
+            split = ",",
+            hideParamSyntax = true,
+            description =
+                    "Restore these topics without their records. Use it if their objects are"
+                            + " missing or corrupt.")
+    private List<String> withoutRecords = new ArrayList<>();
+
+    @Option(
+            names = "--timeout",
+            paramLabel = "SECONDS",
+            defaultValue = "3600",
+            description = "How long to wait for all partitions (default: ${DEFAULT-VALUE}).")
+    private int timeoutSeconds;
+
+    private final Set<String> warned = new HashSet<>();
+
+    @Override
+    public Integer call() throws IOException, InterruptedException {
+        try (AdminClient admin = AdminClient.connect(connect.connection())) {
+            RestoreCluster.Response plan = admin.restore(request(from, true, OptionalLong.empty()));
+            tell(RestoreText.plan(plan, takeOver), plan);
+            if (dryRun) {
+                return 0;
+            }
+            boolean changes =
+                    plan.phase() == Phase.PLANNED
+                            || plan.phase() == Phase.CREATING
+                            || (takeOver && !plan.takenOver());
+            if (changes && !yes && !confirmed()) {
+                return 1;
+            }
+            return follow(
+                    admin, request(sourceUrl(plan), false, OptionalLong.of(plan.backupIndex())));
+        }
+    }
+
+    /** Names the confirmed source, even if another cluster writes its first backup meanwhile. */
+    private String sourceUrl(RestoreCluster.Response plan) {
+        String url = from.strip().replaceAll("/+$", "");
+        return url.endsWith("/" + plan.source()) ? url : url + "/" + plan.source();
+    }
+
+    private RestoreCluster.Request request(String url, boolean onlyPlan, OptionalLong backup) {
+        return new RestoreCluster.Request(
+                url, onlyPlan, backup, takeOver, withoutUsers, withoutRecords);
+    }
+
+    private boolean confirmed() throws IOException {
+        if (!Terminal.is(Terminal.Stream.IN)) {
+            say("nothing was changed: add --yes to confirm");
+            return false;
+        }
+        PrintWriter err = spec.commandLine().getErr();
+        err.print("Continue? [y/N] ");
+        err.flush();
+        String line =
+                new BufferedReader(new InputStreamReader(System.in, Charset.defaultCharset()))
+                        .readLine();
+        boolean agreed =
+                line != null && Set.of("y", "yes").contains(line.strip().toLowerCase(Locale.ROOT));
+        if (!agreed) {
+            say("nothing was changed");
+        }
+        return agreed;
+    }
+
+    private int follow(AdminClient admin, RestoreCluster.Request request)
+            throws InterruptedException {
+        long deadline = System.nanoTime() + TimeUnit.SECONDS.toNanos(timeoutSeconds);
+        String told = "";
+        while (true) {
+            RestoreCluster.Response progress = admin.restore(request);
+            String now = RestoreText.progress(progress);
+            if (!now.equals(told)) {
+                told = now;
+                tell(now, progress);
+            }
+            warn(progress);
+            if (progress.phase() == Phase.DONE) {
+                return 0;
+            }
+            if (System.nanoTime() - deadline > 0) {
+                say(
+                        "the restore has not finished after %d s: run this command again to continue"
+                                .formatted(timeoutSeconds));
+                return 1;
+            }
+            TimeUnit.MILLISECONDS.sleep(POLL_MS);
+        }
+    }
+
+    private void tell(String text, RestoreCluster.Response response) {
+        output.tell(text, RestoreText.fields(response));
+        warn(response);
+    }
+
+    private void warn(RestoreCluster.Response response) {
+        response.warnings().stream().filter(warned::add).forEach(each -> say("warning: " + each));
+    }
+
+    private void say(String line) {
+        PrintWriter err = spec.commandLine().getErr();
+        err.println("mlog: " + Printable.line(line));
+        err.flush();
+    }
+}
