@@ -28,14 +28,17 @@ import java.util.function.Function;
 final class CheckpointDump {
     private final FileStore store;
     private final Function<ByteBuffer, List<DumpLine>> producers;
+    private final Contents contents;
     private final Consumer<DumpLine> sink;
 
     CheckpointDump(
             FileStore store,
             Function<ByteBuffer, List<DumpLine>> producers,
+            Contents contents,
             Consumer<DumpLine> sink) {
         this.store = store;
         this.producers = producers;
+        this.contents = contents;
         this.sink = sink;
     }
 
@@ -84,7 +87,10 @@ final class CheckpointDump {
                     sink.accept(partition("partition", PartitionName.take(body)));
             case LEADER_EPOCHS -> leaderEpochs(LeaderEpochs.decode(body));
             case PRODUCERS -> producers(file, body);
-            case REMOTE_MANIFEST, REMOTE_PAGE, REMOTE_FOOTER, CLUSTER_BACKUP -> {}
+            case REMOTE_MANIFEST -> new RemoteDump(producers, sink).manifest(body);
+            case REMOTE_PAGE -> new RemoteDump(producers, sink).page(body);
+            case REMOTE_FOOTER -> new RemoteDump(producers, sink).footer(body);
+            case CLUSTER_BACKUP -> contents.backup(body, sink);
             case CLEANER_OFFSETS -> CleanerOffsetsFile.decode(body).forEach(this::cleanerOffset);
             case TRANSACTION_INDEX -> transactions(SegmentTransactions.decode(body));
             case JOURNAL_STATE -> journalState(JournalState.read(store, file));

@@ -5,6 +5,7 @@ import java.nio.ByteBuffer;
 import java.nio.file.Path;
 import java.util.Map;
 import java.util.Optional;
+import java.util.function.Consumer;
 import java.util.function.Function;
 
 /**
@@ -14,6 +15,9 @@ import java.util.function.Function;
 public interface Contents {
     /** Knows no format. */
     Contents UNKNOWN = new Contents() {};
+
+    /** Prints the body of a cluster's backup in the remote store. */
+    default void backup(ByteBuffer body, Consumer<DumpLine> sink) {}
 
     /**
      * The first offsets of the transactions that are open in a snapshot of producers, by producer

@@ -4,6 +4,7 @@ import io.mlog.storage.file.Damage;
 import io.mlog.storage.file.FileStore;
 import io.mlog.storage.file.StoreFile;
 import io.mlog.storage.journal.JournalDirectory;
+import io.mlog.storage.recovery.SegmentOpener;
 import io.mlog.storage.segment.IndexEntries;
 import io.mlog.storage.segment.SegmentFiles;
 import java.io.IOException;
@@ -16,9 +17,9 @@ import java.util.function.Function;
 
 /**
  * Prints the undamaged part of a file of a data directory line by line: segments, indexes, the
- * journal, and everything in the envelope of {@link io.mlog.storage.file.CheckedFile}. Recognizes a
- * file by its name or its first bytes, so copies work too. Needs memory for one batch at most. One
- * thread; blocks.
+ * journal, objects of the remote store, and everything in the envelope of {@link
+ * io.mlog.storage.file.CheckedFile}. Recognizes a file by its name or its first bytes, so copies
+ * work too. Needs memory for one batch at most. One thread; blocks.
  */
 public final class FileDump {
     private static final List<String> SEGMENT_STAGES =
@@ -64,6 +65,9 @@ public final class FileDump {
         if (name.endsWith(SegmentFiles.LOG) || SEGMENT_STAGES.stream().anyMatch(name::endsWith)) {
             return segment(file, contents);
         }
+        if (name.endsWith(RemoteDump.DATA)) {
+            return dataObject(file, contents);
+        }
         if (name.endsWith(JournalDirectory.ENDING)) {
             return new JournalDump(store, file, records, sink).run();
         }
@@ -73,7 +77,7 @@ public final class FileDump {
         if (name.endsWith(SegmentFiles.TIME_INDEX)) {
             return timeIndex(file);
         }
-        new CheckpointDump(store, producers, sink).run(file);
+        new CheckpointDump(store, producers, contents, sink).run(file);
         return 0;
     }
 
@@ -81,6 +85,15 @@ public final class FileDump {
         try (StoreFile file = store.open(path, FileStore.Open.READ)) {
             begin(path, "segment", file.size());
             return new SegmentDump(path, file, records, contents, sink).run();
+        }
+    }
+
+    private long dataObject(Path path, Contents contents) throws IOException {
+        try (StoreFile file = store.open(path, FileStore.Open.READ)) {
+            begin(path, "remote data", file.size());
+            int footer = RemoteDump.footerPosition(file, SegmentOpener.size(path, file));
+            return new SegmentDump(path, file, records, contents, sink).runTo(footer)
+                    + new RemoteDump(producers, sink).footer(path, file, footer);
         }
     }
 

@@ -47,8 +47,12 @@ final class SegmentDump {
     }
 
     long run() throws IOException {
-        int size = SegmentOpener.size(path, file);
-        return run(new BatchBoundary(baseOffset(), 0), size);
+        return runTo(SegmentOpener.size(path, file));
+    }
+
+    /** Prints the batches before the position {@code end}. */
+    long runTo(int end) throws IOException {
+        return run(new BatchBoundary(baseOffset(), 0), end);
     }
 
     /** Prints the batches from {@code first} up to the position {@code end} of the file. */

@@ -24,7 +24,7 @@ import picocli.CommandLine.Spec;
         description = {
             "Print the contents of files in a data directory.",
             "The command reads segments, indexes, checkpoints, the metadata log and"
-                    + " its snapshots. The exit code is 1 if a file is corrupt or cannot be"
+                    + " its snapshots, and objects of the remote store. The exit code is 1 if a file is corrupt or cannot be"
                     + " read."
         },
         mixinStandardHelpOptions = true,

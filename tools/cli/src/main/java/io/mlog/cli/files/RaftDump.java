@@ -135,7 +135,7 @@ final class RaftDump {
     }
 
     /** Prints single values on one line, then a line for each element of the collections. */
-    private void print(MetadataImage found) {
+    void print(MetadataImage found) {
         Map<String, Object> single = new LinkedHashMap<>();
         Map<String, Map<?, ?>> many = new LinkedHashMap<>();
         for (RecordComponent component : MetadataImage.class.getRecordComponents()) {
