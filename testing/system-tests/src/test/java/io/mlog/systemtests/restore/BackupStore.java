@@ -1,0 +1,146 @@
+package io.mlog.systemtests.restore;
+
+import io.mlog.core.metadata.image.MetadataImage;
+import io.mlog.core.metadata.image.TopicImage;
+import io.mlog.fixtures.Await;
+import io.mlog.model.InternalTopics;
+import io.mlog.storage.file.RealFileStore;
+import io.mlog.storage.remote.DirectoryObjectStore;
+import io.mlog.storage.remote.ObjectStore;
+import io.mlog.systemtests.harness.BrokerProcess;
+import io.mlog.systemtests.harness.Commands;
+import io.mlog.systemtests.harness.KafkaClients;
+import io.mlog.systemtests.harness.Launch;
+import io.mlog.systemtests.harness.Ran;
+import io.mlog.tiering.backup.Backup;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.HashMap;
+import java.util.HexFormat;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.TreeMap;
+import java.util.stream.Stream;
+import org.apache.kafka.clients.admin.Admin;
+import org.apache.kafka.clients.admin.ListOffsetsOptions;
+import org.apache.kafka.clients.admin.ListTopicsOptions;
+import org.apache.kafka.clients.admin.OffsetSpec;
+import org.apache.kafka.common.IsolationLevel;
+import org.apache.kafka.common.TopicPartition;
+
+/** A remote store in a directory, and the command that restores from it. */
+record BackupStore(Path root) {
+    static final Duration LIMIT = Duration.ofMinutes(2);
+    static final String KEY = "the-key-of-the-source-cluster";
+
+    static BackupStore in(Path directory) throws IOException {
+        return new BackupStore(Files.createDirectory(directory.resolve("store")));
+    }
+
+    String url() {
+        return "file://" + root;
+    }
+
+    /** Makes the broker upload and back up within a second. */
+    BrokerProcess configure(BrokerProcess broker) {
+        return broker.flag("--remote-store", url(), "--remote-upload-ms", "300")
+                .flag("--login", "optional")
+                .environment("MLOG_CLUSTER_KEY", KEY);
+    }
+
+    /** Runs {@code mlog cluster restore}. */
+    static Ran restore(String addresses, String from, String... flags) throws Exception {
+        return Commands.run(
+                LIMIT,
+                Launch.bin("mlog", "cluster", "restore", "-b", addresses, "--from", from)
+                        .with(flags));
+    }
+
+    List<Backup> backups(String cluster) throws IOException {
+        return Backup.list(objects(), cluster);
+    }
+
+    private ObjectStore objects() {
+        return new DirectoryObjectStore(new RealFileStore(), root);
+    }
+
+    /**
+     * Waits for a backup that has every topic, and every stable record except those of the untiered
+     * topics. Returns the cluster's ID.
+     */
+    String awaitBackup(String addresses, Set<String> untiered) throws Exception {
+        return awaitBackup(objects(), addresses, untiered);
+    }
+
+    static String awaitBackup(ObjectStore store, String addresses, Set<String> untiered)
+            throws Exception {
+        try (Admin admin = KafkaClients.admin(addresses)) {
+            String cluster = admin.describeCluster().clusterId().get();
+            Set<String> topics =
+                    admin.listTopics(new ListTopicsOptions().listInternal(true)).names().get();
+            Map<TopicPartition, Long> ends = stableEnds(admin, topics);
+            ends.keySet()
+                    .removeIf(each ->
+                            untiered.contains(each.topic())
+                                    || each.topic().equals(InternalTopics.TRANSACTION_STATE));
+            Await.until(
+                    LIMIT,
+                    "a backup with " + ends,
+                    () -> {
+                        MetadataImage image = Backup.list(store, cluster).getLast().read(store);
+                        return image.topicsByName().keySet().containsAll(topics)
+                                && ends.entrySet().stream()
+                                        .allMatch(end ->
+                                                endOf(image, end.getKey()) >= end.getValue());
+                    });
+            return cluster;
+        }
+    }
+
+    private static long endOf(MetadataImage image, TopicPartition partition) {
+        TopicImage topic = image.topic(partition.topic()).orElseThrow();
+        return image.remote().of(topic.id(), partition.partition()).end();
+    }
+
+    private static Map<TopicPartition, Long> stableEnds(Admin admin, Set<String> topics)
+            throws Exception {
+        Map<TopicPartition, OffsetSpec> wanted = new HashMap<>();
+        admin.describeTopics(topics)
+                .allTopicNames()
+                .get()
+                .forEach((name, topic) ->
+                        topic.partitions()
+                                .forEach(each ->
+                                        wanted.put(
+                                                new TopicPartition(name, each.partition()),
+                                                OffsetSpec.latest())));
+        Map<TopicPartition, Long> ends = new HashMap<>();
+        admin.listOffsets(wanted, new ListOffsetsOptions(IsolationLevel.READ_COMMITTED))
+                .all()
+                .get()
+                .forEach((partition, found) -> ends.put(partition, found.offset()));
+        return ends;
+    }
+
+    /** The objects under a cluster's prefix whose paths contain the text. */
+    List<Path> files(String cluster, String text) throws IOException {
+        try (Stream<Path> all = Files.walk(root.resolve(cluster))) {
+            return all.filter(Files::isRegularFile)
+                    .filter(path -> root.relativize(path).toString().contains(text))
+                    .sorted()
+                    .toList();
+        }
+    }
+
+    /** The bytes of every object under a cluster's prefix. */
+    Map<Path, String> contents(String cluster) throws IOException {
+        Map<Path, String> contents = new TreeMap<>();
+        for (Path file : files(cluster, "")) {
+            contents.put(file, HexFormat.of().formatHex(Files.readAllBytes(file)));
+        }
+        return contents;
+    }
+}

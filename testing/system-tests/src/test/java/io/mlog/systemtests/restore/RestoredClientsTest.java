@@ -1,0 +1,203 @@
+package io.mlog.systemtests.restore;
+
+import static io.mlog.systemtests.restore.BackupStore.restore;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.mlog.fixtures.Await;
+import io.mlog.systemtests.harness.BrokerProcess;
+import io.mlog.systemtests.harness.ClusterProcesses;
+import io.mlog.systemtests.harness.Commands;
+import io.mlog.systemtests.harness.Folders;
+import io.mlog.systemtests.harness.KafkaClients;
+import io.mlog.systemtests.harness.Launch;
+import io.mlog.systemtests.harness.SeaweedFs;
+import io.mlog.systemtests.harness.Tools;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.concurrent.TimeUnit;
+import org.apache.kafka.clients.admin.NewTopic;
+import org.apache.kafka.common.TopicPartition;
+import org.apache.kafka.common.config.ConfigResource;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.io.TempDir;
+
+/** All disks are lost, and clients continue on the restored cluster. */
+@Tag("slow")
+@Timeout(value = 8, unit = TimeUnit.MINUTES)
+class RestoredClientsTest {
+    @TempDir Path directory;
+
+    @Test
+    void threeBrokersAreRestoredOntoTwo() throws Exception {
+        Tools.requireOrSkip("kcat");
+        BackupStore store = BackupStore.in(directory);
+        try (ClusterProcesses lost = cluster(store, "lost", 3);
+                Shop shop = new Shop(lost.addresses())) {
+            shop.fill((short) 3);
+            assertThat(work(lost.addresses(), 8)).hasSize(8);
+            shop.send("prices", "salt", "1");
+            shop.send("prices", "salt", null);
+            shop.send("prices", "tea", null);
+            store.awaitBackup(lost.addresses(), Shop.UNTIERED);
+            for (int node = 1; node <= lost.size(); node++) {
+                lost.node(node).kill9();
+            }
+        }
+        Folders.delete(directory.resolve("lost"));
+
+        try (ClusterProcesses cluster = cluster(store, "new", 2);
+                Shop shop = new Shop(cluster.addresses())) {
+            assertThat(restore(cluster.node(2).address(), store.url(), "--yes").ok().err())
+                    .contains("is lowered to 2, the number of brokers");
+
+            shop.verifyRestored();
+            assertThat(
+                            shop.config(
+                                    new ConfigResource(ConfigResource.Type.TOPIC, "orders"),
+                                    "min.insync.replicas"))
+                    .isEqualTo("2");
+            shop.verifyContinues();
+            assertThat(work(cluster.addresses(), 1)).containsExactly("new=v");
+            verifyOtherClients(cluster.addresses());
+            verifyCompaction(shop);
+
+            // The followers have the restored logs too.
+            assertThat(cluster.node(2).stop()).isZero();
+            assertThat(shop.read("orders")).startsWith("o2=v").contains("new=v");
+            assertThat(shop.read("payments")).containsExactly("committed=v", "open=v");
+            assertThat(shop.read("prices")).contains("milk=4");
+        }
+    }
+
+    private ClusterProcesses cluster(BackupStore store, String name, int size) throws Exception {
+        ClusterProcesses cluster =
+                ClusterProcesses.in(Files.createDirectory(directory.resolve(name)), size);
+        try {
+            for (int node = 1; node <= size; node++) {
+                store.configure(cluster.node(node));
+            }
+            cluster.startWithObservers();
+            return cluster;
+        } catch (Exception | AssertionError failure) {
+            cluster.close();
+            throw failure;
+        }
+    }
+
+    /** Receives and acknowledges so many orders in a share group. */
+    private static List<String> work(String addresses, int count) {
+        List<String> lines = new ArrayList<>();
+        try (var worker = KafkaClients.shareConsumer(addresses, Map.of("group.id", "workers"))) {
+            worker.subscribe(List.of("orders"));
+            Await.until(
+                    BackupStore.LIMIT,
+                    count + " records for the share group",
+                    () -> {
+                        worker.poll(Duration.ofMillis(100))
+                                .forEach(each -> lines.add(Shop.line(each)));
+                        return lines.size() >= count;
+                    });
+            assertThat(worker.commitSync().values()).allMatch(Optional::isEmpty);
+        }
+        return lines;
+    }
+
+    private void verifyOtherClients(String addresses) throws Exception {
+        Path line = Files.writeString(directory.resolve("line"), "k:more\n");
+        run(Launch.of("kcat", "-P", "-b", addresses, "-t", "orders", "-p", "0", "-K:").from(line));
+        assertThat(run(Launch.of("kcat", "-C", "-b", addresses, "-t", "orders", "-e", "-q")))
+                .hasSize(10)
+                .endsWith("more");
+        assertThat(
+                        run(
+                                Launch.of(
+                                        "kcat",
+                                        "-C",
+                                        "-b",
+                                        addresses,
+                                        "-t",
+                                        "payments",
+                                        "-e",
+                                        "-q",
+                                        "-f",
+                                        "%k\\n")))
+                .containsExactly("committed", "open");
+        run(
+                Launch.bin("mlog", "produce", "orders", "-b", addresses, "--partition", "1")
+                        .from(line));
+        assertThat(
+                        run(
+                                Launch.bin(
+                                        "mlog",
+                                        "consume",
+                                        "orders",
+                                        "-b",
+                                        addresses,
+                                        "--from-beginning",
+                                        "--max-messages",
+                                        "11")))
+                .hasSize(11)
+                .contains("more", "k:more");
+    }
+
+    private static List<String> run(Launch launch) throws Exception {
+        return Commands.run(BackupStore.LIMIT, launch).ok().out().lines().toList();
+    }
+
+    private static void verifyCompaction(Shop shop) throws Exception {
+        ConfigResource prices = new ConfigResource(ConfigResource.Type.TOPIC, "prices");
+        shop.set(prices, "segment.ms", "100");
+        shop.set(prices, "min.cleanable.dirty.ratio", "0");
+        Await.until(
+                BackupStore.LIMIT,
+                "compaction across the gap",
+                () -> {
+                    shop.send("prices", "filler", "v");
+                    return !shop.read("prices").contains("milk=2");
+                });
+        assertThat(shop.read("prices")).contains("milk=4").doesNotContain("tea=3", "salt=1");
+    }
+
+    @Test
+    void clientsThatOutliveTheSourceContinueAfterTheLostRecords() throws Exception {
+        try (SeaweedFs s3 = SeaweedFs.start(Files.createDirectory(directory.resolve("s3")));
+                BrokerProcess broker = BrokerProcess.in(directory.resolve("data"))) {
+            s3.configure(broker, "restore");
+            broker.flag("--remote-upload-ms", "300", "--auto-create-topics", "false").start();
+            try (Shop shop = new Shop(broker.address());
+                    var consumer = shop.consumer(Map.of())) {
+                shop.kafka
+                        .createTopics(
+                                List.of(new NewTopic("orders", 1, (short) 1).configs(Shop.TIERED)))
+                        .all()
+                        .get();
+                shop.send("orders", "uploaded", "v");
+                BackupStore.awaitBackup(s3.open("restore"), broker.address(), Shop.UNTIERED);
+                // From here on, only 64 MiB or an hour would start an upload.
+                ConfigResource orders = new ConfigResource(ConfigResource.Type.TOPIC, "orders");
+                shop.set(orders, "remote.copy.lag.ms", "3600000");
+                shop.set(orders, "remote.copy.lag.bytes", "67108864");
+                shop.send("orders", "lost", "v");
+                consumer.assign(List.of(new TopicPartition("orders", 0)));
+                consumer.seekToBeginning(consumer.assignment());
+                assertThat(Shop.poll(consumer, 2)).containsExactly("uploaded=v", "lost=v");
+                broker.kill9();
+                Folders.delete(broker.dataDir());
+                broker.start();
+
+                restore(broker.address(), SeaweedFs.url("restore"), "--yes").ok();
+
+                assertThat(shop.send("orders", "new", "v")).isEqualTo(1 + Shop.GAP);
+                assertThat(Shop.poll(consumer, 1)).containsExactly("new=v");
+                assertThat(shop.read("orders")).containsExactly("uploaded=v", "new=v");
+            }
+        }
+    }
+}
