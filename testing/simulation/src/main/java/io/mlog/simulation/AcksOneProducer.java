@@ -37,7 +37,8 @@ final class AcksOneProducer {
         begin();
     }
 
-    private void append(BrokerLife life) {
+    /** Runs at the broker. */
+    void append(BrokerLife life) {
         ByteBuffer batch =
                 clients.random().nextInt(4) == 0
                         ? Batches.large()

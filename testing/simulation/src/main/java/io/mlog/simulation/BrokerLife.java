@@ -35,6 +35,7 @@ import io.mlog.partitions.LocalRecords;
 import io.mlog.partitions.Partition;
 import io.mlog.partitions.PartitionContext;
 import io.mlog.partitions.ProducerBudget;
+import io.mlog.partitions.RemoteTier;
 import io.mlog.partitions.ReplicaSessions;
 import io.mlog.services.MemoryBudget;
 import io.mlog.services.RecordService;
@@ -69,6 +70,7 @@ final class BrokerLife {
     private final IsrMember self;
     private final HostedPartitions hosted = new HostedPartitions();
     private final SimulatedQuorumMember seat;
+    private final Optional<BrokerTier> tier;
     private final ReplicaFetchers fetchers;
     private final ReplicaSessions sessions;
     private final FencingRecordService records;
@@ -103,6 +105,10 @@ final class BrokerLife {
         this.self = new IsrMember(machine.id(), directory.bootEpoch());
         this.seat =
                 machines.quorum().seat(machine, directory.directoryId(), lifetime, this::published);
+        this.tier =
+                settings.tiers()
+                        .map(_ ->
+                                new BrokerTier(machine, seat, hosted, machines, random.nextLong()));
         Consumer<Throwable> fatal = this::isBug;
         this.fetchers =
                 new ReplicaFetchers(
@@ -158,7 +164,8 @@ final class BrokerLife {
                             proposed.propose(name, topicId, proposal);
                         },
                         fetchers,
-                        new CoordinatorQuestions(coordination, coordinator));
+                        new CoordinatorQuestions(coordination, coordinator),
+                        tier.map(BrokerTier::remote).orElse(RemoteTier.NONE));
         this.records =
                 new FencingRecordService(
                         new LocalRecords(
@@ -217,6 +224,7 @@ final class BrokerLife {
 
     /** Fetchers learn a leader's address before a partition is told to follow it. */
     private void published(MetadataImage image) {
+        tier.ifPresent(each -> each.published(image));
         fetchers.published(image);
         reconciler.published(image);
         balancer.wake();
@@ -275,6 +283,7 @@ final class BrokerLife {
                 });
         lifetime.every(OPEN_AGAIN_MS, reconciler::openAgain);
         lifetime.every(CHECKPOINT_MS, this::checkpoint);
+        tier.ifPresent(BrokerTier::beginRetention);
     }
 
     private void checkpoint() {
@@ -328,6 +337,7 @@ final class BrokerLife {
         balancer.close();
         fetchers.close();
         reconciler.close();
+        tier.ifPresent(BrokerTier::close);
         for (Partition each : hosted.all()) {
             each.stop(ErrorCode.NOT_READY, "the broker is stopping; retry in a moment");
         }

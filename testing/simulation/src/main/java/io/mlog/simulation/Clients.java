@@ -2,6 +2,11 @@ package io.mlog.simulation;
 
 import io.mlog.broker.transactions.StateTopic;
 import io.mlog.core.metadata.image.PartitionImage;
+import io.mlog.model.ErrorCode;
+import io.mlog.partitions.Partition;
+import io.mlog.records.BatchHeader;
+import io.mlog.services.PartitionFetched;
+import java.nio.ByteBuffer;
 import java.util.random.RandomGenerator;
 
 /**
@@ -49,6 +54,34 @@ final class Clients {
 
     void after(long delayMicros, String what, Runnable action) {
         machines.scheduler().after(delayMicros, what, action);
+    }
+
+    /** Checks what applies to the response to any fetch. Runs at the broker. */
+    void fetched(
+            BrokerLife life,
+            int partition,
+            long offset,
+            PartitionFetched found,
+            ByteBuffer batches) {
+        Partition replica = life.partition(partition);
+        if (replica == null) {
+            return;
+        }
+        if (batches.hasRemaining() && offset < replica.log().logStartOffset()) {
+            counts.one(Counts.Kind.REMOTE_READS);
+        }
+        boolean resets =
+                found.error() == ErrorCode.OFFSET_OUT_OF_RANGE
+                        && offset <= replica.log().logEndOffset();
+        boolean skips = batches.hasRemaining() && BatchHeader.baseOffset(batches, 0) > offset;
+        invariants.later(() -> {
+            BrokerTier.requireNoBug(life.name(), String.valueOf(found.message()));
+            if (skips || (resets && offset >= invariants.records(partition).deletableBelow())) {
+                throw new Violation(
+                        "%s leads a consumer past the retained offset %d: %s"
+                                .formatted(life.name(), offset, found));
+            }
+        });
     }
 
     SimulatedBroker any() {

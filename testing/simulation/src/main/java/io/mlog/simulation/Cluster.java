@@ -7,6 +7,7 @@ import io.mlog.core.metadata.image.TopicConfigs;
 import io.mlog.model.TopicId;
 import io.mlog.partitions.Partition;
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.SplittableRandom;
@@ -17,6 +18,8 @@ import java.util.function.BooleanSupplier;
  * checked after each.
  */
 final class Cluster {
+    static final String ID = "simulated";
+
     private static final long START_MS = 20_000;
     private static final TopicId STATE_TOPIC_ID = new TopicId(7, 12);
 
@@ -32,6 +35,12 @@ final class Cluster {
         Network network = new Network(scheduler, ways, settings.brokers());
         Calls calls = new Calls(scheduler, network, ways, counts);
         Quorum quorum = new Quorum(scheduler, random.split(), network, settings.brokers());
+        // Runs without tiering never use the store, and draw no random number for it.
+        SimulatedStore store =
+                new SimulatedStore(
+                        scheduler,
+                        settings.isTiered() ? random.split() : new SplittableRandom(0),
+                        counts);
         machines =
                 new Machines(
                         scheduler,
@@ -40,6 +49,7 @@ final class Cluster {
                         quorum,
                         settings,
                         new Proposals(),
+                        store,
                         new ArrayList<>());
         for (int id = 1; id <= settings.brokers(); id++) {
             machines.all().add(new SimulatedBroker(id, machines, random.split()));
@@ -50,7 +60,7 @@ final class Cluster {
 
     /** Founds the cluster, brings all brokers into service and creates the topics. */
     Cluster start() {
-        decide(new MetadataCommand.CreateCluster("simulated"));
+        decide(new MetadataCommand.CreateCluster(ID));
         for (SimulatedBroker each : machines.all()) {
             // Brokers get their ids in the order of registration, so here in the order of their
             // numbers.
@@ -85,6 +95,12 @@ final class Cluster {
                         to - from,
                         Settings.REPLICAS,
                         assignments(from, to),
+                        configs(id)));
+    }
+
+    private Map<String, String> configs(TopicId id) {
+        Map<String, String> configs =
+                new HashMap<>(
                         Map.of(
                                 TopicConfigs.MIN_INSYNC_REPLICAS,
                                 Integer.toString(machines.settings().minIsr()),
@@ -94,7 +110,11 @@ final class Cluster {
                                 Integer.toString(machines.settings().segmentBytes()),
                                 // Clocks jump by hours, and producers do not follow them.
                                 TopicConfigs.MESSAGE_TIMESTAMP_AFTER_MAX_MS,
-                                Long.toString(Long.MAX_VALUE))));
+                                Long.toString(Long.MAX_VALUE)));
+        if (id.equals(Settings.TOPIC_ID)) {
+            machines.settings().tiers().ifPresent(tiers -> configs.putAll(tiers.topicConfigs()));
+        }
+        return configs;
     }
 
     private List<List<Integer>> assignments(int from, int to) {
@@ -232,6 +252,13 @@ final class Cluster {
             }
         }
         return true;
+    }
+
+    /** Whether the cluster is settled and every broker knows that, so every replica can be read. */
+    boolean allKnowFullIsr() {
+        return isSettled()
+                && machines.all().stream()
+                        .allMatch(each -> each.running().hasActedOn(quorum().lastIndex()));
     }
 
     /** The state of all brokers, for people. */

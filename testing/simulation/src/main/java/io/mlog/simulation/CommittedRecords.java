@@ -1,6 +1,7 @@
 package io.mlog.simulation;
 
 import io.mlog.records.BatchHeader;
+import io.mlog.records.GapBatch;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -25,6 +26,7 @@ final class CommittedRecords {
 
     private final Set<Long> requestedLogStarts = new HashSet<>();
     private long logStart;
+    private long deletableBelow;
 
     /** A batch below the high watermark. */
     record Batch(
@@ -34,7 +36,8 @@ final class CommittedRecords {
             int sizeBytes,
             long checksum,
             long producerId,
-            int baseSequence) {
+            int baseSequence,
+            long timestampMs) {
         static Batch at(ByteBuffer bytes, int at) {
             int size = BatchHeader.sizeBytes(bytes, at);
             CRC32C checksum = new CRC32C();
@@ -46,7 +49,8 @@ final class CommittedRecords {
                     size,
                     checksum.getValue(),
                     BatchHeader.producerId(bytes, at),
-                    BatchHeader.baseSequence(bytes, at));
+                    BatchHeader.baseSequence(bytes, at),
+                    BatchHeader.maxTimestamp(bytes, at));
         }
 
         static Batch lastOf(ByteBuffer bytes) {
@@ -83,6 +87,27 @@ final class CommittedRecords {
 
     void deletionRequested(long offset) {
         requestedLogStarts.add(offset);
+        mayDeleteBelow(offset);
+    }
+
+    /** The first offset that neither DeleteRecords nor total retention may have deleted. */
+    long deletableBelow() {
+        return deletableBelow;
+    }
+
+    void mayDeleteBelow(long offset) {
+        deletableBelow = Math.max(deletableBelow, offset);
+    }
+
+    /** No disk has the records from {@code offset} on any more, so their offsets are used again. */
+    void loseFrom(long offset) {
+        committed.subList(countBelow(offset), committed.size()).clear();
+        toldByEpoch.clear();
+        forgetDeletions();
+    }
+
+    Batch batch(int index) {
+        return committed.get(index);
     }
 
     /**
@@ -180,7 +205,7 @@ final class CommittedRecords {
 
     /** A consumer got these batches, the first of which contains the requested offset. */
     void read(String who, ByteBuffer batches) {
-        if (batches.hasRemaining()) {
+        if (batches.hasRemaining() && !isGapOfDeletedRecords(batches)) {
             long first = BatchHeader.baseOffset(batches, batches.position());
             int index = indexOf(first);
             if (index < 0) {
@@ -190,6 +215,14 @@ final class CommittedRecords {
             }
             exposed(who, index, batches, false);
         }
+    }
+
+    /**
+     * A remote log has a gap batch for records that total retention deleted before their upload.
+     */
+    private boolean isGapOfDeletedRecords(ByteBuffer batches) {
+        return GapBatch.is(batches, batches.position())
+                && Batch.lastOf(batches).endOffset <= deletableBelow;
     }
 
     /** A producer got an acknowledgement with acks=all for its batch. */

@@ -58,7 +58,19 @@ final class Counts {
         LATE_ENDS_KEPT_OUT,
         COMMITTED_BATCHES_READ,
         ABORTED_BATCHES_SKIPPED,
-        TRANSACTION_INDEXES
+        TRANSACTION_INDEXES,
+        STORE_OUTAGES,
+        FAILED_STORE_CALLS,
+        LATE_STORE_CALLS,
+        WRONG_STORE_RESPONSES,
+        OBJECTS_STORED,
+        OBJECTS_DELETED,
+        MANIFESTS_COMMITTED,
+        REMOTE_READS,
+        STARTS_AT_REMOTE_END,
+        DISKS_REPLACED,
+        LOSSES_OF_ALL_DISKS,
+        TIERED_TOPICS_DELETED
     }
 
     private final Map<Kind, Long> numbers = new EnumMap<>(Kind.class);

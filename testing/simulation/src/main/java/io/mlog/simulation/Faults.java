@@ -21,11 +21,11 @@ final class Faults {
         this.counts = counts;
         this.random = random;
         this.power = new PowerCut(machines, invariants, random);
-        // A transaction needs several partitions at once, and so longer times of peace.
+
         this.gapMicros =
                 40_000
                         + random.nextInt(
-                                machines.settings().hasTransactions() ? 1_200_000 : 300_000);
+                                machines.settings().hasLongOperations() ? 1_200_000 : 300_000);
     }
 
     /**
@@ -236,6 +236,9 @@ final class Faults {
     }
 
     private void jumpClock() {
+        if (machines.settings().tiers().filter(TierSettings::needsSteadyClocks).isPresent()) {
+            return;
+        }
         SimulatedBroker victim = any();
         int bound = random.nextBoolean() ? 5_000 : MOST_CLOCK_JUMP_MS;
         int jump = random.nextInt(2 * bound) - bound;

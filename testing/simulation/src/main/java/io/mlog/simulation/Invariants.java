@@ -7,6 +7,7 @@ import io.mlog.partitions.LeaderStatus;
 import io.mlog.partitions.Partition;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Optional;
 import java.util.Set;
 
 /**
@@ -31,6 +32,8 @@ import java.util.Set;
  *   <li>After DeleteRecords was acknowledged, no log of the last ISR starts below that offset, also
  *       after restarts, elections and changes of the set.
  * </ol>
+ *
+ * <p>{@link TierInvariants} adds those of tiered storage.
  */
 final class Invariants {
     private final Machines machines;
@@ -40,6 +43,8 @@ final class Invariants {
     private final List<List<ReplicaWatch>> watches = new ArrayList<>();
     private final List<Runnable> later = new ArrayList<>();
     private final List<PartitionImage> decided = new ArrayList<>();
+
+    private final Optional<TierInvariants> tier;
 
     Invariants(Machines machines, Counts counts) {
         this.machines = machines;
@@ -56,7 +61,17 @@ final class Invariants {
             partitions.add(records);
             watches.add(replicas);
         }
+
         machines.quorum().listen(this::decided);
+        tier =
+                machines.settings()
+                        .tiers()
+                        .map(_ -> new TierInvariants(machines, partitions, counts));
+    }
+
+    /** Only for a cluster with a remote store. */
+    TierInvariants tier() {
+        return tier.orElseThrow();
     }
 
     Intents intents() {
@@ -117,6 +132,7 @@ final class Invariants {
                 checkDeleted(index, records.logStart());
             }
         }
+        tier.ifPresent(TierInvariants::check);
         if (!later.isEmpty()) {
             later.forEach(Runnable::run);
             later.clear();

@@ -1,6 +1,7 @@
 package io.mlog.simulation;
 
 import io.mlog.core.metadata.command.MetadataCommand;
+import io.mlog.core.metadata.image.RemoteLog;
 import io.mlog.model.HostPort;
 import java.util.ArrayList;
 import java.util.List;
@@ -17,6 +18,7 @@ record Machines(
         Quorum quorum,
         Settings settings,
         Proposals proposals,
+        SimulatedStore store,
         List<SimulatedBroker> all) {
     SimulatedBroker broker(int id) {
         return all.get(id - 1);
@@ -50,6 +52,13 @@ record Machines(
         List<Integer> replicas =
                 quorum.image().partition(settings.partition(partition)).orElseThrow().replicas();
         return all.stream().filter(each -> replicas.contains(each.id())).toList();
+    }
+
+    /** The decided remote log of a partition. Only the clients' topic has one. */
+    RemoteLog remoteLog(int partition) {
+        return partition < settings.clientPartitions()
+                ? quorum.image().remote().of(Settings.TOPIC_ID, partition)
+                : RemoteLog.NONE;
     }
 
     SimulatedBroker at(HostPort address) {

@@ -45,6 +45,18 @@ final class RecordDeleter {
         begin();
     }
 
+    /** Otherwise the next leader would serve the deleted records from the remote store. */
+    private void checkRecorded(long offset, long start) {
+        Machines machines = clients.machines();
+        long recorded =
+                machines.settings().isTiered() ? machines.remoteLog(partition).start() : start;
+        if (Math.min(start, recorded) < offset) {
+            throw new Violation(
+                    "the deletion below %d was acknowledged with log start offset %d, and the metadata has %d"
+                            .formatted(offset, start, recorded));
+        }
+    }
+
     /** Runs at the broker. */
     private void delete(BrokerLife life, long offset) {
         life.records()
@@ -56,6 +68,7 @@ final class RecordDeleter {
                     if (failure == null) {
                         clients.counts().one(Counts.Kind.DELETIONS_ACKNOWLEDGED);
                         clients.invariants().records(partition).deletedBefore(start);
+                        clients.invariants().later(() -> checkRecorded(offset, start));
                     } else if (!(MlogException.causeOf(failure) instanceof MlogException)) {
                         clients.invariants()
                                 .later(() -> {

@@ -94,6 +94,11 @@ final class ReplicaWatch {
                 Math.min(
                         highWatermark,
                         records.transactions().stableOffset(Math.min(logEnd, records.end())));
+        if (present.log().logStartOffset() > least) {
+            // The remote log ends below the last stable offset, so a transaction that began
+            // there is decided, even if this replica has not copied its marker yet.
+            most = Math.min(highWatermark, records.transactions().stableOffset(records.end()));
+        }
         if (stable < least || stable > most) {
             throw new Violation(
                     "%s has last stable offset %d in %s at high watermark %d; by its log it is %d"

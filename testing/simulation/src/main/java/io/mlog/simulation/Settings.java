@@ -6,6 +6,7 @@ import io.mlog.model.InternalTopics;
 import io.mlog.model.TopicId;
 import io.mlog.model.TopicPartition;
 import io.mlog.storage.journal.Journal;
+import java.util.Optional;
 import java.util.random.RandomGenerator;
 import org.jspecify.annotations.Nullable;
 
@@ -21,6 +22,7 @@ import org.jspecify.annotations.Nullable;
  * @param segmentBytes size of a segment of a log
  * @param journalBytes size of the journal; 0 to flush each partition separately
  * @param fetchRecords most records in an answer to a follower
+ * @param tiers present if the clients' topic uses the remote store
  */
 record Settings(
         int brokers,
@@ -31,7 +33,8 @@ record Settings(
         int journalBytes,
         int fetchRecords,
         IsrLimits isrLimits,
-        WatchTimes watchTimes) {
+        WatchTimes watchTimes,
+        Optional<TierSettings> tiers) {
     /** Long enough for every broker that comes back, whatever other faults happen meanwhile. */
     static final long ELECTION_WAIT_MS = 30_000;
 
@@ -59,7 +62,8 @@ record Settings(
                     Journal.MIN_BYTES,
                     1000,
                     new IsrLimits(2, 600),
-                    new WatchTimes(1200, 20, 300, ELECTION_WAIT_MS));
+                    new WatchTimes(1200, 20, 300, ELECTION_WAIT_MS),
+                    Optional.empty());
 
     /** The settings that a seed chooses. */
     static Settings chosenBy(RandomGenerator random) {
@@ -73,7 +77,8 @@ record Settings(
                 random.nextInt(8) == 0 ? 0 : Journal.MIN_BYTES,
                 random.nextBoolean() ? 1 + random.nextInt(5) : 1000,
                 new IsrLimits(random.nextInt(4), 300 + random.nextInt(600)),
-                new WatchTimes(800 + random.nextInt(800), 20, 300, ELECTION_WAIT_MS));
+                new WatchTimes(800 + random.nextInt(800), 20, 300, ELECTION_WAIT_MS),
+                Optional.empty());
     }
 
     Settings withMinIsr(int other) {
@@ -86,7 +91,8 @@ record Settings(
                 journalBytes,
                 fetchRecords,
                 isrLimits,
-                watchTimes);
+                watchTimes,
+                tiers);
     }
 
     Settings withSegmentBytes(int other) {
@@ -99,7 +105,8 @@ record Settings(
                 journalBytes,
                 fetchRecords,
                 isrLimits,
-                watchTimes);
+                watchTimes,
+                tiers);
     }
 
     Settings withCoordinators(int count) {
@@ -112,7 +119,8 @@ record Settings(
                 journalBytes,
                 fetchRecords,
                 isrLimits,
-                watchTimes);
+                watchTimes,
+                tiers);
     }
 
     /** Two partitions for clients, on a cluster with spare brokers. */
@@ -126,7 +134,36 @@ record Settings(
                 journalBytes,
                 fetchRecords,
                 isrLimits,
-                watchTimes);
+                watchTimes,
+                tiers);
+    }
+
+    Settings withTiers(TierSettings other) {
+        return new Settings(
+                brokers,
+                partitions,
+                minIsr,
+                flushes,
+                segmentBytes,
+                journalBytes,
+                fetchRecords,
+                isrLimits,
+                watchTimes,
+                Optional.of(other));
+    }
+
+    /** Transactions and uploads take several steps, so they need longer times without faults. */
+    boolean hasLongOperations() {
+        return hasTransactions() || isTiered();
+    }
+
+    boolean isTiered() {
+        return tiers.isPresent();
+    }
+
+    /** Whether the producers that use acks=all are idempotent. */
+    boolean isIdempotent() {
+        return tiers.map(TierSettings::idempotent).orElse(true);
     }
 
     boolean balances() {

@@ -209,12 +209,17 @@ final class SimulatedBroker {
         }
     }
 
+    /** The invariants rely on this disk again only when it has all committed records. */
+    void mayLackCommittedRecords() {
+        Arrays.fill(safeOffsets, 0);
+        Arrays.fill(lossy, true);
+    }
+
     /** The machine comes back with an empty disk. */
     void loseDisk() {
         disk.replace();
         directoryId = "";
-        Arrays.fill(safeOffsets, 0);
-        Arrays.fill(lossy, true);
+        mayLackCommittedRecords();
     }
 
     /**
@@ -224,8 +229,7 @@ final class SimulatedBroker {
     boolean damageTails(RandomGenerator dice) {
         boolean damaged = disk.damageTails(dice);
         if (damaged) {
-            Arrays.fill(safeOffsets, 0);
-            Arrays.fill(lossy, true);
+            mayLackCommittedRecords();
         }
         return damaged;
     }
@@ -233,8 +237,7 @@ final class SimulatedBroker {
     /** Flips a bit in the last batch of each log, though that was durable. */
     void damageSafeEnds() {
         disk.damageSafeEnds();
-        Arrays.fill(safeOffsets, 0);
-        Arrays.fill(lossy, true);
+        mayLackCommittedRecords();
     }
 
     /**

@@ -1,18 +1,22 @@
 package io.mlog.simulation;
 
+import io.mlog.records.BatchHeader;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.SplittableRandom;
+import java.util.random.RandomGenerator;
 
 /**
  * One run: a cluster with clients, and faults that the seed chooses, for a minimum number of
  * events; then all faults are repaired, and the cluster must settle without lost records. The same
  * seed gives the same run. Negative seeds have transactions. Seeds at least {@link
- * #FIRST_BALANCING_SEED} away from 0 have more brokers than replicas, and the balancer.
+ * #FIRST_BALANCING_SEED} away from 0 have more brokers than replicas, and the balancer. Adding
+ * {@link #FIRST_TIERING_SEED} to that distance adds a remote store.
  */
 public final class Simulation {
     static final long FIRST_BALANCING_SEED = 1L << 50;
+    static final long FIRST_TIERING_SEED = 1L << 52;
 
     private static final long SETTLE_MS = 60_000;
     private static final int PRODUCERS = 2;
@@ -22,7 +26,7 @@ public final class Simulation {
     /** One of so many runs without transactions deletes records. */
     private static final int DELETING_EVERY = 3;
 
-    /** A run with transactions or the balancer has so many times the events. */
+    /** A run with transactions, the balancer or a remote store has so many times the events. */
     private static final int LONGER = 6;
 
     private final long seed;
@@ -32,6 +36,7 @@ public final class Simulation {
     private final Cluster cluster;
     private final Faults faults;
     private final Optional<SimulatedBalancing> balancing;
+    private final Optional<TierFaults> tierFaults;
     private final List<VirtualProducer> producers = new ArrayList<>();
     private final List<TransactionalApplication> applications = new ArrayList<>();
 
@@ -56,12 +61,16 @@ public final class Simulation {
     private Simulation(long seed, int leastEvents, boolean keepsTrace) {
         SplittableRandom random = new SplittableRandom(seed);
         this.seed = seed;
-        boolean balances = Math.abs(seed) >= FIRST_BALANCING_SEED;
-        this.leastEvents = seed < 0 || balances ? LONGER * leastEvents : leastEvents;
+        boolean tiers = Math.abs(seed) >= FIRST_TIERING_SEED;
+        boolean balances = Math.abs(seed) % FIRST_TIERING_SEED >= FIRST_BALANCING_SEED;
+        this.leastEvents = seed < 0 || balances || tiers ? LONGER * leastEvents : leastEvents;
         this.trace = new Trace(keepsTrace);
         Settings chosen = Settings.chosenBy(random);
         if (balances) {
             chosen = chosen.withBrokers(Settings.REPLICAS + 1 + random.nextInt(3));
+        }
+        if (tiers) {
+            chosen = chosen.withTiers(TierSettings.chosenBy(random, seed < 0));
         }
         this.settings = seed < 0 ? chosen.withCoordinators(1 + random.nextInt(2)) : chosen;
         this.cluster = new Cluster(settings, random, trace);
@@ -74,6 +83,7 @@ public final class Simulation {
                                 new SimulatedBalancing(
                                         cluster.machines(), cluster.counts(), random.split()))
                         : Optional.empty();
+        this.tierFaults = settings.tiers().map(_ -> new TierFaults(cluster, random.split()));
     }
 
     /**
@@ -126,14 +136,16 @@ public final class Simulation {
         }
         balancing.ifPresent(SimulatedBalancing::begin);
         faults.begin();
+        tierFaults.ifPresent(TierFaults::begin);
         long least = cluster.scheduler().executed() + leastEvents;
         while (cluster.scheduler().executed() < least) {
             cluster.step();
-            if (settings.hasTransactions()) {
+            if (settings.hasLongOperations()) {
                 faults.betweenSteps();
             }
         }
         faults.end();
+        tierFaults.ifPresent(TierFaults::end);
         balancing.ifPresent(SimulatedBalancing::endFaults);
         cluster.until("heals", SETTLE_MS, () -> isHealed());
         balancing.ifPresent(each -> each.checkMovesStop(cluster, SETTLE_MS));
@@ -146,6 +158,26 @@ public final class Simulation {
             rest.check();
         }
         cluster.invariants().checkAtRest();
+        if (settings.isTiered()) {
+            checkTier();
+        }
+    }
+
+    private void checkTier() {
+        TierAtRest rest = new TierAtRest(cluster);
+        RandomGenerator random = cluster.clients().random();
+        if (random.nextInt(3) == 0) {
+            rest.awaitUploads();
+            new LossOfAllDisks(cluster, random).strike();
+        }
+        producers.forEach(VirtualProducer::repeatLastBatch);
+        cluster.until("repeated batches are acknowledged", SETTLE_MS, this::isHealed);
+        rest.checkRecords();
+        rest.checkNoOrphans();
+        cluster.invariants().checkAtRest();
+        if (!settings.balances() && random.nextInt(3) == 0) {
+            rest.checkTopicDeletion();
+        }
     }
 
     private boolean isHealed() {
@@ -170,7 +202,12 @@ public final class Simulation {
         for (int partition = 0; partition < settings.partitions(); partition++) {
             for (int i = 1; i <= PRODUCERS; i++) {
                 VirtualProducer producer =
-                        new VirtualProducer(cluster.clients(), partition, 10L * partition + i);
+                        new VirtualProducer(
+                                cluster.clients(),
+                                partition,
+                                settings.isIdempotent()
+                                        ? 10L * partition + i
+                                        : BatchHeader.NO_PRODUCER_ID);
                 producers.add(producer);
                 producer.begin();
             }

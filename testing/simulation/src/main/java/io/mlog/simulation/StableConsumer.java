@@ -92,17 +92,13 @@ final class StableConsumer {
 
     private long given(BrokerLife life, long offset, PartitionFetched found) {
         ByteBuffer batches = ReplicaWatch.bytes(found.records());
+        clients.fetched(life, partition, offset, found, batches);
         if (!batches.hasRemaining()) {
             return offset;
         }
         long end = CommittedRecords.Batch.lastOf(batches).endOffset();
         clients.invariants()
                 .later(() -> {
-                    if (BatchHeader.baseOffset(batches, 0) > offset) {
-                        throw new Violation(
-                                "%s leads a consumer past offset %d of %s"
-                                        .formatted(life.name(), offset, name));
-                    }
                     records.read(life.name(), batches);
                     checkStable(life, Math.max(end, found.lastStableOffset()));
                     filter(life, batches, found.aborted());

@@ -32,7 +32,8 @@ record TransactionsAtRest(Cluster cluster) {
             cluster.run(200);
         }
         awaitStable();
-        cluster.until("every replica is in the ISR, so that it can be read", this::allKnowFullIsr);
+        cluster.until(
+                "every replica is in the ISR, so that it can be read", cluster::allKnowFullIsr);
         for (SimulatedBroker each : cluster.machines().all()) {
             partitions()
                     .filter(index -> cluster.machines().replicasOf(index).contains(each))
@@ -40,18 +41,6 @@ record TransactionsAtRest(Cluster cluster) {
             cluster.counts().add(Counts.Kind.TRANSACTION_INDEXES, each.disk().count(".txnidx"));
         }
         cluster.until("all is settled", cluster::isSettled);
-    }
-
-    private boolean allKnowFullIsr() {
-        if (!cluster.isSettled()) {
-            return false;
-        }
-        for (SimulatedBroker each : cluster.machines().all()) {
-            if (!each.running().hasActedOn(cluster.quorum().lastIndex())) {
-                return false;
-            }
-        }
-        return true;
     }
 
     private List<String> unfinished() {
@@ -71,6 +60,10 @@ record TransactionsAtRest(Cluster cluster) {
     }
 
     private void readWhole(BrokerLife life, int partition) {
+        if (cluster.machines().settings().isTiered()) {
+            new TierAtRest(cluster).readWhole(life, partition);
+            return;
+        }
         StableConsumer consumer = new StableConsumer(cluster.clients(), partition);
         long end = Objects.requireNonNull(life.partition(partition)).lastStableOffset();
         for (long offset = 0; offset < end; ) {

@@ -37,7 +37,7 @@ final class VirtualConsumer {
     }
 
     private void ask() {
-        if (clients.random().nextInt(20) == 0) {
+        if (clients.random().nextInt(clients.machines().settings().isTiered() ? 6 : 20) == 0) {
             position = 0;
         }
         int question = ++asked;
@@ -84,12 +84,14 @@ final class VirtualConsumer {
                                 1,
                                 MAX_BYTES,
                                 List.of(wanted)),
-                        found -> given(life, line, question, found.getFirst()));
+                        found -> given(life, line, question, wanted.offset(), found.getFirst()));
     }
 
     /** Still at the broker: from now on the records count as read by the consumer. */
-    private void given(BrokerLife life, Connection line, int question, PartitionFetched found) {
+    private void given(
+            BrokerLife life, Connection line, int question, long offset, PartitionFetched found) {
         ByteBuffer batches = ReplicaWatch.bytes(found.records());
+        clients.fetched(life, partition, offset, found, batches);
         boolean leads = leading(life).isPresent();
         if (batches.hasRemaining()) {
             clients.invariants().later(() -> shown(life, batches, leads));

@@ -2,6 +2,7 @@ package io.mlog.simulation;
 
 import io.mlog.model.Acks;
 import io.mlog.model.ErrorCode;
+import io.mlog.records.BatchHeader;
 import io.mlog.services.PartitionProduced;
 import io.mlog.services.ProduceCommand;
 import java.nio.ByteBuffer;
@@ -11,7 +12,8 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * An idempotent producer with acks=all that sends a few batches ahead and, when anything goes
- * wrong, sends all unacknowledged batches again, in order, over a new connection.
+ * wrong, sends all unacknowledged batches again, in order, over a new connection. Without a
+ * producer ID it is not idempotent.
  */
 final class VirtualProducer {
     private static final int AHEAD = 4;
@@ -37,6 +39,7 @@ final class VirtualProducer {
 
     private int nextSequence;
     private int made;
+    private @Nullable Sent last;
 
     /** A batch, as it was first built; {@code number} counts them. */
     private record Sent(int number, int sequence, ByteBuffer batch) {}
@@ -65,6 +68,22 @@ final class VirtualProducer {
                 : records.offsetOf(producerId, unanswered.getFirst().sequence);
     }
 
+    /** Sends the last batch again, as after a lost response, unless it may have been deleted. */
+    void repeatLastBatch() {
+        CommittedRecords records = clients.invariants().records(partition);
+        if (last != null
+                && isDone()
+                && isIdempotent()
+                && records.offsetOf(producerId, last.sequence) >= records.deletableBelow()) {
+            unanswered.add(last);
+            send(connected(), last);
+        }
+    }
+
+    private boolean isIdempotent() {
+        return producerId != BatchHeader.NO_PRODUCER_ID;
+    }
+
     private void produce() {
         if (!clients.writing()) {
             return;
@@ -74,6 +93,7 @@ final class VirtualProducer {
             Sent next = new Sent(made++, nextSequence, Batches.of(producerId, nextSequence, count));
             nextSequence += count;
             unanswered.add(next);
+            last = next;
             if (!pausing) {
                 send(connected(), next);
             }
@@ -152,7 +172,10 @@ final class VirtualProducer {
             clients.invariants()
                     .records(partition)
                     .acknowledged(
-                            result.baseOffset(), result.lastOffset(), producerId, sent.sequence);
+                            result.baseOffset(),
+                            result.lastOffset(),
+                            producerId,
+                            isIdempotent() ? sent.sequence : -1);
         }
         line.reply(name + " hears", () -> answered(line, sent, result));
     }

@@ -1,6 +1,7 @@
 package io.mlog.simulation;
 
 import java.util.List;
+import java.util.stream.Stream;
 
 /**
  * A mistake planted in the product: in a copy of one of its sources one text, which is there
@@ -22,8 +23,7 @@ record Mutant(
     /** Other rules hold too, no run of a seed waits so long, or too much must meet. */
     private static final int NEVER = 0;
 
-    /** All that must be caught. */
-    static final List<Mutant> ALL =
+    private static final List<Mutant> WITHOUT_TIERING =
             List.of(
                     new Mutant(
                             "ack before fsync",
@@ -286,8 +286,17 @@ record Mutant(
                             "a former coordinator confirms no batch",
                             NEVER));
 
+    /** All that must be caught. */
+    static final List<Mutant> ALL =
+            Stream.concat(WITHOUT_TIERING.stream(), TierMutants.all().stream()).toList();
+
     /** The seed of its random run with that number. */
     long seed(long run) {
-        return TransactionScenarios.all().containsKey(story) ? -run : run;
+        long distance =
+                TierScenarios.all().containsKey(story) ? Simulation.FIRST_TIERING_SEED + run : run;
+        boolean transactions =
+                TransactionScenarios.all().containsKey(story)
+                        || story.equals(TierScenarios.TRANSACTION);
+        return transactions ? -distance : distance;
     }
 }

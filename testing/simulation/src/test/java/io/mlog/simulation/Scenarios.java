@@ -21,6 +21,7 @@ public final class Scenarios {
     private static Map<String, Runnable> all() {
         Map<String, Runnable> all = new TreeMap<>(TransactionScenarios.all());
         all.putAll(JournalScenarios.all());
+        all.putAll(TierScenarios.all());
         all.put("nothing is committed before the leader's disk has it", Scenarios::leadersDisk);
         all.put("a new leader's tail counts when its disk has it", Scenarios::newLeadersDisk);
         all.put("a follower asks on when its disk has what it got", Scenarios::followersDisk);

@@ -233,6 +233,7 @@ final class Scene {
 
     /** Sends DeleteRecords to a broker. */
     CompletableFuture<Void> deleteBefore(int id, long offset) {
+        cluster.invariants().records(0).deletionRequested(offset);
         return broker(id)
                 .running()
                 .records()

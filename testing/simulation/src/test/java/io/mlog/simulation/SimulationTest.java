@@ -23,9 +23,11 @@ final class SimulationTest {
     private static final int EVENTS = Integer.getInteger("simulation.events", 1000);
     private static final long SEEDS = Long.getLong("simulation.seeds", 5000);
     private static final String NO_SEED = "";
+    private static final long TIERED = Simulation.FIRST_TIERING_SEED;
 
     /**
-     * For so many fresh seeds there is a further one with transactions, and one with the balancer.
+     * For so many fresh seeds there is a further one with transactions, one with the balancer, and
+     * three with a remote store.
      */
     private static final int PER_TRANSACTIONAL = 62;
 
@@ -45,11 +47,15 @@ final class SimulationTest {
             simulate(runs, -first, further);
             simulate(runs, Simulation.FIRST_BALANCING_SEED + first, further);
             simulate(runs, -Simulation.FIRST_BALANCING_SEED - first, further / 4);
+            long tiering = TIERED + first;
+            simulate(runs, tiering, 2 * further);
+            simulate(runs, -tiering, further);
+            simulate(runs, Simulation.FIRST_BALANCING_SEED + tiering, further / 4);
         }
 
         Counts counts = runs.counts();
         System.out.println(counts);
-        assertThat(counts.of(Counts.Kind.RUNS)).isEqualTo(SEEDS + 2 * further + further / 4);
+        assertThat(counts.of(Counts.Kind.RUNS)).isEqualTo(SEEDS + 5 * further + 2 * (further / 4));
         assertThat(counts.of(Counts.Kind.EVENTS)).isGreaterThan(SEEDS * EVENTS);
         if (further >= 80) {
             assertThat(counts.zeros()).as("kinds of events that never happened").isEmpty();
@@ -98,7 +104,7 @@ final class SimulationTest {
 
     @Test
     void theSameSeedIsTheSameRun() {
-        for (long seed : new long[] {-2, -1, 0, 1, 2, 3, Simulation.FIRST_BALANCING_SEED}) {
+        for (long seed : new long[] {-2, -1, 0, 1, 2, 3, Simulation.FIRST_BALANCING_SEED, TIERED}) {
             Simulation.Outcome one = Simulation.run(seed, EVENTS, true, new Counts());
             Simulation.Outcome other = Simulation.run(seed, EVENTS, true, new Counts());
 
@@ -121,12 +127,17 @@ final class SimulationTest {
                                 System.getProperty("java.class.path"),
                                 TraceHashes.class.getName(),
                                 "-2",
-                                "4")
+                                "4",
+                                "" + TIERED,
+                                "" + (TIERED + 1),
+                                "" + -TIERED,
+                                "" + -TIERED)
                         .redirectError(ProcessBuilder.Redirect.DISCARD)
                         .start();
         String told = new String(other.getInputStream().readAllBytes(), StandardCharsets.UTF_8);
 
         assertThat(other.waitFor()).isZero();
-        assertThat(told.strip()).isEqualTo(TraceHashes.of(-2, 4));
+        assertThat(told.strip())
+                .isEqualTo(TraceHashes.of(-2, 4, TIERED, TIERED + 1, -TIERED, -TIERED));
     }
 }

@@ -1,5 +1,6 @@
 package io.mlog.simulation;
 
+import java.util.Arrays;
 import java.util.StringJoiner;
 
 /** Prints the trace hashes of some seeds, for another process to compare. */
@@ -9,15 +10,18 @@ final class TraceHashes {
     private TraceHashes() {}
 
     public static void main(String[] args) {
-        System.out.println(of(Long.parseLong(args[0]), Long.parseLong(args[1])));
+        System.out.println(of(Arrays.stream(args).mapToLong(Long::parseLong).toArray()));
     }
 
-    static String of(long first, long last) {
+    /** Takes the first and the last seed of each range. */
+    static String of(long... ranges) {
         StringJoiner hashes = new StringJoiner(" ");
-        for (long seed = first; seed <= last; seed++) {
-            hashes.add(
-                    Long.toHexString(
-                            Simulation.run(seed, EVENTS, false, new Counts()).traceHash()));
+        for (int i = 0; i < ranges.length; i += 2) {
+            for (long seed = ranges[i]; seed <= ranges[i + 1]; seed++) {
+                hashes.add(
+                        Long.toHexString(
+                                Simulation.run(seed, EVENTS, false, new Counts()).traceHash()));
+            }
         }
         return hashes.toString();
     }

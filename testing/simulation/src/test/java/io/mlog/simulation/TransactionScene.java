@@ -30,11 +30,20 @@ final class TransactionScene {
     private static final String ID = "shop";
 
     private final List<MetadataImage> decided = new ArrayList<>();
-    final Scene scene =
-            new Scene(Settings.PLAIN.withCoordinators(1).withSegmentBytes(1024), decided::add);
-    private final Cluster cluster = scene.cluster();
-    private final Settings settings = cluster.machines().settings();
+    final Scene scene;
+    private final Cluster cluster;
+    private final Settings settings;
     private int instances;
+
+    TransactionScene() {
+        this(Settings.PLAIN);
+    }
+
+    TransactionScene(Settings base) {
+        settings = base.withCoordinators(1).withSegmentBytes(1024);
+        scene = new Scene(settings, decided::add);
+        cluster = scene.cluster();
+    }
 
     Calls calls() {
         return cluster.machines().calls();

@@ -1,0 +1,135 @@
+package io.mlog.simulation;
+
+import java.util.List;
+
+/** The mutants of tiered storage. */
+final class TierMutants {
+    private static final String CORE = "server/core/src/main/java/io/mlog/core/";
+    private static final String PARTITION = "server/partitions/src/main/java/io/mlog/partitions/";
+    private static final String TIERING = "server/tiering/src/main/java/io/mlog/tiering/";
+
+    private TierMutants() {}
+
+    static List<Mutant> all() {
+        return List.of(
+                new Mutant(
+                        "an upload is committed without the epoch fence",
+                        CORE + "metadata/RemoteDecider.java",
+                        ".leaderEpoch() == change.leaderEpoch()",
+                        ".leaderEpoch() >= change.leaderEpoch()",
+                        TierScenarios.DEPOSED,
+                        200),
+                new Mutant(
+                        "an upload is committed without the sequence check",
+                        CORE + "metadata/RemoteDecider.java",
+                        "yield continues && next.end()",
+                        "yield next.end()",
+                        TierScenarios.REPEATED,
+                        500),
+                new Mutant(
+                        "an upload passes the last stable offset",
+                        TIERING + "write/Tenure.java",
+                        "partition.lastStableOffset()",
+                        "partition.highWatermark()",
+                        TierScenarios.TRANSACTION,
+                        50),
+                new Mutant(
+                        "a footer lists no aborted transactions",
+                        TIERING + "objects/DataObject.java",
+                        "new Footer(key, name, chunks, aborted())",
+                        "new Footer(key, name, chunks, List.of())",
+                        TierScenarios.TRANSACTION,
+                        50),
+                new Mutant(
+                        "local retention ignores the remote end",
+                        PARTITION + "TieredLog.java",
+                        "Math.min(committed, remote.end())",
+                        "committed",
+                        TierScenarios.OUTAGE,
+                        50),
+                new Mutant(
+                        "a chunk's checksum is not verified",
+                        TIERING + "objects/RemoteObjects.java",
+                        "(int) crc.getValue() != chunk.crc()",
+                        "false",
+                        TierScenarios.WRONG_BYTES,
+                        200),
+                new Mutant(
+                        "a failed download is reported as out of range",
+                        PARTITION + "ReplicaReader.java",
+                        "ErrorCode.STORAGE_ERROR,",
+                        "ErrorCode.OFFSET_OUT_OF_RANGE,",
+                        TierScenarios.WRONG_BYTES,
+                        50),
+                new Mutant(
+                        "the collector deletes unsettled objects",
+                        CORE + "tiering/Garbage.java",
+                        "written.leaderEpoch() < leaderEpoch",
+                        "written.leaderEpoch() <= leaderEpoch",
+                        TierScenarios.COLLECTION,
+                        50),
+                new Mutant(
+                        "the collector judges in the present metadata",
+                        TIERING + "backup/Collector.java",
+                        "RemoteLog remote = horizon.remote().of(name);",
+                        "RemoteLog remote = log.image().remote().of(name);",
+                        TierScenarios.COLLECTION,
+                        50),
+                new Mutant(
+                        "a follower starts without the producer snapshot",
+                        PARTITION + "RemoteRestart.java",
+                        "after(remote, producers,",
+                        "after(remote, ByteBuffer.allocate(0),",
+                        TierScenarios.NEW_REPLICA,
+                        200),
+                new Mutant(
+                        "a follower trusts metadata that is older than its leader's",
+                        PARTITION + "RemoteRestart.java",
+                        "if (leaderStart <= replica.tiered().remote().end()) {",
+                        "if (leaderStart >= 0) {",
+                        TierScenarios.OLD_METADATA,
+                        0),
+                new Mutant(
+                        "local retention does not wait for a durable producer snapshot",
+                        PARTITION + "TieredLog.java",
+                        "replica.log().producerBase()),",
+                        "uploaded),",
+                        TierScenarios.RESTART,
+                        200),
+                new Mutant(
+                        "a leader serves although it is behind the store",
+                        PARTITION + "TieredLog.java",
+                        "if (log.logEndOffset() < remote.end()) {",
+                        "if (remote.end() < 0) {",
+                        TierScenarios.LOST_DISKS,
+                        50),
+                new Mutant(
+                        "a leader serves although it diverges from the store",
+                        PARTITION + "TieredLog.java",
+                        "return epoch >= 0 && epoch != remote.lastEpoch();",
+                        "return false;",
+                        TierScenarios.DIVERGED,
+                        0),
+                new Mutant(
+                        "a recovery extends a leader epoch over dropped segments",
+                        "server/storage/src/main/java/io/mlog/storage/recovery/TailScan.java",
+                        ".size() > before.size()",
+                        ".size() < 0",
+                        TierScenarios.LOST_EPOCH,
+                        0),
+                new Mutant(
+                        "DeleteRecords is not recorded in the metadata",
+                        PARTITION + "LocalRecords.java",
+                        "partition.tiered().isInUse()",
+                        "false",
+                        TierScenarios.DELETE_RECORDS,
+                        50),
+                new Mutant(
+                        "retention counts the object that it deletes",
+                        CORE + "tiering/TierPlan.java",
+                        "totalBytes - oldest.bytes()",
+                        "totalBytes",
+                        TierScenarios.RETENTION,
+                        200));
+    }
+}

@@ -1,0 +1,245 @@
+package io.mlog.simulation;
+
+import io.mlog.core.transaction.TransactionVersion;
+import io.mlog.model.Acks;
+import io.mlog.storage.memory.MemoryFileStore.Crash;
+import java.util.Map;
+import java.util.TreeMap;
+import java.util.concurrent.CompletableFuture;
+
+/** Scenarios in which one rule of tiered storage prevents lost, wrong or repeated records. */
+final class TierScenarios {
+    static final String DEPOSED = "a deposed leader commits no upload";
+    static final String REPEATED = "an upload that is repeated after a timeout is committed once";
+    static final String TRANSACTION = "an open transaction is uploaded only with its outcome";
+    static final String OUTAGE = "records stay on the local disks while the store is down";
+    static final String WRONG_BYTES = "wrong bytes from the store cause a retriable error";
+    static final String COLLECTION = "collection spares the objects of all retained backups";
+    static final String PAGES = "objects in pages stay readable until they are deleted";
+    static final String NEW_REPLICA = "a new replica knows the producers of remote records";
+    static final String OLD_METADATA = "a follower with old metadata gets the producer state";
+    static final String RESTART = "producers of remote records are known after a power loss";
+    static final String LOST_EPOCH =
+            "a leader epoch that left with its segment ends no earlier one";
+    static final String LOST_DISKS = "the remote log survives the loss of all disks";
+    static final String DIVERGED = "a leader whose log diverges from the store is rebuilt";
+    static final String DELETE_RECORDS =
+            "DeleteRecords hides remote records while the store is down";
+    static final String RETENTION = "total retention keeps retention.bytes in the store";
+
+    /** More objects than a manifest lists without a page. */
+    private static final int PAGED_OBJECTS = 290;
+
+    private TierScenarios() {}
+
+    static Map<String, Runnable> all() {
+        Map<String, Runnable> all = new TreeMap<>();
+        all.put(DEPOSED, TierScenarios::deposedLeader);
+        all.put(REPEATED, TierScenarios::repeatedUpload);
+        all.put(TRANSACTION, TierScenarios::openTransaction);
+        all.put(OUTAGE, TierScenarios::outage);
+        all.put(WRONG_BYTES, TierScenarios::wrongBytes);
+        all.put(COLLECTION, TierScenarios::collection);
+        all.put(PAGES, TierScenarios::pages);
+        all.put(NEW_REPLICA, TierScenarios::newReplica);
+        all.put(OLD_METADATA, TierScenarios::oldMetadata);
+        all.put(RESTART, TierScenarios::powerLoss);
+        all.put(LOST_EPOCH, TierScenarios::lostEpoch);
+        all.put(LOST_DISKS, TierScenarios::lostDisks);
+        all.put(DIVERGED, TierScenarios::divergedLeader);
+        all.put(DELETE_RECORDS, TierScenarios::deleteRecords);
+        all.put(RETENTION, TierScenarios::totalRetention);
+        return all;
+    }
+
+    private static void check(boolean valid, String otherwise) {
+        if (!valid) {
+            throw new Violation(otherwise);
+        }
+    }
+
+    private static void deposedLeader() {
+        TierScene tier = new TierScene();
+        tier.stopStore();
+        tier.scene.appendSettled(2);
+        tier.scene.quorum().deafen(1, true);
+        tier.scene.prefer(2);
+        tier.store.reachable(1, true);
+        tier.scene.until("broker 1 uploads", () -> manifests(tier) > 0);
+        tier.scene.run(200);
+        tier.finish();
+    }
+
+    private static void repeatedUpload() {
+        TierScene tier = new TierScene();
+        tier.scene.quorum().deafen(1, true);
+        tier.upload(1);
+        tier.scene.until("broker 1 uploads again", () -> manifests(tier) > 1);
+        tier.scene.run(200);
+        tier.finish();
+    }
+
+    private static long manifests(TierScene tier) {
+        return tier.store.keys().stream().filter(key -> key.endsWith(".manifest")).count();
+    }
+
+    private static void openTransaction() {
+        TransactionScene transactions =
+                new TransactionScene(Settings.PLAIN.withTiers(TierSettings.PLAIN));
+        TierScene tier = new TierScene(transactions.scene);
+        TransactionScene.Producer producer = transactions.producer(TransactionVersion.V2);
+        producer.write(0);
+        tier.scene.run(500);
+        producer.abort();
+        transactions.settle();
+        tier.awaitOnlyRemote(1, 2, 3);
+        tier.finish();
+    }
+
+    private static void outage() {
+        TierScene tier = new TierScene();
+        tier.append();
+        tier.scene.until("a manifest is stored", () -> manifests(tier) > 0);
+        tier.stopStore();
+        tier.append();
+        tier.scene.run(1000);
+        check(tier.remote().end() == 1, "only the first record is to be uploaded");
+        tier.finish();
+    }
+
+    private static void wrongBytes() {
+        TierScene tier = new TierScene();
+        tier.upload(3);
+        tier.awaitOnlyRemote(1);
+        for (SimulatedStore.Corruption kind :
+                new SimulatedStore.Corruption[] {
+                    SimulatedStore.Corruption.FLIPPED_EPOCH,
+                    SimulatedStore.Corruption.TRUNCATED,
+                    SimulatedStore.Corruption.MISSING
+                }) {
+            tier.store.corrupt(kind, 100);
+            check(tier.fetch(1, 0) == 0, "a consumer gets records despite " + kind);
+            tier.scene.run(1100); // A failed download is reported for a second.
+        }
+        tier.finish();
+    }
+
+    private static void collection() {
+        TierScene tier = new TierScene();
+        tier.upload(12);
+        tier.finish();
+        tier.rest.checkTopicDeletion();
+    }
+
+    private static void pages() {
+        TierScene tier = new TierScene(TierSettings.PLAIN.withoutMerges());
+        tier.upload(PAGED_OBJECTS);
+        check(hasPage(tier), "no page was written");
+        delete(tier, 200);
+        tier.finish();
+        delete(tier, 270);
+        tier.finish();
+        check(!hasPage(tier), "a page of deleted objects remains");
+    }
+
+    private static boolean hasPage(TierScene tier) {
+        return tier.store.keys().stream().anyMatch(key -> key.endsWith(".page"));
+    }
+
+    private static void newReplica() {
+        TierScene tier = new TierScene();
+        tier.sendIdempotent();
+        tier.awaitOnlyRemote(1);
+        tier.replaceDisk(3);
+        tier.moveLeader(3);
+        checkRecognized(tier);
+    }
+
+    private static void oldMetadata() {
+        TierScene tier = new TierScene();
+        tier.scene.quorum().moveLeader(2);
+        tier.scene.quorum().deafen(3, true);
+        tier.scene.cutBothWays(1, 3);
+        tier.scene.until("3 leaves the ISR", () -> !tier.scene.isr().contains(3));
+        tier.sendIdempotent();
+        tier.awaitOnlyRemote(1);
+        tier.scene.network().heal();
+        tier.scene.run(1500);
+        tier.scene.quorum().recover();
+        tier.moveLeader(3);
+        checkRecognized(tier);
+    }
+
+    private static void powerLoss() {
+        TierScene tier = new TierScene();
+        tier.sendIdempotent();
+        tier.awaitOnlyRemote(1, 2, 3);
+        tier.scene.run(1100); // A checkpoint saves the new start of each log.
+        tier.scene.crashAll(Crash.POWER);
+        tier.scene.settle();
+        checkRecognized(tier);
+    }
+
+    private static void lostEpoch() {
+        TierScene tier = new TierScene();
+        tier.upload(1);
+        tier.scene.run(1100); // A checkpoint saves recovery points in the first epoch.
+        tier.moveLeader(2);
+        tier.upload(1);
+        tier.awaitOnlyRemote(3);
+        tier.scene.crashUntilFenced(3, Crash.PROCESS);
+        tier.finish();
+    }
+
+    private static void lostDisks() {
+        TierScene tier = new TierScene();
+        tier.sendIdempotent();
+        tier.upload(2);
+        tier.loseDisks(0);
+        checkRecognized(tier);
+    }
+
+    private static void checkRecognized(TierScene tier) {
+        check(tier.sendIdempotent() == 0, "a repeated batch is appended again");
+        tier.finish();
+    }
+
+    private static void divergedLeader() {
+        TierScene tier = new TierScene();
+        tier.scene.quorum().moveLeader(2);
+        tier.scene.network().isolate(1, false);
+        tier.scene.append(1, Acks.LEADER, 5);
+        tier.scene.until("2 leads", () -> tier.scene.leads(2) >= 0);
+        tier.upload(2);
+        tier.scene.crash(1, Crash.PROCESS);
+        tier.scene.network().heal();
+        tier.loseDisks(1);
+        check(tier.scene.decided().leader() == 1, "the diverged replica is to be elected");
+        tier.finish();
+    }
+
+    private static void deleteRecords() {
+        TierScene tier = new TierScene();
+        tier.upload(3);
+        tier.awaitOnlyRemote(1, 2, 3);
+        tier.stopStore();
+        delete(tier, 2);
+        tier.store.recover();
+        tier.moveLeader(2);
+        check(tier.fetch(2, 0) == 0, "a consumer gets deleted records");
+        tier.finish();
+    }
+
+    private static void delete(TierScene tier, long offset) {
+        CompletableFuture<Void> deleted = tier.scene.deleteBefore(1, offset);
+        tier.scene.until("DeleteRecords gets a response", deleted::isDone);
+        check(!deleted.isCompletedExceptionally(), "DeleteRecords fails");
+    }
+
+    private static void totalRetention() {
+        TierScene tier = new TierScene(TierSettings.PLAIN.withoutMerges().withRetentionBytes(250));
+        tier.upload(8);
+        tier.finish();
+        check(tier.remote().start() > 0, "retention has deleted nothing");
+    }
+}
