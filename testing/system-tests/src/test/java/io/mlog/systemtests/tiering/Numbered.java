@@ -2,6 +2,7 @@ package io.mlog.systemtests.tiering;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
+import java.util.concurrent.atomic.AtomicLong;
 import io.mlog.systemtests.harness.KafkaClients;
 import java.time.Duration;
 import java.util.ArrayDeque;
@@ -27,12 +28,12 @@ final class Numbered implements AutoCloseable {
     private final String addresses;
     private final TieredTopic topic;
     private final KafkaProducer<byte[], byte[]> producer;
-    private volatile long end;
+    private final AtomicLong end;
 
     Numbered(String addresses, TieredTopic topic) throws Exception {
         this.addresses = addresses;
         this.topic = topic;
-        this.end = topic.end();
+        this.end = new AtomicLong(topic.end());
         this.producer =
                 KafkaClients.producer(
                         addresses,
@@ -57,7 +58,7 @@ final class Numbered implements AutoCloseable {
     /** Returns the offset after the new records, when they are acknowledged. One thread. */
     long write(long count) throws Exception {
         Queue<Future<RecordMetadata>> sent = new ArrayDeque<>();
-        for (long offset = end; offset < end + count; offset++) {
+        for (long offset = end(); offset < end() + count; offset++) {
             sent.add(
                     producer.send(
                             new ProducerRecord<>(
@@ -73,18 +74,16 @@ final class Numbered implements AutoCloseable {
         for (Future<RecordMetadata> each : sent) {
             each.get();
         }
-        end += count;
-        return end;
+        return end.addAndGet(count);
     }
 
     /** The offset after the last acknowledged record. Any thread. */
-    long end() {
-        return end;
+    long end() { return end.get();
     }
 
     /** Checks every record from offset 0 on. */
     void verify() {
-        verify(addresses, topic, 0, end);
+        verify(addresses, topic, 0, end());
     }
 
     static void verify(String addresses, TieredTopic topic, long from, long to) {

@@ -69,7 +69,7 @@ class TieredReplicasTest {
 
         // Records may be written to the journal as well as to their segment.
         assertThat(writtenBytes(cluster.broker(2)) - before)
-                .isBetween((long) TAIL_MIB << 20, 8L * TAIL_MIB << 20);
+                .isBetween((long) TAIL_MIB << 20, (8L * TAIL_MIB) << 20);
         assertThat(topic.localStart()).isEqualTo(uploaded);
         for (long from : List.of(0L, uploaded / 2, uploaded - 1000)) {
             Numbered.verify(cluster.addresses(), topic, from, from + 1000);
