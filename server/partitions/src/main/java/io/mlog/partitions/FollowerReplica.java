@@ -269,16 +269,17 @@ final class FollowerReplica implements Role {
         if (data.error() != ErrorCode.NONE) {
             return null;
         }
+        boolean isEmpty = replica.log().logStartOffset() == replica.log().logEndOffset();
         if (data.divergence().isEmpty()) {
-            boolean isEmpty = replica.log().logStartOffset() == replica.log().logEndOffset();
             return isEmpty ? toBeginOf(data) : null;
+        }
+        if (isEmpty) {
+            // No record can diverge. Only the leader epoch that the log remembers is wrong.
+            return FollowerTruncation.anew(replica.log().logEndOffset());
         }
         OffsetAndEpoch leaderEnd = data.divergence().get();
         long offset = truncationPoint(leaderEnd);
-        if (offset >= replica.log().logEndOffset()) {
-            // The log is empty. Only a restart removes the leader epoch that it remembers.
-            return FollowerTruncation.anew(replica.log().logEndOffset());
-        }
+
         LOG.info(
                 "truncating {} from offset {} to {}: on the leader, epoch {} ended at offset {}",
                 replica.name(),

@@ -152,6 +152,9 @@ public final class PartitionMaintenance implements FlushTarget {
             dropped[0] += deleteAfterSavingProducers(nowMs);
         }
         replica.log().reapDeleted();
+        if (dropped[0] > 0 && replica.log().hasUnsavedEpoch()) {
+            flush(); // A recovery cannot read the epoch from the dropped batches.
+        }
         replica.log().unloadIdleSegments();
         return dropped[0];
     }

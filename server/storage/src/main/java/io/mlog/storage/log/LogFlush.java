@@ -30,7 +30,7 @@ final class LogFlush {
     private final ProducerSnapshots snapshots;
     private volatile LogPosition flushed;
     private final AtomicBoolean namesDirty = new AtomicBoolean();
-    private LeaderEpochs savedEpochs;
+    private volatile LeaderEpochs savedEpochs;
     private volatile boolean epochsAreSaved;
 
     /**
@@ -71,6 +71,11 @@ final class LogFlush {
         if (!epochsAreSaved) {
             saveEpochs(log.epochs());
         }
+    }
+
+    /** Whether the epochs file lacks the epoch of the last record. */
+    boolean lacksLastEpoch() {
+        return savedEpochs.latest() != log.epochs().latest();
     }
 
     /** A file of the log was created, renamed or deleted. */

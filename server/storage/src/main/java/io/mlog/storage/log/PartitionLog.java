@@ -478,6 +478,11 @@ public final class PartitionLog {
         return log.epochs().first();
     }
 
+    /** Whether a crash would lose {@link #latestEpoch} if its records have left the log. */
+    public boolean hasUnsavedEpoch() {
+        return flush.lacksLastEpoch();
+    }
+
     /** Why the log is offline, empty when it is not. */
     public Optional<String> offlineReason() {
         return log.health().offlineReason();
