@@ -39,10 +39,11 @@ final class AcksOneProducer {
 
     /** Runs at the broker. */
     void append(BrokerLife life) {
+        boolean keyed = clients.machines().settings().isCompacted();
         ByteBuffer batch =
                 clients.random().nextInt(4) == 0
-                        ? Batches.large()
-                        : Batches.of(BatchHeader.NO_PRODUCER_ID, -1, 1);
+                        ? Batches.large(keyed)
+                        : Batches.of(BatchHeader.NO_PRODUCER_ID, -1, 1, keyed);
         life.records()
                 .produce(
                         new ProduceCommand(

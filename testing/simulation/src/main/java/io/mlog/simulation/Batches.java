@@ -7,6 +7,7 @@ import io.mlog.records.RecordBatchBuilder;
 import io.mlog.records.RecordReader;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
+import java.util.List;
 import java.util.Objects;
 
 /** Small record batches, as producers build them. */
@@ -22,6 +23,11 @@ final class Batches {
      * producer id.
      */
     static ByteBuffer of(long producerId, int sequence, int count) {
+        return of(producerId, sequence, count, false);
+    }
+
+    /** The same, with keys if the topic is compacted. */
+    static ByteBuffer of(long producerId, int sequence, int count, boolean keyed) {
         RecordBatchBuilder builder = new RecordBatchBuilder(256, 1 << 20);
         builder.reset(Codec.NONE);
         if (producerId != BatchHeader.NO_PRODUCER_ID) {
@@ -29,17 +35,25 @@ final class Batches {
         }
         for (int i = 0; i < count; i++) {
             byte[] value = (producerId + "/" + (sequence + i)).getBytes(StandardCharsets.US_ASCII);
-            builder.appendValue(TIMESTAMP_MS, value, 0, value.length);
+            append(builder, value, keyed);
         }
         return copy(builder.build());
     }
 
     /** A batch with one record that is too large for the simulated journal. */
-    static ByteBuffer large() {
+    static ByteBuffer large(boolean keyed) {
         RecordBatchBuilder builder = new RecordBatchBuilder(2 * LARGE_BYTES, 1 << 20);
         builder.reset(Codec.NONE);
-        builder.appendValue(TIMESTAMP_MS, new byte[LARGE_BYTES], 0, LARGE_BYTES);
+        append(builder, new byte[LARGE_BYTES], keyed);
         return copy(builder.build());
+    }
+
+    private static void append(RecordBatchBuilder builder, byte[] value, boolean keyed) {
+        builder.append(
+                TIMESTAMP_MS,
+                keyed ? ByteBuffer.allocate(1) : null,
+                ByteBuffer.wrap(value),
+                List.of());
     }
 
     /** A batch of {@code count} records that contain the number of their transaction. */

@@ -161,6 +161,11 @@ record Settings(
         return tiers.isPresent();
     }
 
+    /** Whether records need keys. */
+    boolean isCompacted() {
+        return tiers.filter(TierSettings::compacted).isPresent();
+    }
+
     /** Whether the producers that use acks=all are idempotent. */
     boolean isIdempotent() {
         return tiers.map(TierSettings::idempotent).orElse(true);

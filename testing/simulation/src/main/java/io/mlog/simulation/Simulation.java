@@ -26,6 +26,9 @@ public final class Simulation {
     /** One of so many runs without transactions deletes records. */
     private static final int DELETING_EVERY = 3;
 
+    /** One of so many runs with a remote store and without transactions has a compacted topic. */
+    private static final int COMPACTED_EVERY = 5;
+
     /** A run with transactions, the balancer or a remote store has so many times the events. */
     private static final int LONGER = 6;
 
@@ -70,7 +73,10 @@ public final class Simulation {
             chosen = chosen.withBrokers(Settings.REPLICAS + 1 + random.nextInt(3));
         }
         if (tiers) {
-            chosen = chosen.withTiers(TierSettings.chosenBy(random, seed < 0));
+            chosen =
+                    chosen.withTiers(
+                            TierSettings.chosenBy(
+                                    random, seed < 0, seed > 0 && seed % COMPACTED_EVERY == 0));
         }
         this.settings = seed < 0 ? chosen.withCoordinators(1 + random.nextInt(2)) : chosen;
         this.cluster = new Cluster(settings, random, trace);

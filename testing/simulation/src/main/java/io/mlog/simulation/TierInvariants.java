@@ -156,7 +156,8 @@ final class TierInvariants implements SimulatedStore.Observer {
         }
         String who = broker.running().name() + " of " + replica.name();
         long deletable = records.get(index).deletableBelow();
-        long uploaded = logs.get(index).present().end();
+        // A compacted topic keeps its whole log on the local disk.
+        long uploaded = machines.settings().isCompacted() ? 0 : logs.get(index).present().end();
         if (now.start > Math.max(deletable, uploaded)) {
             throw new Violation(
                     "the local log of %s starts at %d, but the remote log ends at %d, and only records below %d may be deleted"

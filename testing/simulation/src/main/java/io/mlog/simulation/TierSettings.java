@@ -13,6 +13,8 @@ import java.util.random.RandomGenerator;
  * @param bufferBytes size of the buffers through which objects are streamed
  * @param idempotent whether producers use sequences. If they do not, a run may delete or lose
  *     batches that a producer still sends again.
+ * @param compacted whether the topic is a compacted one, for which the store is only a backup. No
+ *     compaction runs.
  */
 record TierSettings(
         long uploadMs,
@@ -24,15 +26,16 @@ record TierSettings(
         long segmentMs,
         long cacheBytes,
         int bufferBytes,
-        boolean idempotent) {
+        boolean idempotent,
+        boolean compacted) {
     private static final long DAY_MS = 86_400_000;
 
     /** Records leave the local disk as soon as they are uploaded, and stay in the store. */
     static final TierSettings PLAIN =
-            new TierSettings(100, 300, 1, -1, -1, -1, DAY_MS, 1 << 20, 512, true);
+            new TierSettings(100, 300, 1, -1, -1, -1, DAY_MS, 1 << 20, 512, true, false);
 
     /** The settings that a seed chooses. */
-    static TierSettings chosenBy(RandomGenerator random, boolean transactions) {
+    static TierSettings chosenBy(RandomGenerator random, boolean transactions, boolean compacted) {
         boolean idempotent = transactions || random.nextBoolean();
         boolean localBySize = random.nextInt(3) == 0;
         return new TierSettings(
@@ -45,7 +48,8 @@ record TierSettings(
                 random.nextInt(4) == 0 ? 1 + random.nextInt(1000) : DAY_MS,
                 random.nextInt(4) == 0 ? 8000 + random.nextInt(30_000) : 1 << 20,
                 random.nextBoolean() ? 7 + random.nextInt(200) : 8192,
-                idempotent);
+                idempotent,
+                compacted);
     }
 
     TierSettings withRetentionBytes(long other) {
@@ -59,7 +63,8 @@ record TierSettings(
                 segmentMs,
                 cacheBytes,
                 bufferBytes,
-                false);
+                false,
+                compacted);
     }
 
     /** Each upload stays an object of its own. */
@@ -74,7 +79,8 @@ record TierSettings(
                 1,
                 cacheBytes,
                 bufferBytes,
-                idempotent);
+                idempotent,
+                compacted);
     }
 
     /** The invariants can tell the age of a record only if no clock jumps. */
@@ -97,6 +103,8 @@ record TierSettings(
                 Long.toString(localRetentionMs),
                 TopicConfigs.LOCAL_RETENTION_BYTES,
                 Long.toString(localRetentionBytes),
+                TopicConfigs.CLEANUP_POLICY,
+                compacted ? "compact,delete" : "delete",
                 TopicConfigs.SEGMENT_MS,
                 Long.toString(segmentMs),
                 TopicConfigs.RETENTION_MS,

@@ -90,7 +90,15 @@ final class VirtualProducer {
         }
         if (mayGoOn()) {
             int count = 1 + clients.random().nextInt(3);
-            Sent next = new Sent(made++, nextSequence, Batches.of(producerId, nextSequence, count));
+            Sent next =
+                    new Sent(
+                            made++,
+                            nextSequence,
+                            Batches.of(
+                                    producerId,
+                                    nextSequence,
+                                    count,
+                                    clients.machines().settings().isCompacted()));
             nextSequence += count;
             unanswered.add(next);
             last = next;
