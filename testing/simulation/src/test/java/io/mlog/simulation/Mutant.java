@@ -21,7 +21,7 @@ record Mutant(
     private static final String STORAGE = "server/storage/src/main/java/io/mlog/storage/";
 
     /** Other rules hold too, no run of a seed waits so long, or too much must meet. */
-    private static final int NEVER = 0;
+    static final int NEVER = 0;
 
     private static final List<Mutant> WITHOUT_TIERING =
             List.of(

@@ -25,7 +25,7 @@ final class TierMutants {
                         "yield continues && next.end()",
                         "yield next.end()",
                         TierScenarios.REPEATED,
-                        500),
+                        Mutant.NEVER),
                 new Mutant(
                         "an upload passes the last stable offset",
                         TIERING + "write/Tenure.java",
@@ -88,7 +88,7 @@ final class TierMutants {
                         "if (leaderStart <= replica.tiered().remote().end()) {",
                         "if (leaderStart >= 0) {",
                         TierScenarios.OLD_METADATA,
-                        0),
+                        Mutant.NEVER),
                 new Mutant(
                         "local retention does not wait for a durable producer snapshot",
                         PARTITION + "TieredLog.java",
@@ -109,14 +109,14 @@ final class TierMutants {
                         "return epoch >= 0 && epoch != remote.lastEpoch();",
                         "return false;",
                         TierScenarios.DIVERGED,
-                        0),
+                        Mutant.NEVER),
                 new Mutant(
                         "a recovery extends a leader epoch over dropped segments",
                         "server/storage/src/main/java/io/mlog/storage/recovery/TailScan.java",
                         ".size() > before.size()",
                         ".size() < 0",
                         TierScenarios.LOST_EPOCH,
-                        0),
+                        Mutant.NEVER),
                 new Mutant(
                         "DeleteRecords is not recorded in the metadata",
                         PARTITION + "LocalRecords.java",
