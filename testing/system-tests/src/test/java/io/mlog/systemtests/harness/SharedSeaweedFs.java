@@ -4,16 +4,18 @@ import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import org.junit.jupiter.api.extension.BeforeAllCallback;
+import org.junit.jupiter.api.extension.ConditionEvaluationResult;
+import org.junit.jupiter.api.extension.ExecutionCondition;
 import org.junit.jupiter.api.extension.ExtensionContext;
 import org.junit.jupiter.api.extension.ParameterContext;
 import org.junit.jupiter.api.extension.ParameterResolver;
+import org.opentest4j.TestAbortedException;
 
 /**
  * Provides parameters of the type {@link SeaweedFs}: one server for the whole test run. A test that
  * stops or stalls the server starts its own instead.
  */
-public final class SharedSeaweedFs implements BeforeAllCallback, ParameterResolver {
+public final class SharedSeaweedFs implements ExecutionCondition, ParameterResolver {
     private record Running(SeaweedFs server, Path directory) implements AutoCloseable {
         @Override
         public void close() throws IOException {
@@ -22,10 +24,14 @@ public final class SharedSeaweedFs implements BeforeAllCallback, ParameterResolv
         }
     }
 
-    /** Only a callback can skip the tests; a failing resolver would fail them. */
+    /** A resolver cannot skip a test, and tests that a callback aborts are not reported. */
     @Override
-    public void beforeAll(ExtensionContext context) {
-        var _ = SeaweedFs.programOrSkip();
+    public ConditionEvaluationResult evaluateExecutionCondition(ExtensionContext context) {
+        try {
+            return ConditionEvaluationResult.enabled("found " + SeaweedFs.programOrSkip());
+        } catch (TestAbortedException missing) {
+            return ConditionEvaluationResult.disabled(missing.getMessage());
+        }
     }
 
     @Override
