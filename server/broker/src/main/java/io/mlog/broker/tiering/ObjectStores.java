@@ -10,8 +10,6 @@ import io.mlog.storage.file.FileStore;
 import io.mlog.storage.remote.DirectoryObjectStore;
 import io.mlog.storage.remote.ObjectStore;
 import java.io.IOException;
-import java.nio.file.Files;
-import java.nio.file.Path;
 
 /** Opens the store that the settings name. */
 public final class ObjectStores {
@@ -35,22 +33,13 @@ public final class ObjectStores {
                         new DirectoryObjectStore(
                                 files,
                                 directory.path(),
-                                isSameFileSystem(directory.path(), settings.of(Settings.DATA_DIR)));
+                                DirectoryObjectStore.isSameFileSystem(
+                                        directory.path(), settings.of(Settings.DATA_DIR)));
                 case StoreUrl.InBucket bucket ->
                         S3Library.connector().connect(BucketConfig.of(bucket, settings));
             };
         } catch (ConfigRefusedException wrong) {
             throw new IOException(wrong.getMessage(), wrong);
-        }
-    }
-
-    /** False if that is unknown. The store itself reports a missing directory. */
-    private static boolean isSameFileSystem(Path one, Path other) {
-        try {
-            return Files.getAttribute(one, "unix:dev")
-                    .equals(Files.getAttribute(other, "unix:dev"));
-        } catch (IOException | UnsupportedOperationException unknown) {
-            return false;
         }
     }
 

@@ -8,6 +8,7 @@ import java.nio.ByteBuffer;
 import java.nio.channels.ReadableByteChannel;
 import java.nio.file.AccessDeniedException;
 import java.nio.file.DirectoryNotEmptyException;
+import java.nio.file.Files;
 import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
 import java.util.List;
@@ -38,6 +39,16 @@ public final class DirectoryObjectStore implements ObjectStore {
         this.files = files;
         this.root = root;
         this.onLogDisk = onLogDisk;
+    }
+
+    /** False if that is unknown. The store itself reports a missing directory. */
+    public static boolean isSameFileSystem(Path one, Path other) {
+        try {
+            return Files.getAttribute(one, "unix:dev")
+                    .equals(Files.getAttribute(other, "unix:dev"));
+        } catch (IOException | UnsupportedOperationException unknown) {
+            return false;
+        }
     }
 
     @Override

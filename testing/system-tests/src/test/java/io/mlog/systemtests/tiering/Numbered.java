@@ -2,7 +2,6 @@ package io.mlog.systemtests.tiering;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
-import java.util.concurrent.atomic.AtomicLong;
 import io.mlog.systemtests.harness.KafkaClients;
 import java.time.Duration;
 import java.util.ArrayDeque;
@@ -11,6 +10,7 @@ import java.util.Map;
 import java.util.Queue;
 import java.util.SplittableRandom;
 import java.util.concurrent.Future;
+import java.util.concurrent.atomic.AtomicLong;
 import org.apache.kafka.clients.consumer.ConsumerRecord;
 import org.apache.kafka.clients.consumer.KafkaConsumer;
 import org.apache.kafka.clients.producer.KafkaProducer;
@@ -78,7 +78,8 @@ final class Numbered implements AutoCloseable {
     }
 
     /** The offset after the last acknowledged record. Any thread. */
-    long end() { return end.get();
+    long end() {
+        return end.get();
     }
 
     /** Checks every record from offset 0 on. */
