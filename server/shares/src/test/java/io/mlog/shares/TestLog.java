@@ -6,6 +6,8 @@ import io.mlog.fixtures.MemorySlice;
 import io.mlog.model.ErrorCode;
 import io.mlog.model.TopicPartition;
 import io.mlog.records.AbortedTransaction;
+import io.mlog.records.BatchHeader;
+import io.mlog.records.GapBatch;
 import io.mlog.records.RecordsSlice;
 import io.mlog.services.FetchCommand.PartitionFetch;
 import io.mlog.services.Isolation;
@@ -105,6 +107,13 @@ public final class TestLog {
         batches.put(endOffset, bytes);
         endOffset += count;
         List.copyOf(waiting).forEach(Runnable::run);
+    }
+
+    /** As a restore does, appends one empty batch for so many offsets. */
+    public void appendGap(int offsets) {
+        ByteBuffer gap = ByteBuffer.allocate(BatchHeader.SIZE);
+        GapBatch.put(gap, 0, endOffset, offsets, 0);
+        add(MemoryRecords.readableRecords(gap), offsets);
     }
 
     /** As compaction does, replaces the batches that contain these offsets by one empty batch. */

@@ -46,6 +46,25 @@ class DeliveryLimitsTest extends DeliveryScene {
         assertThat(status().discarded()).isZero();
     }
 
+    @Test
+    void theGapOfARestoreIsSkippedOnlyWhenTheRecordsBeforeItAreFinished() {
+        log.append(2);
+        assertThat(fetch("a")).isEqualTo("0-1");
+        log.appendGap(1 << 30);
+        log.append(1);
+        new Fetch().start("b");
+        acknowledged("b", 2, status().inFlight() - 1L, GAP);
+        acknowledged("a", 0, 1, RELEASE);
+        assertThat(fetch("a")).startsWith("0-1#2");
+        acknowledged("a", 0, 1, ACCEPT);
+
+        Fetch next = waiting().start("b");
+        steps.run();
+
+        assertThat(next.result).startsWith(Long.toString((1L << 30) + 2));
+        assertThat(status().discarded()).isZero();
+    }
+
     @ParameterizedTest
     @ValueSource(booleans = {false, true})
     void anAbortedTransactionLargerThanTheWindowIsSkipped(boolean exact) {
