@@ -102,7 +102,7 @@ final class RestoreDecider {
                                 begin.nextProducerId(),
                                 false,
                                 false)));
-        return records;
+        return List.copyOf(records);
     }
 
     /** Without other topics, the internal ones cannot contain any offset or transaction. */
@@ -148,7 +148,7 @@ final class RestoreDecider {
                 continueLog(topic, created.partition(), records);
             }
         }
-        return records;
+        return List.copyOf(records);
     }
 
     private static void continueLog(

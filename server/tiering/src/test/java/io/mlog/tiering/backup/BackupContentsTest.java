@@ -44,8 +44,7 @@ class BackupContentsTest {
 
     BackupContentsTest() throws IOException {
         Credential credential =
-                Credential.ofPassword(
-                        ScramMechanism.values()[0], SALT.getBytes(ISO_8859_1), "secret");
+                Credential.ofPassword(ScramMechanism.SHA_256, SALT.getBytes(ISO_8859_1), "secret");
         cluster.apply(
                 new MetadataCommand.ChangeAccess(
                         List.of(

@@ -18,9 +18,9 @@ import org.junit.jupiter.api.Test;
 
 class RestoredSettingsTest {
     private static final Credential FIRST =
-            Credential.ofPassword(ScramMechanism.values()[0], new byte[16], "one");
+            Credential.ofPassword(ScramMechanism.SHA_256, new byte[16], "one");
     private static final Credential SECOND =
-            Credential.ofPassword(ScramMechanism.values()[1], new byte[16], "one");
+            Credential.ofPassword(ScramMechanism.SHA_512, new byte[16], "one");
 
     private final StoredCluster cluster;
 
