@@ -34,7 +34,7 @@ public final class SeaweedFs implements AutoCloseable {
     /** May only read and list. */
     public static final Identity READER = new Identity("dummyreader", "dummysecret-of-reader");
 
-    private static final Duration START_LIMIT = Duration.ofSeconds(120);
+    private static final Duration START_LIMIT = Duration.ofMinutes(2);
     private static final List<String> PORT_FLAGS =
             List.of(
                     "-s3.port",

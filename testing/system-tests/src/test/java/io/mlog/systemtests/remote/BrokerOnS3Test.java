@@ -86,7 +86,7 @@ final class BrokerOnS3Test {
     /** The process list, Kafka's DescribeConfigs and {@code mlog config}. */
     private static List<String> shown(BrokerProcess broker, Admin admin) throws Exception {
         ConfigResource node = new ConfigResource(ConfigResource.Type.BROKER, "1");
-        Config config = admin.describeConfigs(List.of(node)).all().get().get(node);
+        Config config = admin.describeConfigs(List.of(node)).all().get().values().iterator().next();
         return List.of(
                 Files.readString(Path.of("/proc/" + broker.process().pid() + "/cmdline"), UTF_8),
                 config.entries().stream()

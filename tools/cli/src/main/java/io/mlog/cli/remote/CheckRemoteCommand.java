@@ -27,11 +27,10 @@ import picocli.CommandLine.Unmatched;
             "Check that a broker can use the remote store.",
             "The command writes, reads, lists and deletes one small object, and reports each"
                     + " missing permission. It needs no running broker. It reads the same flags,"
-                    + " MLOG_* variables and configuration file as mlog server; URL is short for"
+                    + " MLOG_* variables and configuration file as mlog server. A URL as the first argument is short for"
                     + " --remote-store URL. The exit code is 0 if the store is usable, and 1"
                     + " otherwise."
         },
-        customSynopsis = "mlog remote check [URL] [--config FILE] [--remote-SETTING VALUE]…",
         mixinStandardHelpOptions = true,
         footerHeading = "%nExamples:%n",
         footer = {
