@@ -33,6 +33,7 @@ import io.mlog.broker.net.PeerSecurity;
 import io.mlog.broker.net.Sockets;
 import io.mlog.broker.replica.Replication;
 import io.mlog.broker.schemas.LazyRegistry;
+import io.mlog.broker.schemas.RestoredSchemaIds;
 import io.mlog.broker.security.Security;
 import io.mlog.broker.security.StoredAccess;
 import io.mlog.broker.shares.ShareGroups;
@@ -246,7 +247,8 @@ final class BrokerStart {
         Balancing balancing = features.add(new Balancing(broker));
         Tiering tiering = features.add(BrokerTiering.of(broker));
         features.add(new TieringNotices(tiering.status().configured()));
-        ClusterRestore restore = features.add(new ClusterRestore(broker, tiering));
+        ClusterRestore restore =
+                features.add(new ClusterRestore(broker, tiering, RestoredSchemaIds::new));
         return new Providers(
                 replication,
                 shares,

@@ -5,7 +5,6 @@ import io.mlog.broker.config.StoreUrl;
 import io.mlog.broker.feature.FeatureContext;
 import io.mlog.broker.life.FencingRecordService.From;
 import io.mlog.broker.life.PeerCalls;
-import io.mlog.broker.schemas.RestoredSchemaIds;
 import io.mlog.broker.threads.BrokerThreads;
 import io.mlog.core.metadata.image.MetadataImage;
 import io.mlog.model.ErrorCode;
@@ -26,6 +25,7 @@ import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.RejectedExecutionException;
+import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -38,6 +38,7 @@ public final class ClusterRestore implements Feature, RestoreService {
 
     private final FeatureContext broker;
     private final Tiering tiering;
+    private final Supplier<RestoreContext.SchemaIds> schemaIds;
     private @Nullable Started started; // guarded by this
 
     private record Started(Restorer restorer, ExecutorService requests, ExecutorService workers) {}
@@ -46,9 +47,11 @@ public final class ClusterRestore implements Feature, RestoreService {
         Status of(Restorer restorer) throws IOException;
     }
 
-    public ClusterRestore(FeatureContext broker, Tiering tiering) {
+    public ClusterRestore(
+            FeatureContext broker, Tiering tiering, Supplier<RestoreContext.SchemaIds> schemaIds) {
         this.broker = broker;
         this.tiering = tiering;
+        this.schemaIds = schemaIds;
     }
 
     @Override
@@ -140,7 +143,7 @@ public final class ClusterRestore implements Feature, RestoreService {
                             broker.log(),
                             ClusterKeyCipher.of(broker.config()),
                             new PartitionLeaders(broker.log(), new PeerCalls(broker.peers())),
-                            RestoredSchemaIds::new,
+                            schemaIds,
                             broker.memory(),
                             workers,
                             InstantSource.system(),
