@@ -30,9 +30,9 @@ public enum MemoryKind {
     /** Fetch sessions of consumers. */
     FETCH_SESSIONS(3, "fetch sessions", "run fewer consumers"),
     /** Requests that wait for their response, and responses that wait for earlier ones. */
-    WAITING_REQUESTS(4, "waiting requests", "run fewer clients"),
+    WAITING_REQUESTS(5, "waiting requests", "run fewer clients"),
     /** The table of keys of the partition that is being compacted. */
-    COMPACTION(3, "compaction keys", "lower compaction-memory-bytes"),
+    COMPACTION(2, "compaction keys", "lower compaction-memory-bytes"),
 
     /** The measurements of the last day that the console draws. */
     HISTORY(1, "the history of topics and groups", "delete unused topics and groups"),

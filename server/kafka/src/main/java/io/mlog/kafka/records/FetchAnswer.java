@@ -20,6 +20,7 @@ import io.mlog.services.FetchCommand;
 import io.mlog.services.FetchCommand.PartitionFetch;
 import io.mlog.services.Isolation;
 import io.mlog.services.PartitionFetched;
+import io.mlog.services.RecordService;
 import io.mlog.services.TopicService;
 import java.util.ArrayList;
 import java.util.BitSet;
@@ -116,7 +117,7 @@ final class FetchAnswer {
     }
 
     /** Fills the waiting entries, in the command's order, and answers. */
-    void fillAndSend(List<PartitionFetched> fetched) {
+    void fillAndSend(List<PartitionFetched> fetched, RecordService records) {
         KafkaReply reply;
         try {
             fill(fetched);
@@ -127,6 +128,9 @@ final class FetchAnswer {
                 return;
             }
             nearby.served(fetched);
+            for (PartitionFetched each : fetched) {
+                records.countSent(each.partition(), each.records().sizeBytes());
+            }
             reply = call.encode(response);
         } catch (RuntimeException e) {
             fetched.forEach(partition -> partition.records().release());

@@ -7,11 +7,9 @@ import io.mlog.kafka.api.Call;
 import io.mlog.kafka.api.KafkaLimits;
 import io.mlog.services.BrokerService;
 import io.mlog.services.FetchCommand;
-import io.mlog.services.PartitionFetched;
 import io.mlog.services.RecordService;
 import io.mlog.services.ReplicaService;
 import io.mlog.services.TopicService;
-import java.util.List;
 import org.apache.kafka.common.message.FetchRequestData;
 import org.apache.kafka.common.message.FetchResponseData;
 import org.apache.kafka.common.protocol.ApiKeys;
@@ -87,14 +85,7 @@ public final class FetchHandler implements ApiHandler<FetchRequestData> {
         call.waitsFor(
                 records.fetch(
                         command,
-                        fetched -> call.guard(() -> answer.fillAndSend(counted(fetched)))));
-    }
-
-    private List<PartitionFetched> counted(List<PartitionFetched> fetched) {
-        for (PartitionFetched each : fetched) {
-            records.countSent(each.partition(), each.records().sizeBytes());
-        }
-        return fetched;
+                        fetched -> call.guard(() -> answer.fillAndSend(fetched, records))));
     }
 
     /** Bytes of records that consumers have read from followers. */

@@ -30,6 +30,7 @@ record Reachable(Map<String, byte[]> classes, Map<String, String> services) {
     private static final Pattern NEVER_LOADED =
             Pattern.compile(
                     "io/mlog/broker/life/NetworkClusterServices|io/mlog/storage/file/(Linux|Real).*"
+                            + "|io/mlog/cluster/net/AesGcmSealing"
                             + "|io/netty/channel/epoll/.*|org/objectweb/asm/.*");
 
     /** The library for lz4 puts the names of its classes together while it runs. */
