@@ -560,6 +560,7 @@ final class BrokerStart {
 
     private static void stop(Partition partition) {
         partition.stop(ErrorCode.NOT_READY, "the broker is stopping; retry in a moment");
+        partition.awaitLogChange();
     }
 
     private static void closeCleanly(DataDirectory directory, HostedPartitions hosted)

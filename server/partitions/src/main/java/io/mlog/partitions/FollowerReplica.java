@@ -274,8 +274,11 @@ final class FollowerReplica implements Role {
             return isEmpty ? toBeginOf(data) : null;
         }
         if (isEmpty) {
-            // No record can diverge. Only the leader epoch that the log remembers is wrong.
-            return FollowerTruncation.anew(replica.log().logEndOffset());
+            // Only a restart removes the leader epoch that an empty log remembers. The leader may
+            // have
+            // other records from the end of that epoch on.
+            return FollowerTruncation.anew(
+                    Math.min(replica.log().logEndOffset(), data.divergence().get().offset()));
         }
         OffsetAndEpoch leaderEnd = data.divergence().get();
         long offset = truncationPoint(leaderEnd);

@@ -260,6 +260,14 @@ public final class Partition implements FetchTarget {
         replica.locked(() -> replica.stop(error, message));
     }
 
+    /**
+     * After {@link #stop}: waits for a truncation or rebuild step in progress, so that the log can
+     * be closed.
+     */
+    public void awaitLogChange() {
+        replica.locked(() -> replica.role().awaitCut());
+    }
+
     // ---- following
 
     @Override

@@ -64,8 +64,10 @@ final class RunningTier {
                                 context.random(),
                                 settings.uploadBytesPerSecond(),
                                 settings.producerExpirationMs()));
+        // Backups must not wait behind stalled uploads or rebuilds.
         this.backups =
-                new MetadataBackups(objects, threads.uploads(), context.clock(), context.cipher());
+                new MetadataBackups(
+                        objects, threads.downloads(), context.clock(), context.cipher());
         this.collector =
                 new Collector(
                         objects,

@@ -85,8 +85,8 @@ record Mutant(
                     new Mutant(
                             "follower fetches before its flush",
                             PARTITION + "FollowerReplica.java",
-                            "return paused || damaged || !replica.isSafe()",
-                            "return paused",
+                            "return paused || restarting || damaged || !replica.isSafe()",
+                            "return paused || restarting",
                             "a follower asks on when its disk has what it got",
                             20),
                     new Mutant(

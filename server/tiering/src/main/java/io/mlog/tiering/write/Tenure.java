@@ -27,6 +27,7 @@ final class Tenure {
     private long inheritedMs;
 
     private long notBeforeMs;
+    private long startedMs = Long.MIN_VALUE;
     private int attempts;
     private boolean busy;
     private String problem = "";
@@ -85,8 +86,14 @@ final class Tenure {
         return !busy && nowMs >= notBeforeMs;
     }
 
-    void started() {
+    void started(long nowMs) {
         busy = true;
+        startedMs = nowMs;
+    }
+
+    /** When its last step began; the lowest value before the first one. */
+    long startedMs() {
+        return startedMs;
     }
 
     /** Everything that waited at {@code lookedMs} is uploaded. */

@@ -34,7 +34,8 @@ import org.slf4j.LoggerFactory;
 
 /**
  * Carries out the {@link TierPlan} for the partitions that this broker leads, one step of each
- * partition at a time and the longest wait first. Its state belongs to the thread of its timer.
+ * partition at a time. Partitions take turns, so that a backlog does not delay the others. Its
+ * state belongs to the thread of its timer.
  */
 public final class Uploader {
     private static final Logger LOG = LoggerFactory.getLogger(Uploader.class);
@@ -91,7 +92,7 @@ public final class Uploader {
                 }
             }
         }
-        found.sort(Comparator.comparingLong(tenure -> -tenure.waitingMs(nowMs)));
+        found.sort(Comparator.comparingLong(Tenure::startedMs));
         due.clear();
         due.addAll(found);
         startDue();
@@ -113,7 +114,7 @@ public final class Uploader {
             return null;
         }
         if (step == Step.DELETE_ALL) {
-            tenure.started();
+            tenure.started(nowMs);
             long start = TierPlan.firstWaiting(remote, local.start());
             commit(
                     tenure,
@@ -163,7 +164,7 @@ public final class Uploader {
 
     private void start(Tenure tenure, Upload.Task task) {
         long startedMs = context.timer.nowMs();
-        tenure.started();
+        tenure.started(startedMs);
         pace.started(
                 task.step() == Step.EXPIRE
                         ? 0
