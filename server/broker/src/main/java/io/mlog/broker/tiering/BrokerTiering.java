@@ -40,6 +40,7 @@ public final class BrokerTiering {
 
     /** Starts no thread and loads no client before the store is used. */
     public static Tiering of(FeatureContext broker) {
+        ObjectStores.requireUsable(broker.config().settings());
         return new Tiering(settings(broker), broker.log(), broker.timer(), () -> context(broker));
     }
 
