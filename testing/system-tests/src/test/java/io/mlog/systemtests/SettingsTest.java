@@ -63,6 +63,8 @@ class SettingsTest {
     @Test
     void everySettingIsTakenAsAFlag() throws Exception {
         Map<String, String> given = given();
+        given.remove(
+                "remote-secret-key"); // Rejected as a flag, because the process list shows flags.
         Launch launch = Launch.bin("server");
         for (var setting : given.entrySet()) {
             launch = launch.with("--" + setting.getKey(), setting.getValue());
@@ -137,6 +139,8 @@ class SettingsTest {
         expected.put("tls-key-password", "(secret)");
         expected.put("tls-ca-password", "(secret)");
         expected.put("jaas-users", "(secret)");
+        expected.put("remote-access-key", "(secret)");
+        expected.replace("remote-secret-key", "(secret)");
         expected.put("listeners", given.get("listeners") + ",PLAINTEXT://" + broker.address());
         assertThat(told).isEqualTo(expected);
     }
@@ -164,6 +168,22 @@ class SettingsTest {
         given.put("local-retention-ms", "3600000");
         given.put("local-retention-bytes", "4194304");
         given.put("remote-storage-default", "true");
+        // The store is a directory, so the settings for a bucket are only read.
+        given.put("remote-store", "file://" + Files.createDirectories(folder.resolve("store")));
+        given.put("remote-endpoint", "http://127.0.0.1:1");
+        given.put("remote-region", "eu-west-1");
+        given.put("remote-ca", secure.ca().toString());
+        given.put(
+                "remote-credentials", "keys"); // The default: no test selects the credential chain.
+        given.put("remote-access-key", "dummyaccess");
+        given.put("remote-secret-key", "dummysecret");
+        given.put(
+                "remote-secret-key-file",
+                Files.writeString(folder.resolve("secret-key"), "dummysecret").toString());
+        given.put("remote-upload-ms", "60000");
+        given.put("remote-upload-bytes-per-second", "2000000");
+        given.put("remote-cache-bytes", "20000000");
+        given.put("remote-delete-delay-ms", "120000");
         given.put("retention-check-interval-ms", "50000");
         given.put("compaction-check-interval-ms", "20000");
         given.put("compaction-memory-bytes", "2097152");
