@@ -10,6 +10,7 @@ import io.mlog.model.Principals;
 import io.mlog.protocol.DescribeLoad;
 import io.mlog.protocol.Finding;
 import io.mlog.services.Pages;
+import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
@@ -69,7 +70,7 @@ final class ClusterViews {
                 groups.stream()
                         .sorted(
                                 comparing((LagEstimate each) -> isSuspicious(each, nowMs))
-                                        .thenComparing(LagEstimate::waitingMs)
+                                        .thenComparingLong(LagEstimate::waitingMs)
                                         .reversed())
                         .limit(MAX_EXAMINED)
                         .map(each -> each.group().group())
@@ -80,9 +81,9 @@ final class ClusterViews {
                 survey.topics().stream()
                         .filter(topic -> !InternalTopics.contains(topic.name()))
                         .sorted(
-                                comparing((DescribeLoad.Topic topic) ->
+                                Comparator.comparingInt((DescribeLoad.Topic topic) ->
                                                 magnitude((long) look.rate(topic)))
-                                        .thenComparing(topic -> magnitude(topic.bytes()))
+                                        .thenComparingInt(topic -> magnitude(topic.bytes()))
                                         .reversed())
                         .toList();
         return new Overview(

@@ -71,7 +71,7 @@ public final class History implements HistoryService, AutoCloseable {
     /** Samples are taken at the ends of the intervals, which all brokers share. */
     private void schedule() {
         int stepMs = Period.HOUR.stepMs;
-        long untilEndMs = stepMs - Math.floorMod(sources.clock().millis(), stepMs);
+        long untilEndMs = (long) stepMs - Math.floorMod(sources.clock().millis(), stepMs);
         sources.broker()
                 .timer()
                 .after(untilEndMs < MIN_DELAY_MS ? untilEndMs + stepMs : untilEndMs, this::tick);

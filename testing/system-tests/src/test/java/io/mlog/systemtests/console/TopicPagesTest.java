@@ -63,7 +63,7 @@ final class TopicPagesTest {
                         .mapToObj(each -> new PartitionOffset("clicks", each, 30))
                         .toList());
         for (int partition = 0; partition < 6; partition++) {
-            admin.fetch(new TopicPartition("clicks", partition), 0).orElseThrow();
+            assertThat(admin.fetch(new TopicPartition("clicks", partition), 0)).isPresent();
         }
 
         Browser browser =
