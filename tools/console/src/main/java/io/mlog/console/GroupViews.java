@@ -1,6 +1,8 @@
 package io.mlog.console;
 
 import static java.util.Comparator.comparing;
+import static java.util.Comparator.comparingInt;
+import static java.util.Comparator.comparingLong;
 
 import io.mlog.client.LagEstimate;
 import io.mlog.client.SeekPlan;
@@ -31,7 +33,7 @@ final class GroupViews {
      * refresh.
      */
     static final Comparator<GroupLag> MOST_DELAYED =
-            comparing((GroupLag lag) -> -ClusterViews.magnitude(lag.waitingMs() / 5000))
+            comparingInt((GroupLag lag) -> -ClusterViews.magnitude(lag.waitingMs() / 5000))
                     .thenComparing(lag -> lag.group().group());
 
     private static final Map<String, Comparator<LagEstimate>> ESTIMATED_COLUMNS =
@@ -39,13 +41,13 @@ final class GroupViews {
                     "name",
                     comparing(each -> each.group().group()),
                     "records",
-                    comparing(LagEstimate::records),
+                    comparingLong(LagEstimate::records),
                     "waitingMs",
-                    comparing(LagEstimate::waitingMs));
+                    comparingLong(LagEstimate::waitingMs));
 
     private static final Map<String, Comparator<GroupLag>> COLUMNS =
             Map.of(
-                    "members", comparing(lag -> lag.group().members().size()),
+                    "members", comparingInt(lag -> lag.group().members().size()),
                     "share.inFlight", byTotal(ShareViews.Totals::inFlight),
                     "share.redeliveries", byTotal(ShareViews.Totals::redeliveries),
                     "share.deadLettered", byTotal(ShareViews.Totals::deadLettered),
@@ -114,8 +116,8 @@ final class GroupViews {
                 "records",
                         comparing(
                                 place -> at.apply(place).map(DescribeLag.Lag::records).orElse(-1L)),
-                "waitingMs", comparing(place -> lag.waitingMs(place.partition())),
-                "committedAtMs", comparing(GroupOverview.Place::committedAtMs));
+                "waitingMs", comparingLong(place -> lag.waitingMs(place.partition())),
+                "committedAtMs", comparingLong(GroupOverview.Place::committedAtMs));
     }
 
     /** Only an order that the estimates cannot give needs the exact lag of every group. */
@@ -143,11 +145,11 @@ final class GroupViews {
                         ESTIMATED_COLUMNS,
                         each -> each.group().group());
         List<GroupLag> lags = new ArrayList<>(lags(visit, Set.copyOf(page.rows())));
-        lags.sort(comparing(lag -> page.rows().indexOf(lag.group().group())));
+        lags.sort(comparingInt(lag -> page.rows().indexOf(lag.group().group())));
         if (column.equals("waitingMs")) {
             // The estimates select the page. Its rows are in the order of the values that they
             // show.
-            Comparator<GroupLag> order = comparing(lag -> lag.waitingMs());
+            Comparator<GroupLag> order = comparingLong(lag -> lag.waitingMs());
             lags.sort(query.text("sort").startsWith("-") ? order.reversed() : order);
         }
         return new Rows<>(

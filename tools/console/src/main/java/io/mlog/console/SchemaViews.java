@@ -1,6 +1,7 @@
 package io.mlog.console;
 
 import static java.util.Comparator.comparing;
+import static java.util.Comparator.comparingInt;
 
 import io.mlog.console.registry.LineDiff;
 import io.mlog.console.registry.NumberOrLatest;
@@ -90,7 +91,7 @@ final class SchemaViews {
                                 "subject",
                                 comparing(Registry.Use::subject),
                                 "version",
-                                comparing(Registry.Use::version)),
+                                comparingInt(Registry.Use::version)),
                         use -> use),
                 schema);
     }

@@ -1,6 +1,7 @@
 package io.mlog.console;
 
 import static java.util.Comparator.comparing;
+import static java.util.Comparator.comparingLong;
 
 import io.mlog.model.Acl;
 import io.mlog.model.Operation;
@@ -125,7 +126,7 @@ final class SecurityViews {
                                                         each))));
         return all.stream()
                 .sorted(
-                        comparing((Denial each) -> -each.denial.lastMs() / 60_000)
+                        comparingLong((Denial each) -> -each.denial.lastMs() / 60_000)
                                 .thenComparing(each -> each.denial.principal())
                                 .thenComparing(each -> each.denial.name())
                                 .thenComparing(each -> each.denial.operation()))
@@ -145,7 +146,7 @@ final class SecurityViews {
                                                 .add(node)));
         return nodes.entrySet().stream()
                 .map(each -> new Certificate(each.getKey(), each.getValue()))
-                .sorted(comparing(each -> each.certificate.expiresMs()))
+                .sorted(comparingLong(each -> each.certificate.expiresMs()))
                 .toList();
     }
 }

@@ -1,6 +1,7 @@
 package io.mlog.console;
 
 import static java.util.Comparator.comparing;
+import static java.util.Comparator.comparingLong;
 
 import io.mlog.client.why.GroupLag;
 import io.mlog.client.why.ShareProgress;
@@ -61,8 +62,8 @@ final class ShareViews {
                         query,
                         Map.of(
                                 "partition", comparing(ShareProgress.Partition::partition),
-                                "startOffset", comparing(ShareProgress.Partition::startOffset),
-                                "waitingMs", comparing(each -> lag.waitingMs(each.partition())),
+                                "startOffset", comparingLong(ShareProgress.Partition::startOffset),
+                                "waitingMs", comparingLong(each -> lag.waitingMs(each.partition())),
                                 "backlog", byCount(Deliveries::backlog),
                                 "inFlight", byCount(Deliveries::inFlight),
                                 "redeliveries", byCount(Deliveries::redeliveries),

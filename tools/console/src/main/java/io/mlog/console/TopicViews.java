@@ -1,6 +1,9 @@
 package io.mlog.console;
 
 import static java.util.Comparator.comparing;
+import static java.util.Comparator.comparingDouble;
+import static java.util.Comparator.comparingInt;
+import static java.util.Comparator.comparingLong;
 
 import io.mlog.client.LagEstimate;
 import io.mlog.client.why.GroupLag;
@@ -27,13 +30,13 @@ final class TopicViews {
     private static final Map<String, Comparator<DescribeTopic.Partition>> PARTITION_COLUMNS =
             Map.of(
                     "partition",
-                    comparing(DescribeTopic.Partition::partition),
+                    comparingInt(DescribeTopic.Partition::partition),
                     "leader",
                     comparing(each -> each.leaderNodeId().orElse("")),
                     "replicas",
                     comparing(each -> each.replicas().toString()),
                     "isr",
-                    comparing(each -> each.isr().size()),
+                    comparingInt(each -> each.isr().size()),
                     "start",
                     comparing(
                             each -> each.log().map(DescribeTopic.Log::logStartOffset).orElse(-1L)),
@@ -102,17 +105,17 @@ final class TopicViews {
                         "name",
                         comparing(DescribeLoad.Topic::name),
                         "records",
-                        comparing(DescribeLoad.Topic::records),
+                        comparingLong(DescribeLoad.Topic::records),
                         "perSecond",
-                        comparing(look::rate),
+                        comparingDouble(look::rate),
                         "bytes",
-                        comparing(DescribeLoad.Topic::bytes),
+                        comparingLong(DescribeLoad.Topic::bytes),
                         "remoteBytes",
-                        comparing(DescribeLoad.Topic::remoteBytes),
+                        comparingLong(DescribeLoad.Topic::remoteBytes),
                         "partitions",
-                        comparing(DescribeLoad.Topic::partitions),
+                        comparingInt(DescribeLoad.Topic::partitions),
                         "replicas",
-                        comparing(DescribeLoad.Topic::replicas)),
+                        comparingInt(DescribeLoad.Topic::replicas)),
                 topic -> Summary.of(topic, look));
     }
 
@@ -153,7 +156,7 @@ final class TopicViews {
         List<LagEstimate> readers = visit.inspect().estimateLags(Optional.of(topic), true);
         Set<String> names =
                 readers.stream()
-                        .sorted(comparing(LagEstimate::waitingMs).reversed())
+                        .sorted(comparingLong(LagEstimate::waitingMs).reversed())
                         .limit(MAX_READERS)
                         .map(each -> each.group().group())
                         .collect(Collectors.toSet());

@@ -1,6 +1,8 @@
 package io.mlog.console;
 
 import static java.util.Comparator.comparing;
+import static java.util.Comparator.comparingInt;
+import static java.util.Comparator.comparingLong;
 
 import io.mlog.client.TransactionList;
 import io.mlog.client.why.HoldingTransaction;
@@ -21,10 +23,10 @@ final class TransactionViews {
             Map.of(
                     "id", comparing(row -> row.id.orElse("")),
                     "state", comparing(Row::state),
-                    "ageMs", comparing(Row::ageMs),
-                    "timeoutInMs", comparing(row -> row.timeoutInMs.orElse(Long.MAX_VALUE)),
-                    "partitions", comparing(row -> row.partitions.all()),
-                    "producerId", comparing(Row::producerId));
+                    "ageMs", comparingLong(Row::ageMs),
+                    "timeoutInMs", comparingLong(row -> row.timeoutInMs.orElse(Long.MAX_VALUE)),
+                    "partitions", comparingInt(row -> row.partitions.all()),
+                    "producerId", comparingLong(Row::producerId));
 
     private TransactionViews() {}
 
@@ -70,7 +72,7 @@ final class TransactionViews {
         }
         return new Transactions(
                 Rows.of(
-                        rows.sorted(comparing(Row::ageMs).reversed()).toList(),
+                        rows.sorted(comparingLong(Row::ageMs).reversed()).toList(),
                         query,
                         COLUMNS,
                         row -> row),

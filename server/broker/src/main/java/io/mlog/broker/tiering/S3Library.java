@@ -80,7 +80,7 @@ final class S3Library extends URLClassLoader {
                     jars.add(file.toURI().toURL());
                 }
             }
-            return jars;
+            return List.copyOf(jars);
         } catch (URISyntaxException | MalformedURLException | IllegalArgumentException notAPath) {
             return List.of();
         }

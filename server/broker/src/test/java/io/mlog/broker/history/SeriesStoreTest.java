@@ -2,7 +2,6 @@ package io.mlog.broker.history;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.mlog.broker.history.SeriesStore.Key;
 import io.mlog.metrics.RequestMetrics;
 import io.mlog.services.HistoryService.Period;
 import io.mlog.services.MemoryBudget;
@@ -13,8 +12,8 @@ import org.junit.jupiter.api.Test;
 class SeriesStoreTest {
     private static final long START_MS = 1_800_000_000_000L;
     private static final long STEP_MS = 30_000;
-    private static final Key IN = new Key(Metric.BYTES_IN, "orders");
-    private static final Key LAG = new Key(Metric.LAG, "billing");
+    private static final SeriesStore.Key IN = new SeriesStore.Key(Metric.BYTES_IN, "orders");
+    private static final SeriesStore.Key LAG = new SeriesStore.Key(Metric.LAG, "billing");
 
     private final MemoryBudget memory = new MemoryBudget(1_000_000);
     private final SeriesStore store = new SeriesStore(memory, START_MS);
@@ -64,7 +63,7 @@ class SeriesStoreTest {
     void idleTopicsTakeNoMemoryAndSeriesExpireAfterADay() {
         interval(0);
         store.record(IN, 0);
-        store.record(new Key(Metric.SIZE, "orders"), 0);
+        store.record(new SeriesStore.Key(Metric.SIZE, "orders"), 0);
         assertThat(memory.usedBytes(MemoryKind.HISTORY)).isZero();
 
         store.record(IN, 1);
@@ -81,9 +80,9 @@ class SeriesStoreTest {
         interval(0);
         store.record(LAG, 7);
         for (int group = 0; group < 1000; group++) {
-            store.record(new Key(Metric.LAG, "group-" + group), 1);
+            store.record(new SeriesStore.Key(Metric.LAG, "group-" + group), 1);
         }
-        Key late = new Key(Metric.LAG, "group-999");
+        SeriesStore.Key late = new SeriesStore.Key(Metric.LAG, "group-999");
         assertThat(memory.usedBytes(MemoryKind.HISTORY))
                 .isLessThanOrEqualTo(memory.shareBytes(MemoryKind.HISTORY));
         assertThat(values(Period.HOUR, late)).containsOnly(-1L);
@@ -135,17 +134,18 @@ class SeriesStoreTest {
         requests.of("json", "ProduceBatch").answered(7_000_000, false);
         latency.sample(store);
 
-        assertThat(values(Period.HOUR, new Key(Metric.PRODUCE_P50, ""))).endsWith(755L, -1L, 7500L);
-        assertThat(values(Period.HOUR, new Key(Metric.PRODUCE_P99, "")))
+        assertThat(values(Period.HOUR, new SeriesStore.Key(Metric.PRODUCE_P50, "")))
+                .endsWith(755L, -1L, 7500L);
+        assertThat(values(Period.HOUR, new SeriesStore.Key(Metric.PRODUCE_P99, "")))
                 .endsWith(75_000L, -1L, 9950L);
-        assertThat(values(Period.DAY, new Key(Metric.PRODUCE_P50, ""))).endsWith(758L);
+        assertThat(values(Period.DAY, new SeriesStore.Key(Metric.PRODUCE_P50, ""))).endsWith(758L);
     }
 
     private void interval(int number) {
         store.begin(START_MS + number * STEP_MS, STEP_MS);
     }
 
-    private List<Long> values(Period period, Key key) {
+    private List<Long> values(Period period, SeriesStore.Key key) {
         return store.read(period, List.of(key), _ -> true).lines().getFirst().values();
     }
 }
