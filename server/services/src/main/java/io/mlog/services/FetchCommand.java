@@ -27,7 +27,7 @@ public record FetchCommand(
     public static final int NO_EPOCH = -1;
 
     /**
-     * In place of {@code maxWaitMs}: does not even wait for a download from the remote store. The
+     * A value of {@code maxWaitMs} that does not wait for a download from the remote store. The
      * result may then be empty below the end of the log.
      */
     public static final int NO_WAIT = -1;
