@@ -51,21 +51,15 @@ final class OffsetLookups {
                                     partition.leaderEpoch()));
             case OffsetWanted.MaxTimestamp() ->
                     RemoteTimeLookup.isNeeded(partition, Long.MIN_VALUE)
-                            ? on(
-                                    tiered.tier().lookups(),
-                                    () -> remote(partition, isolation).maxTimestamp())
+                            ? remote(partition, isolation, RemoteTimeLookup::maxTimestamp)
                             : on(scans, () -> local(partition, isolation).maxTimestamp());
             case OffsetWanted.Near(long timestampMs) ->
                     RemoteTimeLookup.isNeeded(partition, timestampMs)
-                            ? on(
-                                    tiered.tier().lookups(),
-                                    () -> remote(partition, isolation).near(timestampMs))
+                            ? remote(partition, isolation, it -> it.near(timestampMs))
                             : find(partition, new OffsetWanted.AtOrAfter(timestampMs), isolation);
             case OffsetWanted.AtOrAfter(long timestampMs) ->
                     RemoteTimeLookup.isNeeded(partition, timestampMs)
-                            ? on(
-                                    tiered.tier().lookups(),
-                                    () -> remote(partition, isolation).atOrAfter(timestampMs))
+                            ? remote(partition, isolation, it -> it.atOrAfter(timestampMs))
                             : on(scans, () -> local(partition, isolation).atOrAfter(timestampMs));
         };
     }
@@ -74,9 +68,16 @@ final class OffsetLookups {
         return TimeLookup.onLeader(partition, isolation, new WorkMemory(memory, MEMORY_WAIT_MS));
     }
 
-    private RemoteTimeLookup remote(Partition partition, Isolation isolation) {
-        return new RemoteTimeLookup(
-                partition, local(partition, isolation), new WorkMemory(memory, MEMORY_WAIT_MS));
+    private CompletableFuture<OffsetFound> remote(
+            Partition partition, Isolation isolation, RemoteTimeLookup.Question question) {
+        return on(
+                partition.tiered().tier().lookups(),
+                () ->
+                        new RemoteTimeLookup(
+                                        partition,
+                                        local(partition, isolation),
+                                        new WorkMemory(memory, MEMORY_WAIT_MS))
+                                .answer(question));
     }
 
     private static <T> CompletableFuture<T> now(Scan<T> scan) {

@@ -40,6 +40,21 @@ final class RemoteTimeLookup {
         this.room = room;
     }
 
+    /** One of the lookups below. */
+    interface Question {
+        OffsetFound to(RemoteTimeLookup lookup) throws IOException;
+    }
+
+    /** A failure is also noted for the partition's status. */
+    OffsetFound answer(Question question) throws IOException {
+        try {
+            return question.to(this);
+        } catch (IOException failure) {
+            tiered.readFailed(-1, String.valueOf(failure.getMessage()));
+            throw failure;
+        }
+    }
+
     /** Whether a record at or after this time may be only in the remote store. */
     static boolean isNeeded(Partition partition, long timestampMs) {
         TieredLog tiered = partition.tiered();

@@ -34,7 +34,7 @@ public final class TieredLog {
     private volatile @Nullable Runnable wake;
 
     private volatile Uploads uploads = Uploads.IDLE;
-    private volatile boolean rewriting;
+    private volatile int rewritingEpoch = -1;
     private volatile @Nullable FailedRead failedRead;
 
     private record FailedRead(long offset, long atMs, String problem) {}
@@ -116,7 +116,10 @@ public final class TieredLog {
         return read;
     }
 
-    /** Notes for {@link #status} that a consumer gets an error instead of this offset. */
+    /**
+     * Notes for {@link #status} that a client gets an error instead of this offset, or -1 for a
+     * lookup.
+     */
     void readFailed(long offset, String problem) {
         failedRead = new FailedRead(offset, replica.context().timer().nowMs(), problem);
     }
@@ -216,15 +219,22 @@ public final class TieredLog {
 
     /** Compaction stays below this offset, so that tombstones and markers reach the backup. */
     long compactableEnd() {
-        if (!policy().uploads()) {
-            return replica.stableEnd();
+        if (rewritingEpoch >= 0 && rewritingEpoch == replica.role().leaderEpoch()) {
+            return 0;
         }
-        return rewriting ? 0 : Math.min(replica.stableEnd(), remote().end());
+        return policy().uploads()
+                ? Math.min(replica.stableEnd(), remote().end())
+                : replica.stableEnd();
     }
 
-    /** No compaction begins while the backup is rewritten. */
-    public void rewriting(boolean now) {
-        rewriting = now;
+    /**
+     * No compaction begins while the leader of that epoch rewrites the backup: it could remove a
+     * tombstone whose key is already in the draft. Calls come from one thread.
+     */
+    public void rewriting(int leaderEpoch, boolean now) {
+        if (leaderEpoch >= rewritingEpoch) {
+            rewritingEpoch = now ? leaderEpoch : -1;
+        }
     }
 
     /**

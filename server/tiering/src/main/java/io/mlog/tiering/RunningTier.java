@@ -28,6 +28,7 @@ final class RunningTier {
     final RemoteIndex index;
     final RemoteReader reader;
     final MetadataBackups backups;
+    final StallGuard restarts;
     private final TieringSettings settings;
     private final RemotePointers pointers;
     private final ChunkCache cache;
@@ -45,6 +46,7 @@ final class RunningTier {
         this.settings = settings;
         this.context = context;
         this.pointers = pointers;
+        this.restarts = new StallGuard(threads.timer());
         this.objects =
                 new RemoteObjects(context.store(), pointers.image().clusterId(), context.buffers());
         this.index = new RemoteIndex(objects, heapBytes);
@@ -64,7 +66,7 @@ final class RunningTier {
                                 context.random(),
                                 settings.uploadBytesPerSecond(),
                                 settings.producerExpirationMs()));
-        // Backups must not wait behind stalled uploads or rebuilds.
+        // Backups must not wait behind stalled uploads.
         this.backups =
                 new MetadataBackups(
                         objects, threads.downloads(), context.clock(), context.cipher());

@@ -100,7 +100,8 @@ public final class Tiering implements Feature, RemoteTier {
         boolean usable =
                 settings.hasStore() && pointers.image().level() >= MetadataLevel.TIERED_STORAGE;
         return TierPolicy.of(
-                topic, topicSettings, usable, settings.schemasTopic(), settings.uploadMs());
+                        topic, topicSettings, usable, settings.schemasTopic(), settings.uploadMs())
+                .withObjectBytes(settings.objectBytes());
     }
 
     @Override
@@ -125,7 +126,7 @@ public final class Tiering implements Feature, RemoteTier {
 
     @Override
     public Executor background() {
-        return running().context.threads().uploads();
+        return running().context.threads().rebuilds();
     }
 
     @Override
@@ -150,7 +151,9 @@ public final class Tiering implements Feature, RemoteTier {
 
     @Override
     public ByteBuffer producers(TopicIdPartition partition, RemoteLog remote) throws IOException {
-        return running().objects.manifest(partition, remote.version()).producers();
+        RunningTier tier = running();
+        return tier.restarts.call(
+                () -> tier.objects.manifest(partition, remote.version()).producers());
     }
 
     @Override

@@ -58,11 +58,13 @@ public record TieringContext(
      * interrupt closes the segment that a thread reads.
      *
      * @param timer has a thread of its own, which may wait for the local disk
+     * @param rebuilds loads the logs and the producer state of replicas from the store
      * @param stop ends them all after their present tasks
      */
     public record Threads(
             Timer timer,
             Executor uploads,
+            Executor rebuilds,
             Executor downloads,
             Executor lookups,
             Executor collection,

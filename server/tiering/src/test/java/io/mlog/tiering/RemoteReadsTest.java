@@ -1,9 +1,11 @@
 package io.mlog.tiering;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatCode;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.mlog.model.ErrorCode;
+import io.mlog.services.OffsetWanted;
 import io.mlog.services.PartitionFetched;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
@@ -13,6 +15,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Random;
 import java.util.concurrent.CompletableFuture;
+import org.assertj.core.api.ThrowableAssert.ThrowingCallable;
 import org.junit.jupiter.api.Test;
 
 class RemoteReadsTest {
@@ -91,6 +94,39 @@ class RemoteReadsTest {
         log.pass(500);
         assertThat(fetch.join().error()).isEqualTo(ErrorCode.STORAGE_ERROR);
         assertThat(fetch.join().message()).contains("offset 0 of orders-0", "connection refused");
+    }
+
+    @Test
+    void aFailedTimeLookupIsReportedInThePartitionsStatus() throws IOException {
+        TieredPartition log = remoteLogOf(3, 100);
+        log.storeIsDown = true;
+
+        assertThat(log.records.findOffset(TieredPartition.NAME, new OffsetWanted.AtOrAfter(0)))
+                .isCompletedExceptionally();
+        assertThat(log.partition.tiered().status().orElseThrow().readProblem())
+                .isEqualTo("connection refused");
+    }
+
+    @Test
+    void newReplicasDoNotEachWaitForAStoreThatHangs() throws IOException {
+        TieredPartition log = remoteLogOf(3, 100);
+        ThrowingCallable restart =
+                () -> log.tiering.producers(log.partition.tiered().id(), log.remote());
+        log.storeIsDown = true;
+        log.gets.clear();
+        assertThatThrownBy(restart).hasMessage("connection refused");
+        assertThatThrownBy(restart).hasMessage("connection refused");
+        assertThat(log.gets).as("a quick failure affects no other replica").hasSize(2);
+
+        log.failureMs = 30_000;
+        for (int replica = 0; replica < 100; replica++) {
+            assertThatThrownBy(restart).hasMessage("connection refused");
+        }
+        assertThat(log.gets).hasSize(3);
+
+        log.storeIsDown = false;
+        log.pass(5000);
+        assertThatCode(restart).doesNotThrowAnyException();
     }
 
     @Test

@@ -16,6 +16,7 @@ import io.mlog.core.producer.ProducerStates;
 import io.mlog.core.replication.IsrLimits;
 import io.mlog.core.replication.IsrMember;
 import io.mlog.core.replication.PartitionView;
+import io.mlog.core.tiering.TierPolicy;
 import io.mlog.fixtures.ManualTimer;
 import io.mlog.fixtures.TestSettings;
 import io.mlog.model.Acks;
@@ -35,11 +36,13 @@ import io.mlog.partitions.flush.GroupFlusher;
 import io.mlog.records.BatchHeader;
 import io.mlog.records.Codec;
 import io.mlog.records.RecordBatchBuilder;
+import io.mlog.records.Room;
 import io.mlog.services.FetchCommand;
 import io.mlog.services.MemoryBudget;
 import io.mlog.services.PartitionFetched;
 import io.mlog.services.ProduceCommand;
 import io.mlog.storage.DataDirectory;
+import io.mlog.storage.compaction.CompactionMemory;
 import io.mlog.storage.file.FileStore;
 import io.mlog.storage.file.StoreFile;
 import io.mlog.storage.memory.MemoryFileStore;
@@ -66,6 +69,7 @@ import java.util.Optional;
 import java.util.Queue;
 import java.util.Random;
 import java.util.concurrent.CompletableFuture;
+import java.util.function.Predicate;
 
 /**
  * One broker that leads one tiered partition, in memory and on one thread. A test moves the time.
@@ -81,6 +85,7 @@ final class TieredPartition implements MetadataLog {
     final ManualTimer timer = new ManualTimer();
     final MemoryFileStore files = new MemoryFileStore(timer::millis);
     final Partition partition;
+    final List<Partition> others = new ArrayList<>();
     final LocalRecords records;
 
     /** The keys that were read, in order. */
@@ -90,6 +95,16 @@ final class TieredPartition implements MetadataLog {
     long putBytes;
 
     boolean storeIsDown;
+
+    /** How long a request takes to fail while the store is down. */
+    long failureMs;
+
+    /** Only PUTs of data objects fail, so backups of the metadata and the collector continue. */
+    boolean uploadsFail;
+
+    /** Requests for these keys fail. */
+    Predicate<String> denied = key -> false;
+
     boolean holdsDownloads;
     long freeBytes = Long.MAX_VALUE;
 
@@ -99,15 +114,27 @@ final class TieredPartition implements MetadataLog {
     private final ObjectStore directory = new DirectoryObjectStore(files, STORE);
     private final HostedPartitions hosted = new HostedPartitions();
     private final MemoryBudget memory = new MemoryBudget(200 << 20);
-    private final Tiering tiering;
+    final Tiering tiering;
 
     TieredPartition(Map<String, String> configs) throws IOException {
+        this(configs, 1L << 40, TierPolicy.OBJECT_BYTES, 0);
+    }
+
+    /** The topic also gets {@code more} partitions after the first one, in {@link #others}. */
+    TieredPartition(Map<String, String> configs, long bytesPerSecond, int objectBytes, int more)
+            throws IOException {
         timer.pass(1_800_000_000_000L);
         files.createDirectories(STORE);
         tiering =
                 new Tiering(
                         new TieringSettings(
-                                true, UPLOAD_MS, 1L << 40, DELETE_DELAY_MS, 86_400_000, "_schemas"),
+                                true,
+                                UPLOAD_MS,
+                                bytesPerSecond,
+                                DELETE_DELAY_MS,
+                                86_400_000,
+                                "_schemas",
+                                objectBytes),
                         this,
                         timer,
                         this::context);
@@ -134,19 +161,20 @@ final class TieredPartition implements MetadataLog {
                         null,
                         MetadataLevel.told("0", "")));
         apply(new UnfenceBroker(1, 10, List.of()));
-        apply(new CreateTopic(NAME.topic(), TOPIC, 1, 1, List.of(), all));
-        partition = open(TestSettings.of(all));
-        records = new LocalRecords(hosted, timer, Runnable::run, timer, memory);
-    }
-
-    private Partition open(TopicSettings settings) throws IOException {
+        apply(new CreateTopic(NAME.topic(), TOPIC, 1 + more, 1, List.of(), all));
         DataDirectory data =
                 DataDirectory.open(files, Path.of("/data"), 0, Clock.systemUTC(), new Random(1));
         data.claim("cluster", "node-1");
+        partition = open(data, NAME, TestSettings.of(all));
+        for (int index = 1; index <= more; index++) {
+            others.add(open(data, new TopicPartition(NAME.topic(), index), TestSettings.of(all)));
+        }
+        records = new LocalRecords(hosted, timer, Runnable::run, timer, memory);
+    }
+
+    private Partition open(DataDirectory data, TopicPartition name, TopicSettings settings)
+            throws IOException {
         ProducerStates producers = new ProducerStates(100, 86_400_000);
-        LogConfig config =
-                new LogConfig(
-                        settings.segments().bytes(), settings.segments().ms(), 0, 4096, 64 << 20);
         GroupFlusher flusher =
                 new GroupFlusher(
                         0,
@@ -156,10 +184,13 @@ final class TieredPartition implements MetadataLog {
                         });
         Partition opened =
                 new Partition(
-                        NAME,
+                        name,
                         TOPIC,
                         data.createLog(
-                                NAME, TOPIC, config, new ReplayedProducers(producers, timer)),
+                                name,
+                                TOPIC,
+                                logConfig(settings),
+                                new ReplayedProducers(producers, timer)),
                         producers,
                         new PartitionSettings(settings),
                         0,
@@ -169,7 +200,7 @@ final class TieredPartition implements MetadataLog {
                                 timer,
                                 timer,
                                 new IsrLimits(100, 3000),
-                                (name, topic, proposal) -> {},
+                                (changed, topic, proposal) -> {},
                                 follower -> {},
                                 (question, epoch) -> new CompletableFuture<>(),
                                 tiering));
@@ -178,13 +209,24 @@ final class TieredPartition implements MetadataLog {
         return opened;
     }
 
+    private static LogConfig logConfig(TopicSettings settings) {
+        return new LogConfig(
+                settings.segments().bytes(), settings.segments().ms(), 0, 4096, 64 << 20);
+    }
+
     private TieringContext context() {
         return new TieringContext(
                 Store::new,
                 hosted,
                 () -> true,
                 new TieringContext.Threads(
-                        timer, work::add, downloads::add, Runnable::run, work::add, () -> {}),
+                        timer,
+                        work::add,
+                        work::add,
+                        downloads::add,
+                        Runnable::run,
+                        work::add,
+                        () -> {}),
                 new ChunkCache.Disk(
                         files, Path.of("/data/remote-cache"), CACHE_BYTES, () -> freeBytes),
                 new TransferBuffers(() -> ByteBuffer.allocate(10_000)),
@@ -195,18 +237,25 @@ final class TieredPartition implements MetadataLog {
 
     /** Appends one batch with one record of that size, and returns the bytes of the batch. */
     byte[] produce(int valueBytes) {
+        return produce(partition, valueBytes);
+    }
+
+    byte[] produce(Partition into, int valueBytes) {
         byte[] value = new byte[valueBytes];
-        Arrays.fill(value, (byte) partition.log().logEndOffset());
+        Arrays.fill(value, (byte) into.log().logEndOffset());
         RecordBatchBuilder builder = new RecordBatchBuilder(1024, 2 << 20);
         builder.reset(Codec.NONE);
         builder.appendValue(timer.millis(), value, 0, value.length);
-        ByteBuffer batch = builder.build();
+        return append(into, builder.build());
+    }
+
+    byte[] append(Partition into, ByteBuffer batch) {
         ByteBuffer appended = batch.duplicate();
         records.produce(
                 new ProduceCommand(
                         Acks.ALL,
                         1000,
-                        List.of(new ProduceCommand.PartitionBatches(NAME, batch, 1))),
+                        List.of(new ProduceCommand.PartitionBatches(into.name(), batch, 1))),
                 done -> {
                     if (done.getFirst().error() != ErrorCode.NONE) {
                         throw new AssertionError(done);
@@ -238,6 +287,25 @@ final class TieredPartition implements MetadataLog {
     void uploadAndDropLocally() {
         pass(UPLOAD_MS);
         partition.maintenance().clean();
+    }
+
+    /** Runs one compaction, if there is anything to compact. */
+    void compact() {
+        partition.maintenance().flush();
+        partition
+                .maintenance()
+                .compaction()
+                .ifPresent(run ->
+                        run.run(new CompactionMemory(1 << 20, Room.UNSHARED), bytes -> true));
+    }
+
+    /** Changes the topic's configs in the metadata and in the first partition. */
+    void reconfigure(Map<String, String> changes) {
+        Map<String, String> all = new HashMap<>(image().topic(TOPIC).orElseThrow().configs());
+        all.putAll(changes);
+        apply(new MetadataCommand.ReplaceTopicConfigs(NAME.topic(), all));
+        TopicSettings settings = TestSettings.of(all);
+        partition.update(new PartitionSettings(settings), logConfig(settings));
     }
 
     /** Completes with the result, whose records the caller releases. */
@@ -337,8 +405,14 @@ final class TieredPartition implements MetadataLog {
     }
 
     private final class Store implements ObjectStore {
-        private ObjectStore reached() throws IOException {
+        private ObjectStore reached(String key) throws IOException {
+            if (denied.test(key)) {
+                throw new IOException("access denied");
+            }
             if (storeIsDown) {
+                if (failureMs > 0) {
+                    timer.pass(failureMs);
+                }
                 throw new IOException("connection refused");
             }
             return directory;
@@ -346,24 +420,27 @@ final class TieredPartition implements MetadataLog {
 
         @Override
         public void put(String key, Content content) throws IOException {
-            reached().put(key, content);
+            if (uploadsFail && key.endsWith(".data")) {
+                throw new IOException("slow down");
+            }
+            reached(key).put(key, content);
             putBytes += key.endsWith(".data") ? content.size() : 0;
         }
 
         @Override
         public ReadableByteChannel get(String key, long position, long length) throws IOException {
             gets.add(key);
-            return reached().get(key, position, length);
+            return reached(key).get(key, position, length);
         }
 
         @Override
         public void delete(String key) throws IOException {
-            reached().delete(key);
+            reached(key).delete(key);
         }
 
         @Override
         public List<String> list(String prefix, String after) throws IOException {
-            return reached().list(prefix, after);
+            return reached(prefix).list(prefix, after);
         }
 
         @Override

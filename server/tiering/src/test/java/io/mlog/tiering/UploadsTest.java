@@ -5,13 +5,18 @@ import static io.mlog.tiering.TieredPartition.UPLOAD_MS;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.mlog.core.metadata.command.MetadataCommand.DeleteTopic;
+import io.mlog.core.tiering.TierPolicy;
 import io.mlog.model.ErrorCode;
 import io.mlog.model.TopicId;
+import io.mlog.partitions.Partition;
 import io.mlog.records.BatchHeader;
 import io.mlog.services.PartitionStatus;
+import io.mlog.tiering.objects.Keys;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
+import java.util.ArrayList;
 import java.util.Arrays;
+import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import org.junit.jupiter.api.Test;
@@ -43,6 +48,53 @@ class UploadsTest {
         log.pass(100);
 
         assertThat(log.remote().end()).isEqualTo(68);
+    }
+
+    @Test
+    void mergedObjectsCountForTheRateLimit() throws IOException {
+        TieredPartition log = new TieredPartition(Map.of(), 2000, TierPolicy.OBJECT_BYTES, 0);
+        for (int second = 0; second < 100; second++) {
+            log.produce(1000);
+            log.pass(1000);
+        }
+
+        // The last upload is not paid for yet, and has at most all records.
+        assertThat(log.putBytes).isBetween(100_000L, 100L * 2000 + log.remote().bytes());
+    }
+
+    @Test
+    void partitionsWithABacklogTakeTurns() throws IOException {
+        TieredPartition log = new TieredPartition(Map.of(), 1000, 1000, 3);
+        List<Partition> all = new ArrayList<>(log.others);
+        all.add(log.partition);
+        for (int i = 0; i < 10; i++) {
+            all.forEach(each -> log.produce(each, 1000));
+        }
+
+        log.pass(8000);
+
+        assertThat(all).extracting(each -> each.tiered().remote().end()).containsOnly(2L);
+    }
+
+    @Test
+    void partitionsThatKeepFailingDoNotSlowDownTheOthers() throws IOException {
+        TieredPartition log = new TieredPartition(Map.of(), 1L << 40, 1000, 9);
+        String healthy = Keys.directory("cluster", log.partition.tiered().id());
+        log.denied = key -> key.contains("/logs/") && !key.startsWith(healthy);
+        log.others.forEach(each -> log.produce(each, 1000));
+        log.produce(1000);
+        log.pass(30_000);
+        log.produce(1000);
+        log.pass(5000);
+
+        for (int i = 0; i < 100; i++) {
+            log.produce(1000);
+            log.pass(200);
+            assertThat(log.remote().end()).isEqualTo(log.partition.highWatermark());
+        }
+        assertThat(log.others)
+                .allMatch(each ->
+                        each.tiered().status().orElseThrow().problem().equals("access denied"));
     }
 
     @Test

@@ -47,6 +47,7 @@ final class BrokerTier {
                         new TieringContext.Threads(
                                 new OrderedTimer(lifetime),
                                 pool("uploads"),
+                                pool("rebuilds"),
                                 pool("downloads"),
                                 pool("looks up"),
                                 pool("collects"),

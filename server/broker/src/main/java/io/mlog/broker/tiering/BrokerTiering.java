@@ -33,6 +33,7 @@ import java.util.function.Consumer;
 /** Creates a broker's {@link Tiering}. */
 public final class BrokerTiering {
     private static final String CACHE_DIRECTORY = "remote-cache";
+    private static final int REBUILD_THREADS = 8;
     private static final int LOOKUP_THREADS = 16;
     private static final int MAX_WAITING_LOOKUPS = 10_000;
 
@@ -84,6 +85,7 @@ public final class BrokerTiering {
     private static TieringContext.Threads threads(Consumer<Throwable> fatal) {
         ScheduledTimer timer = new ScheduledTimer("mlog-tiering", fatal);
         ExecutorService uploads = pool("mlog-upload", Uploader.THREADS, fatal);
+        ExecutorService rebuilds = pool("mlog-rebuild", REBUILD_THREADS, fatal);
         ExecutorService downloads = pool("mlog-download", RemoteReader.THREADS, fatal);
         ExecutorService lookups =
                 BrokerThreads.onDemand("mlog-remote-lookup-", LOOKUP_THREADS, MAX_WAITING_LOOKUPS);
@@ -91,12 +93,13 @@ public final class BrokerTiering {
         return new TieringContext.Threads(
                 timer,
                 uploads,
+                rebuilds,
                 downloads,
                 lookups,
                 collection,
                 () -> {
                     timer.finish();
-                    List.of(uploads, downloads, lookups, collection)
+                    List.of(uploads, rebuilds, downloads, lookups, collection)
                             .forEach(ExecutorService::shutdown);
                 });
     }

@@ -2,12 +2,10 @@ package io.mlog.core.tiering;
 
 import io.mlog.core.metadata.image.RemoteLog;
 import io.mlog.core.metadata.image.TopicSettings;
+import org.jspecify.annotations.Nullable;
 
 /** Decides what the leader of a partition does next in the remote store. */
 public final class TierPlan {
-    /** The size of a full object. Objects of this size need no multipart upload. */
-    public static final int OBJECT_BYTES = 64 << 20;
-
     /** A smaller backup is not worth rewriting. */
     private static final long LEAST_REWRITE_BYTES = 1 << 20;
 
@@ -30,8 +28,10 @@ public final class TierPlan {
         EXPIRE,
         /** Uploads the next records, and also does what {@link #EXPIRE} does. */
         UPLOAD,
-        /** Replaces a backup with the compacted local log. */
-        REWRITE
+        /** Uploads the next object of a {@link Rewrite}. Nothing is committed. */
+        REWRITE,
+        /** Replaces a backup with the complete draft of its {@link Rewrite}. */
+        REPLACE
     }
 
     /**
@@ -50,7 +50,20 @@ public final class TierPlan {
             long waitingBytes,
             long waitingMs) {}
 
-    public static Step next(TierPolicy policy, RemoteLog remote, Local local, long nowMs) {
+    /**
+     * The next step.
+     *
+     * @param rewrite the rewrite in progress, if there is one that can continue
+     */
+    public static Step next(
+            TierPolicy policy,
+            RemoteLog remote,
+            Local local,
+            @Nullable Rewrite rewrite,
+            long nowMs) {
+        if (rewrite != null) {
+            return nextOf(rewrite, policy, remote, local);
+        }
         if (isAllExpired(policy, remote, local, nowMs)) {
             return Step.DELETE_ALL;
         }
@@ -70,6 +83,17 @@ public final class TierPlan {
                                 remote.bytes() + local.waitingBytes(),
                                 nowMs);
         return expired || startsEarlier(policy, remote, local) ? Step.EXPIRE : Step.WAIT;
+    }
+
+    private static Step nextOf(Rewrite rewrite, TierPolicy policy, RemoteLog remote, Local local) {
+        if (rewrite.isComplete(remote)) {
+            return Step.REPLACE;
+        }
+        return rewrite.givesWay(remote)
+                        && !isOutdated(remote, local)
+                        && isDue(policy, remote, local)
+                ? Step.UPLOAD
+                : Step.REWRITE;
     }
 
     /**
@@ -130,10 +154,13 @@ public final class TierPlan {
     /**
      * A log that was compacted beyond its backup may have lost tombstones that the backup needs.
      */
+    private static boolean isOutdated(RemoteLog remote, Local local) {
+        return local.cleanedOffset() > firstWaiting(remote, local.start());
+    }
+
     private static boolean needsRewrite(RemoteLog remote, Local local) {
-        boolean outdated = local.cleanedOffset() > firstWaiting(remote, local.start());
         boolean tooLarge = remote.bytes() > 2 * local.bytes() + LEAST_REWRITE_BYTES;
-        return (outdated || tooLarge)
+        return (isOutdated(remote, local) || tooLarge)
                 && local.stableEnd() > local.start()
                 && local.stableEnd() >= Math.max(remote.end(), local.cleanedOffset());
     }
@@ -143,7 +170,8 @@ public final class TierPlan {
             return false;
         }
         long dueMs = dueMs(policy);
-        long dueBytes = isDelayed(policy) ? policy.topic().remote().lagBytes() : OBJECT_BYTES;
+        long dueBytes =
+                isDelayed(policy) ? policy.topic().remote().lagBytes() : policy.objectBytes();
         return (dueMs >= 0 && local.waitingMs() >= dueMs)
                 || (dueBytes >= 0 && local.waitingBytes() >= dueBytes);
     }

@@ -9,8 +9,14 @@ import io.mlog.model.InternalTopics;
  * @param uploads whether new records are uploaded
  * @param keptLocally whether the local log stays complete, so that the store is only its backup
  * @param uploadMs the age by which a committed record is uploaded, unless the topic delays uploads
+ * @param objectBytes the size of a full object
  */
-public record TierPolicy(TopicSettings topic, boolean uploads, boolean keptLocally, long uploadMs) {
+public record TierPolicy(
+        TopicSettings topic, boolean uploads, boolean keptLocally, long uploadMs, int objectBytes) {
+
+    /** The size of a full object on a broker. Objects of this size need no multipart upload. */
+    public static final int OBJECT_BYTES = 64 << 20;
+
     /** The cluster's own state, and its metadata, are backed up at least this often. */
     public static final long STATE_UPLOAD_MS = 60_000;
 
@@ -36,7 +42,12 @@ public record TierPolicy(TopicSettings topic, boolean uploads, boolean keptLocal
                 topic,
                 hasStore && wanted,
                 isKeptLocally(name, topic),
-                isState ? Math.min(uploadMs, STATE_UPLOAD_MS) : uploadMs);
+                isState ? Math.min(uploadMs, STATE_UPLOAD_MS) : uploadMs,
+                OBJECT_BYTES);
+    }
+
+    public TierPolicy withObjectBytes(int bytes) {
+        return new TierPolicy(topic, uploads, keptLocally, uploadMs, bytes);
     }
 
     /** Compaction and the coordinators need the whole log on the local disk. */

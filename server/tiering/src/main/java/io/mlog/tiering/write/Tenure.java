@@ -1,11 +1,13 @@
 package io.mlog.tiering.write;
 
 import io.mlog.core.metadata.image.RemoteLog;
+import io.mlog.core.tiering.Rewrite;
 import io.mlog.core.tiering.TierPlan;
 import io.mlog.core.tiering.TierPolicy;
 import io.mlog.partitions.Partition;
 import io.mlog.partitions.TieredLog;
 import io.mlog.storage.log.PartitionLog;
+import org.jspecify.annotations.Nullable;
 
 /**
  * The uploads of one partition during one leader epoch of this broker. Owned by the uploader's
@@ -31,6 +33,7 @@ final class Tenure {
     private int attempts;
     private boolean busy;
     private String problem = "";
+    private @Nullable Rewrite rewrite;
 
     Tenure(Partition partition, int leaderEpoch, long nowMs) {
         this.partition = partition;
@@ -80,6 +83,32 @@ final class Tenure {
 
     long waitingMs(long nowMs) {
         return waiting ? nowMs - waitingSinceMs : 0;
+    }
+
+    /** The rewrite in progress. One that cannot continue is abandoned. */
+    @Nullable Rewrite rewrite(TierPolicy policy, RemoteLog remote, long localStart) {
+        rewriting(
+                rewrite != null && rewrite.canContinue(policy, remote, localStart)
+                        ? rewrite
+                        : null);
+        return rewrite;
+    }
+
+    /** Ignored if the rewrite was abandoned during the upload, because compaction may have run. */
+    void rewrote(Upload.Task task, RemoteLog draft) {
+        if (rewrite != null) {
+            rewriting(rewrite.advanced(draft, task.remote()));
+        }
+    }
+
+    /** Compaction pauses from the first step of a rewrite until this is called with null. */
+    void rewriting(@Nullable Rewrite progress) {
+        rewrite = progress;
+        partition.tiered().rewriting(leaderEpoch, progress != null);
+    }
+
+    boolean hasProblem() {
+        return !problem.isEmpty();
     }
 
     boolean mayStart(long nowMs) {

@@ -1,6 +1,7 @@
 package io.mlog.tiering.write;
 
 import io.mlog.core.metadata.image.RemoteLog;
+import io.mlog.core.tiering.Rewrite;
 import io.mlog.core.tiering.TierPlan;
 import io.mlog.core.tiering.TierPlan.Step;
 import io.mlog.core.tiering.TierPolicy;
@@ -21,15 +22,17 @@ import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Objects;
 import java.util.Optional;
+import org.jspecify.annotations.Nullable;
 
 /**
  * One change of a remote log: writes the data objects and then the manifest. Nothing refers to them
  * until the result is committed in the metadata. One use; blocks on the disk and the store.
  */
 final class Upload {
-    /** Small objects are merged up to this size. */
-    private static final long MERGED_BYTES = 2L * DataObject.CHUNK_BYTES;
+    /** Small objects are merged up to this fraction of a full one. */
+    private static final int MERGED_DIVISOR = 8;
 
     /** An object holds its segments open, so tiny segments end it early. */
     private static final int MOST_SEGMENTS = 256;
@@ -37,18 +40,34 @@ final class Upload {
     private final Uploader.Context context;
     private final Partition partition;
     private final Task task;
+    private long mergedBytes;
 
     /**
      * What the plan has seen and decided.
      *
      * @param version has the leader epoch in which the local log was looked at
+     * @param rewrite present for {@link Step#REWRITE} and {@link Step#REPLACE}
      */
     record Task(
             Step step,
             TierPolicy policy,
             RemoteLog remote,
             TierPlan.Local local,
-            RemoteLog.Version version) {}
+            RemoteLog.Version version,
+            @Nullable Rewrite rewrite) {
+
+        /** An estimate for the rate limit. */
+        long bytes() {
+            long left =
+                    switch (step) {
+                        case UPLOAD -> local.waitingBytes();
+                        case REWRITE ->
+                                local.bytes() - Objects.requireNonNull(rewrite).draft().bytes();
+                        case WAIT, DELETE_ALL, EXPIRE, REPLACE -> 0;
+                    };
+            return Math.clamp(left, 0, policy.objectBytes());
+        }
+    }
 
     Upload(Uploader.Context context, Partition partition, Task task) {
         this.context = context;
@@ -69,8 +88,7 @@ final class Upload {
                         context.clock());
         if (task.step == Step.UPLOAD) {
             uploadNext(draft);
-        }
-        while (task.step == Step.REWRITE && draft.end() < local.stableEnd()) {
+        } else if (task.step == Step.REWRITE) {
             upload(draft, draft.end(), context.clock().millis());
         }
         draft.startAt(task.remote.start());
@@ -84,23 +102,34 @@ final class Upload {
         return draft.isChanged() || !continues() ? Optional.of(draft.write()) : Optional.empty();
     }
 
+    /** What {@link #run} has uploaded again, in addition to {@link Task#bytes}. */
+    long mergedBytes() {
+        return mergedBytes;
+    }
+
     /** Whether any of the listed objects remains. */
     private boolean continues() {
         boolean replaced =
-                task.step == Step.REWRITE
+                task.rewrite != null
                         || (task.policy.keptLocally() && task.local.start() > task.remote.end());
         return !replaced && !task.remote.isEmpty();
     }
 
     private Manifest base() throws IOException {
-        if (continues()) {
-            return context.objects().manifest(partition.tiered().id(), task.remote.version());
+        if (task.rewrite != null) {
+            RemoteLog draft = task.rewrite.draft();
+            return draft.hasManifest()
+                    ? manifestOf(draft)
+                    : Manifest.empty(partition.name(), draft.end());
         }
-        long from =
-                task.step == Step.REWRITE
-                        ? task.local.start()
-                        : TierPlan.firstWaiting(task.remote, task.local.start());
-        return Manifest.empty(partition.name(), from);
+        return continues()
+                ? manifestOf(task.remote)
+                : Manifest.empty(
+                        partition.name(), TierPlan.firstWaiting(task.remote, task.local.start()));
+    }
+
+    private Manifest manifestOf(RemoteLog log) throws IOException {
+        return context.objects().manifest(partition.tiered().id(), log.version());
     }
 
     private void uploadNext(ManifestDraft draft) throws IOException {
@@ -119,6 +148,7 @@ final class Upload {
             from = last.base();
             firstUploadMs = last.firstUploadMs();
             bytes += last.bytes();
+            mergedBytes += last.bytes();
         }
         upload(draft, from, firstUploadMs);
     }
@@ -130,7 +160,7 @@ final class Upload {
     private boolean isMerged(Extent object, long newerBytes, long nowMs) {
         return object.base() >= Math.max(task.local.start(), task.local.cleanedOffset())
                 && object.bytes() <= 2 * newerBytes
-                && object.bytes() + newerBytes <= MERGED_BYTES
+                && object.bytes() + newerBytes <= task.policy.objectBytes() / MERGED_DIVISOR
                 && nowMs - object.firstUploadMs() < task.policy.mergeSpanMs();
     }
 
@@ -150,7 +180,7 @@ final class Upload {
             long offset = from;
             while (offset < task.local.stableEnd()
                     && (offset <= draft.end() || hasRoom(object, held))) {
-                int room = (int) Math.max(1, TierPlan.OBJECT_BYTES - object.size());
+                int room = (int) Math.max(1, task.policy.objectBytes() - object.size());
                 StableReader.Read read =
                         partition.tiered().readLocal(offset, room, task.local.stableEnd());
                 held.add(read.records());
@@ -163,8 +193,8 @@ final class Upload {
         }
     }
 
-    private static boolean hasRoom(DataObject object, List<RecordsSlice> held) {
-        return object.size() < TierPlan.OBJECT_BYTES && held.size() < MOST_SEGMENTS;
+    private boolean hasRoom(DataObject object, List<RecordsSlice> held) {
+        return object.size() < task.policy.objectBytes() && held.size() < MOST_SEGMENTS;
     }
 
     /** A gap batch of a compacted log may begin below {@code offset}, and is then shortened. */

@@ -35,6 +35,11 @@ final class UploadPace {
 
     void started(long bytes, long nowMs) {
         running++;
+        count(bytes, nowMs);
+    }
+
+    /** Delays the next upload by the time that these bytes take at the limit. */
+    void count(long bytes, long nowMs) {
         notBeforeMs = Math.max(notBeforeMs, nowMs) + bytes * 1000 / bytesPerSecond;
     }
 
@@ -45,6 +50,11 @@ final class UploadPace {
         if (failed) {
             notBeforeMs = Math.max(notBeforeMs, nowMs + backoffMs(failures, MOST_STORE_BACKOFF_MS));
         }
+    }
+
+    /** Whether the last upload that counted has failed. */
+    boolean isBackingOff() {
+        return failures > 0;
     }
 
     /** How long one partition waits after that many attempts without a result. */

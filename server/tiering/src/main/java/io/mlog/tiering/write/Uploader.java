@@ -2,6 +2,7 @@ package io.mlog.tiering.write;
 
 import io.mlog.core.metadata.command.MetadataCommand.RemoteChange;
 import io.mlog.core.metadata.image.RemoteLog;
+import io.mlog.core.tiering.Rewrite;
 import io.mlog.core.tiering.TierPlan;
 import io.mlog.core.tiering.TierPlan.Step;
 import io.mlog.core.tiering.TierPolicy;
@@ -83,7 +84,10 @@ public final class Uploader {
         List<Tenure> found = new ArrayList<>();
         for (Partition partition : context.hosted.all()) {
             int epoch = partition.writer().leaderEpoch();
-            if (epoch != PartitionWriter.NOT_LEADING && partition.tiered().isInUse()) {
+            // A tenure outlives the use of the store, so that it can abandon its rewrite.
+            if (epoch != PartitionWriter.NOT_LEADING
+                    && (partition.tiered().isInUse()
+                            || tenures.containsKey(partition.tiered().id()))) {
                 Tenure tenure =
                         tenures.computeIfAbsent(
                                 partition.tiered().id(), id -> new Tenure(partition, epoch, nowMs));
@@ -108,7 +112,8 @@ public final class Uploader {
         if (!tenure.mayStart(nowMs) || !tenure.isPresent()) {
             return null;
         }
-        Step step = TierPlan.next(policy, remote, local, wallMs);
+        Rewrite rewrite = tenure.rewrite(policy, remote, local.start());
+        Step step = TierPlan.next(policy, remote, local, rewrite, wallMs);
         if (step == Step.WAIT) {
             tenure.idle();
             return null;
@@ -124,15 +129,18 @@ public final class Uploader {
                     () -> {});
             return null;
         }
+        int sequence = remote.version().sequence() + 1;
+        if (step == Step.REWRITE) {
+            rewrite = rewrite != null ? rewrite : Rewrite.begin(policy, remote, local);
+            sequence = rewrite.sequence();
+        }
         return new Upload.Task(
                 step,
                 policy,
                 remote,
                 local,
-                new RemoteLog.Version(
-                        remote.version().sequence() + 1,
-                        tenure.leaderEpoch,
-                        context.random.nextLong()));
+                new RemoteLog.Version(sequence, tenure.leaderEpoch, context.random.nextLong()),
+                step == Step.UPLOAD ? null : rewrite);
     }
 
     private void startDue() {
@@ -165,25 +173,22 @@ public final class Uploader {
     private void start(Tenure tenure, Upload.Task task) {
         long startedMs = context.timer.nowMs();
         tenure.started(startedMs);
-        pace.started(
-                task.step() == Step.EXPIRE
-                        ? 0
-                        : Math.min(
-                                TierPlan.OBJECT_BYTES,
-                                task.step() == Step.REWRITE
-                                        ? task.local().bytes()
-                                        : task.local().waitingBytes()),
-                startedMs);
-        tenure.partition.tiered().rewriting(task.step() == Step.REWRITE);
+        pace.started(task.bytes(), startedMs);
+        if (task.rewrite() != null) {
+            tenure.rewriting(task.rewrite());
+        }
         context.workers.execute(() -> {
             try {
-                Optional<RemoteLog> written = new Upload(context, tenure.partition, task).run();
+                Upload upload = new Upload(context, tenure.partition, task);
+                Optional<RemoteLog> written = upload.run();
                 context.timer.after(
-                        0, () -> written(tenure, task, written.orElse(null), startedMs));
+                        0,
+                        () -> {
+                            pace.count(upload.mergedBytes(), context.timer.nowMs());
+                            written(tenure, task, written.orElse(null), startedMs);
+                        });
             } catch (IOException | RuntimeException failure) {
                 context.timer.after(0, () -> failed(tenure, failure));
-            } finally {
-                tenure.partition.tiered().rewriting(false);
             }
         });
     }
@@ -192,6 +197,9 @@ public final class Uploader {
         pace.ended(false, context.timer.nowMs());
         if (log == null) {
             tenure.retry("", pace, context.timer.nowMs());
+        } else if (task.step() == Step.REWRITE) {
+            tenure.rewrote(task, log);
+            succeeded(tenure);
         } else {
             commit(
                     tenure,
@@ -199,6 +207,9 @@ public final class Uploader {
                     now -> now.version().equals(log.version()),
                     () -> {
                         reportHole(tenure, task);
+                        if (task.step() == Step.REPLACE) {
+                            tenure.rewriting(null);
+                        }
                         if (log.end() >= task.local().stableEnd()) {
                             tenure.uploadedAll(startedMs);
                         }
@@ -271,7 +282,8 @@ public final class Uploader {
                 failure instanceof IOException || failure instanceof MlogException
                         ? String.valueOf(failure.getMessage())
                         : failure.toString();
-        pace.ended(!outdated, nowMs);
+        // A partition that keeps failing while others succeed must not slow them down.
+        pace.ended(!outdated && (!tenure.hasProblem() || pace.isBackingOff()), nowMs);
         tenure.retry(outdated ? "" : problem, pace, nowMs);
         if (!outdated) {
             failedUploads.increment();
