@@ -270,12 +270,29 @@ public final class Checkpoints {
     synchronized void writeHighWatermarks(Map<TopicPartition, Long> present) throws IOException {
         Map<PartitionName, Long> next = new LinkedHashMap<>(highWatermarks);
         next.keySet().removeIf(name -> !unopened.contains(name) && !logs.containsKey(name));
-        for (PartitionName name : logs.keySet()) {
+        logs.forEach((name, log) -> {
             Long highWatermark = present.get(name.topicPartition());
             if (highWatermark != null) {
-                next.put(name, highWatermark);
+                // The log may have been truncated since the caller read the high watermark.
+                next.put(name, Math.min(highWatermark, log.logEndOffset()));
             }
+        });
+        saveHighWatermarks(next);
+    }
+
+    /**
+     * To be called before a log is truncated. With the old high watermark, the next start would
+     * report the truncated records as lost, and count the records that replace them as committed.
+     */
+    synchronized void lowerHighWatermark(PartitionName name, long offset) throws IOException {
+        if (highWatermarks.getOrDefault(name, 0L) > offset) {
+            Map<PartitionName, Long> next = new LinkedHashMap<>(highWatermarks);
+            next.put(name, offset);
+            saveHighWatermarks(next);
         }
+    }
+
+    private void saveHighWatermarks(Map<PartitionName, Long> next) throws IOException {
         if (!next.equals(highWatermarks)) {
             ByteBuffer body = HighWatermarksFile.encode(next);
             CheckedFile.replace(

@@ -283,6 +283,7 @@ public final class DataDirectory implements AutoCloseable {
                 diskSpace.shareOf(partition.topicPartition().topic()),
                 buffers,
                 checkpoints::writeRecoveryPoints,
+                offset -> checkpoints.lowerHighWatermark(partition.name(), offset),
                 unsound,
                 largeSegments,
                 changes,

@@ -88,6 +88,31 @@ class DiskFullTest {
     }
 
     @Test
+    void aLogGoesOfflineIfTheDiskFillsUpBetweenTheStepsOfItsRestart() throws IOException {
+        try (Disk disk = Disk.small()) {
+            disk.appendMany(2);
+            disk.log.roll();
+            disk.appendMany(2);
+            disk.log.flush();
+            disk.checkpoint();
+            disk.faults()
+                    .duringForce(() -> {
+                        if (disk.log.segmentCount() == 1) {
+                            disk.faults().capacityBytes(0);
+                        }
+                    });
+
+            assertThatThrownBy(() -> disk.log.restartAt(1)).hasMessageContaining("is offline");
+
+            disk.faults().duringForce(() -> {});
+            disk.faults().capacityBytes(Long.MAX_VALUE);
+            disk.crash(Crash.POWER);
+            assertThat(disk.report.damages()).isEmpty();
+            assertThat(disk.readAll()).hasSize(2);
+        }
+    }
+
+    @Test
     void aLogThatDidNotFitCanBeCreatedOnceThereIsSpace() throws IOException {
         TopicPartition payments = new TopicPartition("payments", 0);
         TopicId id = new TopicId(9, 9);

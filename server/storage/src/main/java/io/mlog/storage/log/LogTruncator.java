@@ -14,9 +14,9 @@ import org.slf4j.LoggerFactory;
 /**
  * Removes records from the start or the end of a log. Owned by the log's writer.
  *
- * <p>A truncation of the end first lowers the recovery point, durably, while no flush is in
- * progress. So no flush that began earlier can report truncated records as durable, and a crash in
- * between never leaves a recovery point above the log's end.
+ * <p>A truncation of the end first lowers the recovery point and the saved high watermark, durably,
+ * while no flush is in progress. So no flush that began earlier can report truncated records as
+ * durable, and a crash in between never leaves either of them above the log's end.
  */
 final class LogTruncator {
     private static final Logger LOGGER = LoggerFactory.getLogger(LogTruncator.class);
@@ -121,20 +121,27 @@ final class LogTruncator {
                             ? end
                             : log.search().locate(segment, offset, segment.boundaries(), end);
             long largest = log.search().maxTimestamp(segment, cut);
-            LogPosition flushed = flush.flushed();
-            compactor.endAt(cut.offset());
-            flush.lowerTo(new LogPosition(segment.baseOffset(), cut.position(), cut.offset()));
-            saveRecoveryPoint(() -> flush.restartAt(flushed));
-            log.segments().keepFirst(kept + 1);
-            for (int i = list.length - 1; i > kept; i--) {
-                log.dropped().add(list[i]);
-            }
+            endWith(list, kept, cut);
             segment.truncate(cut, largest);
             makeCutDurable(segment, list.length > kept + 1);
             log.endAt(cut.offset());
             flush.namesChanged();
         } catch (CorruptBatchException e) {
             throw log.health().damaged(e.damage());
+        }
+    }
+
+    /**
+     * Lowers the checkpoints to {@code cut} in segment {@code kept}, and drops the later segments.
+     */
+    private void endWith(Segment[] list, int kept, BatchBoundary cut) throws IOException {
+        LogPosition flushed = flush.flushed();
+        compactor.endAt(cut.offset());
+        flush.lowerTo(new LogPosition(list[kept].baseOffset(), cut.position(), cut.offset()));
+        saveCheckpoints(cut.offset(), () -> flush.restartAt(flushed));
+        log.segments().keepFirst(kept + 1);
+        for (int i = list.length - 1; i > kept; i--) {
+            log.dropped().add(list[i]);
         }
     }
 
@@ -151,6 +158,7 @@ final class LogTruncator {
     }
 
     private void restart(long offset) throws IOException {
+        boolean shortened = dropSegmentsFrom(offset);
         Segment[] list = log.segments().list();
         LogPosition flushed = flush.flushed();
         LeaderEpochs epochs = log.epochs();
@@ -159,17 +167,47 @@ final class LogTruncator {
         compactor.endAt(0);
         flush.restartAt(new LogPosition(offset, 0, offset));
         log.restartAt(offset);
-        saveRecoveryPoint(() -> {
-            flush.restartAt(flushed);
-            log.startAt(start);
-            log.epochs(epochs);
-        });
+        saveCheckpoints(
+                offset,
+                () -> {
+                    flush.restartAt(flushed);
+                    log.startAt(start);
+                    log.epochs(epochs);
+                    if (shortened) {
+                        // The log has no active segment, and only a recovery can give it one.
+                        throw log.health()
+                                .fail(
+                                        "resetting the log failed",
+                                        new IOException("the disk is full"));
+                    }
+                });
         for (int i = list.length - 1; i >= 0; i--) {
             log.dropped().add(list[i]);
         }
         log.segments().replaceAll(first(log.context().files(offset)));
         log.segments().active().force();
         log.store().syncDirectory(log.directory());
+    }
+
+    /**
+     * The first step of a restart in the middle of the log. After a crash, recovery deletes the old
+     * segments below the restart offset, but would take those after it for the new log. This step
+     * reads no batch, because the log may be corrupt.
+     *
+     * @return whether segments were dropped
+     */
+    private boolean dropSegmentsFrom(long offset) throws IOException {
+        Segment[] list = log.segments().list();
+        int kept = LogSegments.floor(list, offset - 1);
+        if (kept < 0
+                || kept == list.length - 1
+                || list[kept + 1].baseOffset() <= log.startOffset()) {
+            return false;
+        }
+        endWith(list, kept, list[kept].end());
+        log.store().syncDirectory(log.directory());
+        log.dropped().reap(); // Makes room for the next recovery point.
+        return true;
     }
 
     /** On a full disk the dropped segments make room for it. */
@@ -183,11 +221,12 @@ final class LogTruncator {
     }
 
     /**
-     * When the disk has no space for the recovery point nothing is truncated, and the log keeps
+     * When the disk has no space for the checkpoints nothing is truncated, and the log keeps
      * working.
      */
-    private void saveRecoveryPoint(Runnable undo) throws IOException {
+    private void saveCheckpoints(long endOffset, Runnable undo) throws IOException {
         try {
+            log.context().highWatermark().lowerTo(endOffset);
             log.context().recoveryPoints().write();
         } catch (NoSpaceException e) {
             undo.run();

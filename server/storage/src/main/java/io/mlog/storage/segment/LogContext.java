@@ -28,6 +28,7 @@ public record LogContext(
         DiskShare disk,
         ScanBuffers buffers,
         RecoveryPointWriter recoveryPoints,
+        HighWatermarkLimiter highWatermark,
         AtomicBoolean unsound,
         AtomicBoolean largeSegments,
         LongAdder changes,
@@ -37,6 +38,13 @@ public record LogContext(
     public interface RecoveryPointWriter {
         /** Blocks until the recovery points are on disk. */
         void write() throws IOException;
+    }
+
+    /** Lowers the saved high watermark of this log. */
+    @FunctionalInterface
+    public interface HighWatermarkLimiter {
+        /** Blocks until no high watermark above {@code offset} is on disk. */
+        void lowerTo(long offset) throws IOException;
     }
 
     public SegmentFiles files(long baseOffset) {

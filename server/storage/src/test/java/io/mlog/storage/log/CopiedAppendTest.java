@@ -246,9 +246,38 @@ class CopiedAppendTest {
             disk.crash(Crash.POWER);
             assertThat(disk.directory.promisedOffset(Disk.ORDERS, Disk.ORDERS_ID)).isEqualTo(10);
 
+            disk.appendMany(5);
             disk.directory.writeCheckpoints(java.util.Map.of(Disk.ORDERS, 13L));
             disk.crash(Crash.POWER);
             assertThat(disk.directory.promisedOffset(Disk.ORDERS, Disk.ORDERS_ID)).isEqualTo(13);
+        }
+    }
+
+    @Test
+    void aTruncationLowersTheSavedHighWatermark() throws IOException {
+        try (Disk disk = Disk.small()) {
+            disk.appendMany(10);
+            disk.log.flush();
+            disk.directory.writeCheckpoints(java.util.Map.of(Disk.ORDERS, 10L));
+
+            disk.log.truncateTo(4);
+
+            disk.crash(Crash.POWER);
+            assertThat(disk.directory.promisedOffset(Disk.ORDERS, Disk.ORDERS_ID)).isEqualTo(4);
+        }
+    }
+
+    @Test
+    void aHighWatermarkThatWasReadBeforeATruncationIsNotSaved() throws IOException {
+        try (Disk disk = Disk.small()) {
+            disk.appendMany(10);
+            disk.log.flush();
+            disk.log.truncateTo(4);
+
+            disk.directory.writeCheckpoints(java.util.Map.of(Disk.ORDERS, 10L));
+
+            disk.crash(Crash.POWER);
+            assertThat(disk.directory.promisedOffset(Disk.ORDERS, Disk.ORDERS_ID)).isEqualTo(4);
         }
     }
 
