@@ -275,8 +275,7 @@ final class FollowerReplica implements Role {
         }
         if (isEmpty) {
             // Only a restart removes the leader epoch that an empty log remembers. The leader may
-            // have
-            // other records from the end of that epoch on.
+            // have other records from the end of that epoch on.
             return FollowerTruncation.anew(
                     Math.min(replica.log().logEndOffset(), data.divergence().get().offset()));
         }

@@ -100,7 +100,10 @@ public final class HostedPartitions {
                 : Optional.of(partition.status());
     }
 
-    /** Stops serving the partition: later requests do not find it, waiting ones are answered. */
+    /**
+     * Stops serving the partition: later requests do not find it, waiting ones are answered. Waits
+     * for a change of its log in progress, so that the log can be deleted.
+     */
     public void remove(Partition partition) {
         if (partitions.remove(partition.name(), partition)) {
             byId.remove(idOf(partition), partition);
@@ -108,6 +111,7 @@ public final class HostedPartitions {
             partition.stop(
                     ErrorCode.UNKNOWN_TOPIC_OR_PARTITION,
                     "partition " + partition.name() + " was deleted");
+            partition.awaitLogChange();
         }
     }
 

@@ -262,7 +262,7 @@ public final class Partition implements FetchTarget {
 
     /**
      * After {@link #stop}: waits for a truncation or rebuild step in progress, so that the log can
-     * be closed.
+     * be closed or deleted.
      */
     public void awaitLogChange() {
         replica.locked(() -> replica.role().awaitCut());

@@ -60,6 +60,7 @@ import org.jspecify.annotations.Nullable;
 final class Node implements AutoCloseable {
     static final TopicPartition ORDERS = new TopicPartition("orders", 0);
     static final TopicId ORDERS_ID = new TopicId(1, 2);
+    private static final Compaction EAGER = new Compaction(0, 0, Long.MAX_VALUE, 0);
 
     final int id;
     final ManualTimer time;
@@ -80,9 +81,16 @@ final class Node implements AutoCloseable {
     MemoryFileStore disk;
     Partition partition;
     private final Random random;
+    private final RemoteTier tier;
+    private boolean compacted;
     private DataDirectory directory;
 
     Node(int id, ManualTimer time) {
+        this(id, time, RemoteTier.NONE);
+    }
+
+    Node(int id, ManualTimer time, RemoteTier tier) {
+        this.tier = tier;
         this.id = id;
         this.time = time;
         this.boot = id * 10L;
@@ -133,23 +141,29 @@ final class Node implements AutoCloseable {
                                 (question, epoch) -> {
                                     questions.add(new CompletableFuture<>());
                                     return questions.getLast();
-                                }));
+                                },
+                                tier));
         hosted.add(opened);
         return opened;
     }
 
     private PartitionSettings settings() {
-        return new PartitionSettings(TestSettings.of(durability));
+        return new PartitionSettings(
+                compacted
+                        ? TestSettings.compacted(durability, EAGER)
+                        : TestSettings.of(durability));
+    }
+
+    void compacted(boolean next) {
+        compacted = next;
+        partition.update(settings(), config);
     }
 
     /** Lets go of every closed record but the last of its key; those without a key all go. */
     void compact() {
-        Compaction eager = new Compaction(0, 0, Long.MAX_VALUE, 0);
-        PartitionSettings compacted =
-                new PartitionSettings(TestSettings.compacted(durability, eager));
         partition.log().roll();
         partition.log().flush();
-        partition.update(compacted, config);
+        compacted(true);
         CompactionReport report =
                 partition
                         .maintenance()
@@ -159,7 +173,7 @@ final class Node implements AutoCloseable {
         if (report.end() != CompactionReport.End.DONE) {
             throw new AssertionError(report.toString());
         }
-        partition.update(settings(), config);
+        compacted(false);
     }
 
     void durability(Durability next) {

@@ -13,9 +13,10 @@ import org.junit.jupiter.api.AfterEach;
 /** Three brokers with a replica each of one partition, and what their tests do with them. */
 abstract class ThreeReplicas {
     final ManualTimer time = new ManualTimer();
-    final Node leader = new Node(1, time);
-    final Node second = new Node(2, time);
-    final Node third = new Node(3, time);
+    final FakeRemoteTier tier = new FakeRemoteTier();
+    final Node leader = new Node(1, time, tier);
+    final Node second = new Node(2, time, tier);
+    final Node third = new Node(3, time, tier);
 
     @AfterEach
     final void close() {

@@ -1,0 +1,122 @@
+package io.mlog.partitions;
+
+import io.mlog.core.metadata.command.MetadataCommand.RemoteChange;
+import io.mlog.core.metadata.image.RemoteLog;
+import io.mlog.core.metadata.image.TopicSettings;
+import io.mlog.core.producer.ProducerStates;
+import io.mlog.core.tiering.TierPolicy;
+import io.mlog.model.TopicId;
+import io.mlog.model.TopicIdPartition;
+import io.mlog.records.BatchHeader;
+import io.mlog.storage.remote.Extent;
+import io.mlog.storage.remote.Footer;
+import java.nio.ByteBuffer;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.Executor;
+import java.util.function.Consumer;
+
+/** One remote log in memory, for replicas that restart or rebuild. Consumers cannot read it. */
+final class FakeRemoteTier implements RemoteTier {
+    private final List<ByteBuffer> batches = new ArrayList<>();
+    private final ProducerStates producers = new ProducerStates(100, 86_400_000);
+    private final List<Runnable> background = new ArrayList<>();
+    private RemoteLog remote = RemoteLog.NONE;
+
+    /** Adds the leader's batches below {@code endOffset}. */
+    void upload(Node leader, long endOffset) {
+        for (long next = remote.end(); next < endOffset; next = remote.end()) {
+            ByteBuffer batch = Node.bytes(leader.partition.log().read(next, 1, endOffset, true));
+            batches.add(batch);
+            new ReplayedProducers(producers, leader.time).replay(batch, 0);
+            int epoch = BatchHeader.leaderEpoch(batch, 0);
+            remote =
+                    new RemoteLog(
+                            remote.start(),
+                            BatchHeader.lastOffset(batch, 0) + 1,
+                            epoch,
+                            remote.bytes() + batch.remaining(),
+                            0,
+                            0,
+                            new RemoteLog.Version(batches.size(), epoch, 0),
+                            RemoteLog.Oldest.NONE);
+        }
+    }
+
+    void deleteBefore(long offset) {
+        remote = remote.startingAt(offset);
+        batches.removeIf(batch -> BatchHeader.lastOffset(batch, 0) < offset);
+    }
+
+    /** Runs the background work that is waiting. */
+    void work() {
+        while (!background.isEmpty()) {
+            background.removeFirst().run();
+        }
+    }
+
+    @Override
+    public RemoteLog log(TopicId topic, int partition) {
+        return remote;
+    }
+
+    @Override
+    public TierPolicy policy(String topic, TopicSettings settings) {
+        return TierPolicy.of(topic, settings, true, "", 1000);
+    }
+
+    /** Never completes: the test applies the next leader epoch. */
+    @Override
+    public CompletableFuture<Void> commit(RemoteChange change) {
+        return new CompletableFuture<>();
+    }
+
+    @Override
+    public CompletableFuture<Void> catchUp() {
+        return CompletableFuture.completedFuture(null);
+    }
+
+    @Override
+    public Executor background() {
+        return background::add;
+    }
+
+    @Override
+    public ByteBuffer producers(TopicIdPartition partition, RemoteLog log) {
+        return ByteBuffer.wrap(producers.snapshot());
+    }
+
+    @Override
+    public void download(TopicIdPartition partition, RemoteLog log, Consumer<ByteBuffer> sink) {
+        batches.forEach(batch -> sink.accept(batch.duplicate()));
+    }
+
+    @Override
+    public Read read(Range range, Runnable wake) {
+        throw new UnsupportedOperationException();
+    }
+
+    @Override
+    public Executor lookups() {
+        throw new UnsupportedOperationException();
+    }
+
+    @Override
+    public Optional<Footer.Chunk> findChunk(
+            TopicIdPartition partition, RemoteLog log, long offset, long timestampMs) {
+        throw new UnsupportedOperationException();
+    }
+
+    @Override
+    public Optional<Extent> findObject(
+            TopicIdPartition partition, RemoteLog log, long offset, long timestampMs) {
+        throw new UnsupportedOperationException();
+    }
+
+    @Override
+    public long maxTimestamp(TopicIdPartition partition, RemoteLog log, long offset) {
+        throw new UnsupportedOperationException();
+    }
+}
