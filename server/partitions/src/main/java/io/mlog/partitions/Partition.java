@@ -66,7 +66,7 @@ public final class Partition implements FetchTarget {
         this.writer = new PartitionWriter(replica);
         this.maintenance = new PartitionMaintenance(replica);
         if (tiered().isReadable(tiered().remote())) {
-            log.keepProducerBase();
+            log.producerBase().recover();
         }
     }
 

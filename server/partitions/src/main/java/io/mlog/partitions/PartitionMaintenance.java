@@ -162,7 +162,7 @@ public final class PartitionMaintenance implements FlushTarget {
     /** Without that state, a restart would forget the producers whose batches are only remote. */
     private int deleteAfterSavingProducers(long nowMs) {
         try {
-            replica.log().advanceProducerBase(replica.readableEnd());
+            replica.log().producerBase().advance(replica.readableEnd());
         } catch (MlogException failure) {
             failed(failure);
             return 0;

@@ -151,8 +151,8 @@ public final class TieredLog {
     boolean needsProducerBase() {
         RemoteLog remote = remote();
         return isReadable(remote)
-                && replica.log().producerBase() < remote.end()
-                && replica.log().prepareProducerBase();
+                && replica.log().producerBase().offset() < remote.end()
+                && replica.log().producerBase().prepareAdvance();
     }
 
     /** Drops the local segments that the store makes unnecessary. The partition's lock is held. */
@@ -173,7 +173,7 @@ public final class TieredLog {
                                 topic.remote().localRetentionMs(),
                                 topic.remote().localRetentionBytes(),
                                 uploaded,
-                                replica.log().producerBase()),
+                                replica.log().producerBase().offset()),
                         nowMs,
                         uptimeMs);
     }

@@ -92,7 +92,7 @@ final class TierMutants {
                 new Mutant(
                         "local retention does not wait for a durable producer snapshot",
                         PARTITION + "TieredLog.java",
-                        "replica.log().producerBase()),",
+                        "replica.log().producerBase().offset()),",
                         "uploaded),",
                         TierScenarios.RESTART,
                         200),

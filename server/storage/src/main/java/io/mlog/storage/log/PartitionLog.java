@@ -59,6 +59,7 @@ public final class PartitionLog {
     private final LogCompactor compactor;
     private final LogTruncator truncator;
     private final Retention retention;
+    private final ProducerBase producerBase;
     private volatile long durableLogStartOffset;
 
     public PartitionLog(
@@ -90,6 +91,7 @@ public final class PartitionLog {
         this.compactor = new LogCompactor(log, flush, journal, cleaned);
         this.truncator = new LogTruncator(log, flush, journal, compactor);
         this.retention = new Retention(log, appender, truncator);
+        this.producerBase = new ProducerBase(log, flush, producers, snapshots);
         recovered.report().damages().forEach(log.health()::damaged);
     }
 
@@ -178,13 +180,10 @@ public final class PartitionLog {
      */
     public void restartAt(long offset, int lastEpoch, ByteBuffer snapshot) {
         log.health().check();
-        // First, so that neither a crash nor a full disk leaves the new log without it.
         if (snapshot.hasRemaining()) {
-            changeSnapshots(() -> snapshots.writeDurably(offset, snapshot));
-        }
-        restartAt(offset);
-        if (snapshot.hasRemaining()) {
-            changeSnapshots(() -> snapshots.rebase(offset));
+            producerBase.replace(offset, snapshot, () -> restartAt(offset));
+        } else {
+            restartAt(offset);
         }
         if (lastEpoch >= 0 && offset > 0) {
             log.epochs(LeaderEpochs.EMPTY.with(lastEpoch, offset - 1));
@@ -192,54 +191,9 @@ public final class PartitionLog {
         }
     }
 
-    private void changeSnapshots(LogFlush.Action change) {
-        try {
-            DescriptorWait.run(() ->
-                    flush.exclusively(() -> {
-                        log.health().check();
-                        change.run();
-                    }));
-        } catch (NoSpaceException full) {
-            throw log.disk().exhausted();
-        } catch (IOException e) {
-            throw log.health().fail("saving the producer state failed", e);
-        }
-    }
-
-    /**
-     * Keeps the producer state of the records before this log's start. Call it before any append.
-     */
-    public void keepProducerBase() {
-        snapshots.findBase(logStartOffset());
-    }
-
-    /** Records below this offset can leave the log without a loss of producer state; -1 if none. */
-    public long producerBase() {
-        return snapshots.base();
-    }
-
-    /**
-     * Whether {@link #advanceProducerBase} can let more closed segments leave the log. Takes a
-     * snapshot if a crash has lost the one of the last roll.
-     */
-    public boolean prepareProducerBase() {
-        long closedEnd = log.segments().active().baseOffset();
-        if (closedEnd <= Math.max(logStartOffset(), snapshots.base())) {
-            return false;
-        }
-        if (!snapshots.reaches(closedEnd)) {
-            snapshots.take(logEndOffset(), producers.deferredSnapshot());
-        }
-        return true;
-    }
-
-    /**
-     * Raises {@link #producerBase} up to the high watermark. Blocks; called without the partition's
-     * lock.
-     */
-    public void advanceProducerBase(long highWatermark) {
-        long durable = Math.min(highWatermark, flush.flush());
-        changeSnapshots(() -> snapshots.advanceBase(durable));
+    /** The producer state of the records before this log's start. */
+    public ProducerBase producerBase() {
+        return producerBase;
     }
 
     /**

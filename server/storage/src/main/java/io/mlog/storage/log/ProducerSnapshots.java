@@ -29,8 +29,7 @@ import org.slf4j.LoggerFactory;
  * <p>The writer {@link #take takes} a snapshot in memory, the flusher {@link #writeTaken writes}
  * it.
  *
- * <p>A log whose earlier records are only in the remote store cannot rebuild their state. It also
- * keeps the <em>base</em>: a durable snapshot of committed records, at or after the local start.
+ * <p>A log whose earlier records are only in the remote store also keeps a {@link ProducerBase}.
  *
  * <p>Body of the file: 8 bytes of offset, then the bytes of {@link ProducerState#snapshot}.
  */
