@@ -240,8 +240,10 @@ record BrokerRegistration(
             boolean returns,
             ClusterMembers clusterMembers)
             throws IOException {
-        // It crashed after claiming the directory and before creating the log, and has no peers.
-        boolean foundsAgain = returns && start.config().node().peers().isEmpty();
+        // It crashed after claiming the directory and before creating the log. With peers, only the
+        // bootstrap mark shows that.
+        boolean foundsAgain =
+                returns && (cluster.founds() || start.config().node().peers().isEmpty());
         QuorumNode quorumNode =
                 new QuorumNode(
                         start.directory().root().resolve("raft"),

@@ -2,6 +2,7 @@ package io.mlog.systemtests;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.mlog.cluster.raft.files.BootstrapMark;
 import io.mlog.fixtures.Await;
 import io.mlog.systemtests.harness.BrokerProcess;
 import io.mlog.systemtests.harness.Child;
@@ -47,10 +48,8 @@ class BootstrapTest {
     void theEmptiedFirstNodeWaitsForPeersOfTheReleaseBefore() throws Exception {
         Path released = EarlierBuild.of("9a7eca6a").bin("server");
         try (ClusterProcesses cluster = ClusterProcesses.in(folder, 3)) {
+            cluster.startWithOnlyTheFirstUpgraded(released);
             cluster.node(1).flag("--bootstrap");
-            cluster.node(2).program(released);
-            cluster.node(3).program(released);
-            cluster.startAgain();
 
             rejoinsPausedPeers(cluster);
         }
@@ -74,6 +73,29 @@ class BootstrapTest {
             assertThat(clusterId(cluster, 1))
                     .isEqualTo(clusterId(cluster, 2))
                     .isEqualTo(clusterId(cluster, 3));
+        }
+    }
+
+    @Test
+    @Tag("slow")
+    void aNodeWithPeersThatCrashedBeforeCreatingItsMetadataLogContinuesTheBootstrap()
+            throws Exception {
+        try (ClusterProcesses cluster = ClusterProcesses.in(folder, 3)) {
+            expectThree(cluster);
+            cluster.startAgain();
+            String clusterId = clusterId(cluster, 1);
+            for (int node = 1; node <= 3; node++) {
+                cluster.node(node).kill9();
+            }
+            Path raft = cluster.node(1).dataDir().resolve("raft");
+            Folders.delete(raft);
+            new BootstrapMark(raft, clusterId).set();
+            Folders.delete(cluster.node(2).dataDir());
+            Folders.delete(cluster.node(3).dataDir());
+
+            cluster.startAgain();
+
+            assertThat(clusterId(cluster, 3)).isEqualTo(clusterId);
         }
     }
 

@@ -55,9 +55,7 @@ class DeletedRecordsTest {
     void theFollowersRunTheReleaseBefore() throws Exception {
         Path released = EarlierBuild.of("9a7eca6a").bin("server");
         try (ClusterProcesses cluster = ClusterProcesses.in(folder, 3)) {
-            cluster.node(2).program(released);
-            cluster.node(3).program(released);
-            cluster.start();
+            cluster.startWithOnlyTheFirstUpgraded(released);
             String topic;
             int attempt = 0;
             do {

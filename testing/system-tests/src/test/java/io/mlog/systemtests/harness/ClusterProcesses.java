@@ -81,6 +81,19 @@ public final class ClusterProcesses implements AutoCloseable {
         awaitAllVote();
     }
 
+    /**
+     * Bootstraps the cluster with an earlier release, and then restarts the first broker with this
+     * build. A cluster that this build bootstraps has a metadata version which the others lack.
+     */
+    public void startWithOnlyTheFirstUpgraded(Path released) throws Exception {
+        brokers.forEach(broker -> broker.program(released));
+        start();
+        node(1).stop();
+        node(1).ownProgram();
+        startAgain(List.of(1));
+        awaitAllVote();
+    }
+
     /** Starts all of them again, none as a founder, and waits until they serve and vote. */
     public void startAgain() throws Exception {
         startTogether(brokers);
