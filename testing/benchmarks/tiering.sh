@@ -1,7 +1,7 @@
 #!/bin/sh
 # Measures tiered storage: remote reads compared with Apache Kafka, produce latency during uploads,
 # and reads from a slow store. Prints a Markdown table for each row. The data goes to TMPDIR.
-# usage: testing/benchmarks/tiering.sh [--rows read,produce,delay] [--rounds 5] [--warm-up 2] [--mib 2048]
+# usage: testing/benchmarks/tiering.sh [--rows read,produce,delay] [--rounds 5] [--warm-up 6] [--mib 2048]
 #          [--seconds 8] [--rate 20000] [--other-disk /dev/shm] [--delay-ms 200]
 set -e
 root=$(CDPATH= cd -- "$(dirname -- "$0")/../.." && pwd)

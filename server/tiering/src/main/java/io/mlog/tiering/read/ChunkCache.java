@@ -40,6 +40,9 @@ public final class ChunkCache {
      */
     private static final long BEGUN_MS = 2000;
 
+    /** A file is still in the page cache this long after it was written. */
+    private static final long FRESH_MS = 2000;
+
     private static final int ABORTED_BYTES = 48;
 
     private final Disk disk;
@@ -67,6 +70,7 @@ public final class ChunkCache {
         final List<AbortedTransaction> aborted;
         private final Path path;
         private volatile @Nullable ChunkFile content;
+        private volatile long downloadedMs;
         private int pins = 1;
         private long keptUntilMs;
         private boolean broken;
@@ -125,6 +129,11 @@ public final class ChunkCache {
 
     synchronized void unpin(Entry entry) {
         entry.pins--;
+    }
+
+    /** Whether a downloaded chunk is too new to have left the page cache. */
+    boolean isFresh(Entry entry) {
+        return timer.nowMs() - entry.downloadedMs < FRESH_MS;
     }
 
     /** A pinned chunk was read, possibly up to its end. */
@@ -210,13 +219,16 @@ public final class ChunkCache {
         StoreFile file = null;
         try {
             prepare();
-            disk.files.createDirectories(disk.directory);
+            if (!disk.files.isDirectory(disk.directory)) {
+                disk.files.createDirectories(disk.directory);
+            }
             file = disk.files.openCached(entry.path, FileStore.Open.CREATE);
             ChunkFile content = new ChunkFile(entry.chunk, file);
             download.into(content);
             synchronized (this) {
+                entry.downloadedMs = timer.nowMs();
                 entry.content = content;
-                entry.keptUntilMs = timer.nowMs() + UNREAD_MS;
+                entry.keptUntilMs = entry.downloadedMs + UNREAD_MS;
                 entry.pins--;
             }
         } catch (IOException | RuntimeException failure) {

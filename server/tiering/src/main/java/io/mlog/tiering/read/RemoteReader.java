@@ -153,6 +153,7 @@ public final class RemoteReader {
                         content.file(),
                         from.position(),
                         to.position() - from.position(),
+                        cache.isFresh(entry),
                         () -> cache.unpin(entry)),
                 entry.aborted.stream()
                         .filter(each ->

@@ -18,7 +18,7 @@ public final class TieringComparison {
             Map.of(
                     "--rows", String.join(",", ROWS),
                     "--rounds", "5",
-                    "--warm-up", "2",
+                    "--warm-up", "6",
                     "--mib", "2048",
                     "--seconds", "8",
                     "--rate", "20000",
