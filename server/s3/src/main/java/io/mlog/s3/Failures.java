@@ -16,6 +16,7 @@ import java.util.stream.Stream;
 import javax.net.ssl.SSLException;
 import software.amazon.awssdk.awscore.exception.AwsErrorDetails;
 import software.amazon.awssdk.core.exception.ApiCallTimeoutException;
+import software.amazon.awssdk.profiles.ProfileFile;
 import software.amazon.awssdk.services.s3.model.S3Exception;
 
 /**
@@ -56,7 +57,7 @@ final class Failures {
         }
         String reason =
                 find(failure, S3Exception.class)
-                        .map(response -> meaning(response) + details(response))
+                        .map(response -> meaning(response) + withoutKeys(details(response)))
                         .orElseGet(() -> withoutResponse(failure));
         return reason.startsWith(ACCESS_DENIED)
                 ? new AccessDeniedException(null, null, message(action, key, reason))
@@ -64,13 +65,7 @@ final class Failures {
     }
 
     private String message(String action, String key, String reason) {
-        String safe =
-                bucket.keys()
-                        .map(keys ->
-                                reason.replace(keys.secretKey(), "(secret)")
-                                        .replace(keys.accessKey(), "(secret)"))
-                        .orElse(reason)
-                        .replaceAll("[\\p{Cc}\\p{Cf}\\p{Zl}\\p{Zp}]+", " ");
+        String safe = reason.replaceAll("[\\p{Cc}\\p{Cf}\\p{Zl}\\p{Zp}]+", " ");
         return "cannot %s %s: %s"
                 .formatted(
                         action,
@@ -78,6 +73,18 @@ final class Failures {
                         safe.length() > MAX_REASON_CHARS
                                 ? safe.substring(0, MAX_REASON_CHARS) + "…"
                                 : safe);
+    }
+
+    /**
+     * For text of the server or the SDK. Our own text has no key, and a key such as "minio" is
+     * often also the host's name, so hiding it there would reveal it.
+     */
+    String withoutKeys(String text) {
+        return bucket.keys()
+                .map(keys ->
+                        text.replace(keys.secretKey(), "(secret)")
+                                .replace(keys.accessKey(), "(secret)"))
+                .orElse(text);
     }
 
     private String meaning(S3Exception response) {
@@ -103,6 +110,8 @@ final class Failures {
             case 301, 307 -> wrongRegion(response);
             case 401, 403 -> ACCESS_DENIED;
             case 404 -> "the bucket was not found: check remote-store and remote-endpoint";
+            case 413 ->
+                    "the object is too large: allow requests of 100 MB in the store and in any proxy before it";
             case 429, 503 -> "the store is overloaded or unavailable";
             default ->
                     response.statusCode() >= 500
@@ -118,6 +127,7 @@ final class Failures {
                         Optional.ofNullable(response.awsErrorDetails())
                                 .map(AwsErrorDetails::sdkHttpResponse)
                                 .flatMap(http -> http.firstMatchingHeader("x-amz-bucket-region"))
+                                .map(this::withoutKeys)
                                 .orElse("the bucket's region"));
     }
 
@@ -143,14 +153,15 @@ final class Failures {
         String server =
                 bucket.endpoint().map(URI::toString).orElse("Amazon S3 in " + bucket.region());
         Throwable root = causes(failure).reduce((_, cause) -> cause).orElse(failure);
-        String text = Objects.requireNonNullElse(root.getMessage(), root.toString());
+        String original = Objects.requireNonNullElse(root.getMessage(), root.toString());
+        String text = withoutKeys(original);
         if (has(failure, TimeoutException.class)
                 || has(failure, ApiCallTimeoutException.class)
                 || has(failure, SocketTimeoutException.class)) {
             return "the request to " + server + " timed out";
         } else if (has(failure, UnknownHostException.class)) {
             return "the host name %s cannot be resolved: check remote-endpoint and remote-region"
-                    .formatted(text);
+                    .formatted(original);
         } else if (has(failure, ConnectException.class)) {
             return "cannot connect to " + server + ": " + text;
         } else if (has(failure, CertificateException.class)) {
@@ -164,7 +175,17 @@ final class Failures {
             return "the credential chain found no credentials: "
                     + text.replaceFirst("(?s).*?\\) : ", "");
         }
+        if (isOfProfileFile(root)) {
+            return "the AWS configuration (~/.aws/config or ~/.aws/credentials) cannot be read: "
+                    + text;
+        }
         return "the request to " + server + " failed: " + text;
+    }
+
+    /** The SDK parses these files even if it gets keys, and its message names no file. */
+    private static boolean isOfProfileFile(Throwable failure) {
+        return Stream.of(failure.getStackTrace())
+                .anyMatch(frame -> frame.getClassName().startsWith(ProfileFile.class.getName()));
     }
 
     private static boolean has(Throwable failure, Class<? extends Throwable> type) {

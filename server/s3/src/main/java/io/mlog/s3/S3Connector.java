@@ -54,7 +54,10 @@ public final class S3Connector implements Bucket.Connector {
 
     private S3Client client(Bucket bucket) {
         S3ClientBuilder builder = S3Client.builder();
-        bucket.endpoint().ifPresent(builder::endpointOverride);
+        // The SDK rejects an endpoint if AWS_* variables ask for Amazon's FIPS or IPv6 hosts.
+        bucket.endpoint()
+                .ifPresent(url ->
+                        builder.endpointOverride(url).fipsEnabled(false).dualstackEnabled(false));
         return builder.region(Region.of(bucket.region()))
                 .forcePathStyle(bucket.endpoint().isPresent())
                 .credentialsProvider(credentials(bucket))
@@ -70,6 +73,7 @@ public final class S3Connector implements Bucket.Connector {
                 .overrideConfiguration(client ->
                         // ~/.aws/config must not redirect a broker's requests.
                         client.defaultProfileFile(ProfileFile.aggregator().build())
+                                .addExecutionInterceptor(new ResponseLimit())
                                 .retryStrategy(
                                         AwsRetryStrategy.standardRetryStrategy().toBuilder()
                                                 .maxAttempts(ATTEMPTS)

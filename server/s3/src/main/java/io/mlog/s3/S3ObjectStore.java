@@ -28,6 +28,7 @@ import software.amazon.awssdk.services.s3.model.GetObjectResponse;
 import software.amazon.awssdk.services.s3.model.ListObjectsV2Request;
 import software.amazon.awssdk.services.s3.model.ListObjectsV2Response;
 import software.amazon.awssdk.services.s3.model.PutObjectRequest;
+import software.amazon.awssdk.services.s3.model.PutObjectResponse;
 import software.amazon.awssdk.services.s3.model.S3Object;
 
 /**
@@ -43,6 +44,9 @@ final class S3ObjectStore implements ObjectStore {
 
     /** A store may return pages without a new name, for example for deleted versions. */
     private static final int MAX_EMPTY_PAGES = 100;
+
+    /** Some stores have a larger default, whose pages could exceed {@link ResponseLimit}. */
+    private static final int PAGE_KEYS = 1000;
 
     private static final int RANGE_NOT_SATISFIABLE = 416;
     private static final Pattern CONTENT_RANGE =
@@ -73,10 +77,19 @@ final class S3ObjectStore implements ObjectStore {
         RequestBody body =
                 RequestBody.fromContentProvider(
                         () -> call.stream(content), content.size(), "application/octet-stream");
+        PutObjectResponse response;
         try {
-            var _ = call.run(() -> client.putObject(request, body));
+            response = call.run(() -> client.putObject(request, body));
         } catch (SdkCall.FailedException failed) {
             throw failures.of("write", key, failed.reason());
+        }
+        // The SDK accepts any 200, such as a proxy's sign-in page. The local records would then be
+        // deleted although the store never got them.
+        if (response.eTag() == null) {
+            throw failures.of(
+                    "write",
+                    key,
+                    "the response has no ETag, so it is not from an S3 server: check remote-endpoint");
         }
     }
 
@@ -135,7 +148,9 @@ final class S3ObjectStore implements ObjectStore {
                     key,
                     "the store returned %s instead of %s"
                             .formatted(
-                                    range == null ? "the whole object" : range,
+                                    range == null
+                                            ? "the whole object"
+                                            : failures.withoutKeys(range),
                                     length < 0
                                             ? "the whole object"
                                             : "bytes " + position + "-" + last(position, length)));
@@ -194,6 +209,7 @@ final class S3ObjectStore implements ObjectStore {
                         .bucket(bucket.name())
                         .prefix(prefix)
                         .delimiter("/")
+                        .maxKeys(PAGE_KEYS)
                         .startAfter(after.isEmpty() ? null : prefix + after)
                         .overrideConfiguration(timeout(0))
                         .build();

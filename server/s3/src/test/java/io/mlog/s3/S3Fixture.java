@@ -20,15 +20,17 @@ record S3Fixture(ScriptedServer server, ObjectStore store) implements AutoClosea
 
     static S3Fixture serving(Duration patience, ScriptedServer.Script script) throws IOException {
         ScriptedServer server = new ScriptedServer(script);
-        Bucket bucket =
-                new Bucket(
-                        "logs",
-                        "prod/",
-                        Optional.of(server.endpoint()),
-                        "eu-west-1",
-                        Optional.of(KEYS),
-                        List.of());
-        return new S3Fixture(server, new S3Connector(patience).connect(bucket));
+        return new S3Fixture(server, new S3Connector(patience).connect(bucketAt(server)));
+    }
+
+    static Bucket bucketAt(ScriptedServer server) {
+        return new Bucket(
+                "logs",
+                "prod/",
+                Optional.of(server.endpoint()),
+                "eu-west-1",
+                Optional.of(KEYS),
+                List.of());
     }
 
     String read(long position, long length) throws IOException {

@@ -8,25 +8,36 @@ import io.mlog.storage.remote.Bucket;
 import io.mlog.storage.remote.ObjectStore;
 import io.mlog.storage.remote.ObjectStore.Content;
 import java.io.IOException;
+import java.net.ConnectException;
+import java.net.URI;
 import java.nio.ByteBuffer;
 import java.nio.file.AccessDeniedException;
+import java.nio.file.Files;
 import java.nio.file.NoSuchFileException;
+import java.nio.file.Path;
 import java.security.MessageDigest;
 import java.util.Base64;
 import java.util.List;
 import java.util.Optional;
 import java.util.Random;
 import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.concurrent.atomic.AtomicBoolean;
 import org.assertj.core.api.ThrowableAssert.ThrowingCallable;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.api.parallel.Isolated;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.ValueSource;
 import software.amazon.awssdk.auth.credentials.AwsCredentialsProvider;
 import software.amazon.awssdk.auth.credentials.AwsCredentialsProviderChain;
 import software.amazon.awssdk.core.exception.SdkClientException;
 
 /** What the client sends, and what it makes of errors and of wrong responses. */
+@Isolated("sets system properties of the SDK")
 final class S3ResponsesTest {
+    static final String ETAG = "ETag: \"1\"";
+
     private static String error(String code, String message) {
         return "<Error><Code>%s</Code><Message>%s</Message></Error>".formatted(code, message);
     }
@@ -55,7 +66,7 @@ final class S3ResponsesTest {
         try (S3Fixture s3 =
                 S3Fixture.serving(exchange -> {
                     received.add(exchange.body());
-                    exchange.respond(received.size() == 1 ? 503 : 200, "");
+                    exchange.respond(received.size() == 1 ? 503 : 200, "", ETAG);
                 })) {
             s3.store().put("a/key", Content.of(ByteBuffer.wrap(bytes)));
 
@@ -81,6 +92,7 @@ final class S3ResponsesTest {
         "404, '', check remote-store and remote-endpoint, 1",
         "301, PermanentRedirect, not in the region eu-west-1: set remote-region to us-west-2, 1",
         "400, AuthorizationHeaderMalformed, set remote-region to us-west-2, 1",
+        "413, '', allow requests of 100 MB, 1",
         "500, InternalError, internal error, 2",
         "503, '', overloaded or unavailable, 2"
     })
@@ -220,6 +232,80 @@ final class S3ResponsesTest {
         try (S3Fixture s3 = responding(200, "<html><body>It works</body></html>")) {
             assertThatThrownBy(() -> s3.store().list("", ""))
                     .hasMessageContaining("not an S3 listing");
+        }
+    }
+
+    @Test
+    void pageOfAWebServerIsNotAStoredUpload() throws Exception {
+        try (S3Fixture s3 = responding(200, "<html><body>Sign in</body></html>")) {
+            assertThatThrownBy(() -> s3.store().put("key", Content.of(ByteBuffer.allocate(10))))
+                    .hasMessageContainingAll("cannot write s3://logs/prod/key", "no ETag");
+        }
+    }
+
+    @ParameterizedTest
+    @ValueSource(ints = {200, 400})
+    void hugeListingOrErrorIsNotReadIntoMemory(int status) throws Exception {
+        String piece = "<Contents><Key>" + "x".repeat(1 << 16) + "</Key></Contents>";
+        AtomicBoolean sentAll = new AtomicBoolean();
+        try (S3Fixture s3 =
+                S3Fixture.serving(exchange -> {
+                    exchange.send("HTTP/1.1 " + status + " X\r\n\r\n<ListBucketResult>");
+                    for (int i = 0; i < 1000; i++) {
+                        exchange.send(piece);
+                    }
+                    sentAll.set(true);
+                })) {
+            assertThatThrownBy(() -> s3.store().list("", "")).isInstanceOf(IOException.class);
+            assertThat(sentAll).isFalse();
+        }
+    }
+
+    @Test
+    void objectMayBeLargerThanAListing() throws Exception {
+        int size = 9 << 20;
+        try (S3Fixture s3 = responding(200, "x".repeat(size))) {
+            assertThat(s3.read(0, -1).length()).isEqualTo(size);
+        }
+    }
+
+    @Test
+    void keyThatIsAlsoTheHostNameDoesNotChangeTheMessage() {
+        Bucket bucket =
+                new Bucket(
+                        "logs",
+                        "",
+                        Optional.of(URI.create("http://minio:9000")),
+                        "r",
+                        Optional.of(new Bucket.Keys("minio", "connect")),
+                        List.of());
+
+        assertThat(new Failures(bucket).of("read", "key", new ConnectException("refused")))
+                .hasMessage(
+                        "cannot read s3://logs/key: cannot connect to http://minio:9000: refused");
+    }
+
+    @Test
+    void awsSettingsForAmazonsHostsDoNotBreakAnEndpoint() throws Exception {
+        List<String> switches = List.of("aws.useFipsEndpoint", "aws.useDualstackEndpoint");
+        switches.forEach(name -> System.setProperty(name, "true"));
+        try (S3Fixture s3 = responding(200, "text")) {
+            assertThat(s3.read(0, -1)).isEqualTo("text");
+        } finally {
+            switches.forEach(System::clearProperty);
+        }
+    }
+
+    @Test
+    void malformedAwsConfigurationIsNamed(@TempDir Path directory) throws Exception {
+        Path file = Files.writeString(directory.resolve("config"), "malformed");
+        try (S3Fixture s3 = responding(200, "")) {
+            System.setProperty("aws.configFile", file.toString());
+
+            assertThatThrownBy(() -> new S3Connector().connect(S3Fixture.bucketAt(s3.server())))
+                    .hasMessageContainingAll("~/.aws/config", "line 1");
+        } finally {
+            System.clearProperty("aws.configFile");
         }
     }
 }

@@ -31,8 +31,9 @@ final class S3TimeoutsTest {
     @BeforeAll
     static void loadTheSdk() throws IOException {
         try (S3Fixture s3 =
-                S3Fixture.serving(
-                        exchange -> exchange.respond(200, "x".repeat(exchange.body().length)))) {
+                S3Fixture.serving(exchange ->
+                        exchange.respond(
+                                200, "x".repeat(exchange.body().length), S3ResponsesTest.ETAG))) {
             s3.store().put("key", Content.of(ByteBuffer.allocate(0)));
             var _ = s3.read(0, -1);
         }

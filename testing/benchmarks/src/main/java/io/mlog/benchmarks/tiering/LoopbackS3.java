@@ -87,6 +87,7 @@ final class LoopbackS3 implements AutoCloseable {
             }
         }
         objects.put(key, file);
+        exchange.getResponseHeaders().set("ETag", "\"" + file.getFileName() + "\"");
         exchange.sendResponseHeaders(200, -1);
     }
 

@@ -40,6 +40,7 @@ public record TlsBucket(HttpsServer server, Path ca, List<String> requests)
                     try (exchange) {
                         exchange.getRequestBody().readAllBytes();
                         requests.add(exchange.getRequestMethod() + " " + exchange.getRequestURI());
+                        exchange.getResponseHeaders().set("ETag", "\"1\"");
                         exchange.sendResponseHeaders(204, -1);
                     }
                 });
