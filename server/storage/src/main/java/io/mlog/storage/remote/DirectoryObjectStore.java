@@ -10,6 +10,7 @@ import java.nio.file.AccessDeniedException;
 import java.nio.file.DirectoryNotEmptyException;
 import java.nio.file.Files;
 import java.nio.file.NoSuchFileException;
+import java.nio.file.NotDirectoryException;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Objects;
@@ -122,24 +123,31 @@ public final class DirectoryObjectStore implements ObjectStore {
 
     @Override
     public List<String> list(String directory, String after) throws IOException {
-        Path path = path(directory);
-        if (!files.isDirectory(path)) {
-            return List.of();
-        }
-        List<Path> children;
-        try {
-            children = files.list(path);
-        } catch (NoSuchFileException removedWithItsLastObject) {
-            return List.of();
-        } catch (AccessDeniedException denied) {
-            throw explained(denied);
-        }
-        return children.stream()
+        // Each test for a directory can be a network request, so earlier names get none.
+        return children(path(directory)).stream()
+                .filter(child -> !isOfFileSystem(child.getFileName().toString()))
+                .filter(child -> (child.getFileName() + "/").compareTo(after) > 0)
                 .map(child -> child.getFileName() + (files.isDirectory(child) ? "/" : ""))
                 .filter(name -> name.compareTo(after) > 0)
                 .sorted()
                 .limit(MOST_NAMES)
                 .toList();
+    }
+
+    /** Only a directory that is missing is empty. One that cannot be read is an error. */
+    private List<Path> children(Path directory) throws IOException {
+        try {
+            return files.list(directory);
+        } catch (NoSuchFileException | NotDirectoryException missing) {
+            return List.of();
+        } catch (AccessDeniedException denied) {
+            throw explained(denied);
+        }
+    }
+
+    /** Such as {@code .snapshot} on NFS. The broker's user usually cannot read or change them. */
+    private static boolean isOfFileSystem(String name) {
+        return name.startsWith(".") || name.equals("lost+found");
     }
 
     /** The JDK's message is only the path. */
@@ -150,7 +158,8 @@ public final class DirectoryObjectStore implements ObjectStore {
 
     /** The root is never created: if it is missing, its file system is probably not mounted. */
     private Path path(String key) throws IOException {
-        if (!files.isDirectory(root)) {
+        // The listing fails with the cause if the root exists but cannot be reached.
+        if (!files.isDirectory(root) && children(root).isEmpty()) {
             throw new IOException("the directory " + root + " does not exist: create or mount it");
         }
         Path path = root.resolve(key);
