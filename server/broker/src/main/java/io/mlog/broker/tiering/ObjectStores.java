@@ -48,7 +48,7 @@ public final class ObjectStores {
      *
      * @throws ConfigRefusedException if a file of the settings or the S3 client is missing
      */
-    static void requireUsable(SettingValues settings) {
+    public static void requireUsable(SettingValues settings) {
         if (settings.find(RemoteSettings.STORE).orElse(null) instanceof StoreUrl.InBucket bucket) {
             S3Library.requirePresent();
             var _ = BucketConfig.of(bucket, settings);

@@ -117,4 +117,22 @@ final class RemoteCheckTest {
         assertThat(ran.exit()).isEqualTo(2);
         assertThat(ran.err()).contains("remote-store is not set");
     }
+
+    @Test
+    void wrongSettingAmongTheArgumentsIsNamed() throws Exception {
+        Ran ran = check(SeaweedFs.WRITER, SeaweedFs.url("check"), "--remote-regoin", "us-east-1");
+
+        assertThat(ran.exit()).isEqualTo(2);
+        assertThat(ran.err()).contains("did you mean --remote-region?");
+    }
+
+    @Test
+    void missingFileOfASettingIsWrongUsage(@TempDir Path directory) throws Exception {
+        Path ca = directory.resolve("absent.pem");
+
+        Ran ran = check(SeaweedFs.WRITER, SeaweedFs.url("check"), "--remote-ca=" + ca);
+
+        assertThat(ran.exit()).isEqualTo(2);
+        assertThat(ran.err()).contains(ca + " does not exist");
+    }
 }

@@ -15,8 +15,8 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.Callable;
 import picocli.CommandLine.Command;
+import picocli.CommandLine.ExitCode;
 import picocli.CommandLine.Model.CommandSpec;
-import picocli.CommandLine.ParameterException;
 import picocli.CommandLine.Spec;
 import picocli.CommandLine.Unmatched;
 
@@ -25,11 +25,11 @@ import picocli.CommandLine.Unmatched;
         name = "check",
         description = {
             "Check that a broker can use the remote store.",
-            "The command writes, reads, lists and deletes one small object, and reports each"
+            "The command writes, reads, lists and deletes one object of 2 MiB, and reports each"
                     + " missing permission. It needs no running broker. It reads the same flags,"
                     + " MLOG_* variables and configuration file as mlog server. A URL as the first argument is short for"
-                    + " --remote-store URL. The exit code is 0 if the store is usable, and 1"
-                    + " otherwise."
+                    + " --remote-store URL. The exit code is 0 if the store is usable, 1 if it is not,"
+                    + " and 2 if the settings are invalid."
         },
         mixinStandardHelpOptions = true,
         footerHeading = "%nExamples:%n",
@@ -47,13 +47,24 @@ public final class CheckRemoteCommand implements Callable<Integer> {
 
     @Override
     public Integer call() throws IOException {
-        SettingValues settings = settings();
+        try {
+            return check(settings());
+        } catch (ConfigRefusedException wrong) {
+            // For a ParameterException, the first of the words would be reported as the mistake.
+            spec.commandLine()
+                    .getErr()
+                    .println(Printable.line(spec.qualifiedName() + ": " + wrong.getMessage()));
+            return ExitCode.USAGE;
+        }
+    }
+
+    private int check(SettingValues settings) throws IOException {
         StoreUrl url =
                 settings.find(RemoteSettings.STORE)
                         .orElseThrow(() ->
-                                new ParameterException(
-                                        spec.commandLine(),
+                                new ConfigRefusedException(
                                         "remote-store is not set: give the store's URL, or a broker's configuration file with --config"));
+        ObjectStores.requireUsable(settings);
         PrintWriter out = spec.commandLine().getOut();
         settings.warnings()
                 .forEach(line -> spec.commandLine().getErr().println(Printable.line(line)));
@@ -81,10 +92,6 @@ public final class CheckRemoteCommand implements Callable<Integer> {
         if (!flags.isEmpty() && !flags.getFirst().startsWith("-")) {
             flags.addFirst(RemoteSettings.STORE.flag());
         }
-        try {
-            return BrokerConfig.read(flags, System.getenv()).settings();
-        } catch (ConfigRefusedException wrong) {
-            throw new ParameterException(spec.commandLine(), wrong.getMessage());
-        }
+        return BrokerConfig.read(flags, System.getenv()).settings();
     }
 }

@@ -21,7 +21,11 @@ import java.util.concurrent.ThreadLocalRandom;
  * It continues after a denied request, so that one run finds all missing permissions.
  */
 final class StoreCheck {
-    private static final int OBJECT_BYTES = 4096;
+    private static final int SMALL_BYTES = 4096;
+
+    /** More than the 1 MiB that proxies such as nginx accept by default. */
+    private static final int OBJECT_BYTES = 2 << 20;
+
     private static final int RANGE_START = 1000;
     private static final int RANGE_BYTES = 2000;
 
@@ -32,6 +36,7 @@ final class StoreCheck {
     private final byte[] bytes = new byte[OBJECT_BYTES];
     private final Set<Step> passed = EnumSet.noneOf(Step.class);
     private final Set<Step> denied = EnumSet.noneOf(Step.class);
+    private boolean written;
 
     /** The requests in the order of the check, with the IAM action that each one needs. */
     enum Step {
@@ -59,15 +64,15 @@ final class StoreCheck {
 
     /** Returns whether every step passed. */
     boolean run() {
-        attempt(Step.WRITE, () -> store.put(key, ObjectStore.Content.of(ByteBuffer.wrap(bytes))));
-        if (!isWritten() && denied.isEmpty()) {
+        attempt(Step.WRITE, this::write);
+        if (!written && denied.isEmpty()) {
             // The other steps would report the same cause, such as a missing bucket.
             return false;
         }
         attempt(Step.READ, this::read);
         attempt(Step.LIST, this::list);
         attempt(Step.DELETE, this::delete);
-        if (isWritten() && !passed.contains(Step.DELETE)) {
+        if (written && !passed.contains(Step.DELETE)) {
             out.println("The object " + key + " remains in the store: delete it manually.");
         }
         return passed.size() == Step.values().length;
@@ -79,10 +84,6 @@ final class StoreCheck {
      */
     Set<Step> denied() {
         return passed.size() + denied.size() == Step.values().length ? denied : Set.of();
-    }
-
-    private boolean isWritten() {
-        return passed.contains(Step.WRITE);
     }
 
     private void attempt(Step step, Request request) {
@@ -100,6 +101,13 @@ final class StoreCheck {
         out.flush();
     }
 
+    /** The small request is first, because the rejection of a large one has no explanation. */
+    private void write() throws IOException {
+        store.put(key, ObjectStore.Content.of(ByteBuffer.wrap(bytes, 0, SMALL_BYTES)));
+        written = true;
+        store.put(key, ObjectStore.Content.of(ByteBuffer.wrap(bytes)));
+    }
+
     /** If the write was denied, "no such object" still shows that reading is allowed. */
     private void read() throws IOException {
         try (InputStream in = Channels.newInputStream(store.get(key, RANGE_START, RANGE_BYTES))) {
@@ -108,14 +116,14 @@ final class StoreCheck {
                 throw new IOException("the store returned other bytes than were written to " + key);
             }
         } catch (NoSuchFileException missing) {
-            if (isWritten()) {
+            if (written) {
                 throw missing;
             }
         }
     }
 
     private void list() throws IOException {
-        if (!isListed() && isWritten()) {
+        if (!isListed() && written) {
             throw new IOException("the store does not list the new object " + key);
         }
     }

@@ -31,7 +31,8 @@ final class StoreCheckTest {
 
     private StoreCheck check(Set<Step> denied, Set<Step> wrong) {
         ObjectStore real = new DirectoryObjectStore(new RealFileStore(), directory);
-        return new StoreCheck(new Faulty(real, denied, wrong), new PrintWriter(out));
+        return new StoreCheck(
+                new Faulty(real, denied, wrong, Long.MAX_VALUE), new PrintWriter(out));
     }
 
     @Test
@@ -64,13 +65,24 @@ final class StoreCheckTest {
     }
 
     @Test
+    void storeThatTakesOnlySmallObjectsFailsAndIsLeftEmpty() {
+        ObjectStore real = new DirectoryObjectStore(new RealFileStore(), directory);
+        StoreCheck check =
+                new StoreCheck(new Faulty(real, Set.of(), Set.of(), 1 << 20), new PrintWriter(out));
+
+        assertThat(check.run()).isFalse();
+        assertThat(out.toString()).contains("write   failed: too large", "delete  ok");
+        assertThat(directory).isEmptyDirectory();
+    }
+
+    @Test
     void policyCoversOnlyThePrefix() {
         assertThat(PermissionAdvice.text(StoreUrl.parse("s3://logs/a*\"$"), Set.of(Step.LIST)))
                 .startsWith("Missing permissions: s3:ListBucket\n")
                 .contains("\"arn:aws:s3:::logs/a${*}\\\"${$}/*\"", "\"arn:aws:s3:::logs\"");
     }
 
-    private record Faulty(ObjectStore real, Set<Step> denied, Set<Step> wrong)
+    private record Faulty(ObjectStore real, Set<Step> denied, Set<Step> wrong, long maxBytes)
             implements ObjectStore {
         private boolean isWrong(Step step) throws IOException {
             if (denied.contains(step)) {
@@ -81,6 +93,9 @@ final class StoreCheckTest {
 
         @Override
         public void put(String key, Content content) throws IOException {
+            if (content.size() > maxBytes) {
+                throw new IOException("too large");
+            }
             if (!isWrong(Step.WRITE)) {
                 real.put(key, content);
             }
