@@ -70,6 +70,9 @@ final class FetchOperation implements WaitingFetch, AdvanceListener, RemoteWait 
     /** The number of errors in the last read that a later download may end. */
     private int remoteFailures;
 
+    /** The bytes of the last read in results that have only gaps. They do not end the wait. */
+    private int gapBytes;
+
     private boolean watching;
     private boolean finished;
     private long countedBytes;
@@ -254,6 +257,7 @@ final class FetchOperation implements WaitingFetch, AdvanceListener, RemoteWait 
         int left = command.maxBytes();
         boolean first = true;
         remoteFailures = 0;
+        gapBytes = 0;
         if (downloading != null) {
             downloading.clear();
         }
@@ -263,21 +267,36 @@ final class FetchOperation implements WaitingFetch, AdvanceListener, RemoteWait 
             reading = found.size();
             readers[found.size()] = reader;
             seen[found.size()] = reader == null ? 0 : reader.changes();
+            int gapsBefore = gapBytes;
             PartitionFetched next =
                     reader == null
                             ? partitions.absent(wanted.partition())
-                            : reader.read(
-                                    wanted,
-                                    command,
-                                    Math.min(left, wanted.maxBytes()),
-                                    first,
-                                    this);
+                            : read(reader, wanted, Math.min(left, wanted.maxBytes()), first);
             int bytes = next.records().sizeBytes();
-            first = first && bytes == 0;
+            first = first && bytes == gapBytes - gapsBefore;
             left = Math.max(0, left - bytes);
             found.add(next);
         }
         return found;
+    }
+
+    private PartitionFetched read(
+            ReplicaReader reader, PartitionFetch wanted, int maxBytes, boolean first) {
+        PartitionFetched fetched = reader.read(wanted, command, maxBytes, first, this);
+        if (command.gaps() == FetchCommand.Gaps.AS_STORED
+                || !GapSkipping.isOnlyGaps(fetched.records())) {
+            return fetched;
+        }
+        PartitionFetched after =
+                GapSkipping.skip(
+                        fetched,
+                        wanted,
+                        command,
+                        next -> reader.read(next, command, maxBytes, first, this));
+        if (GapSkipping.isOnlyGaps(after.records())) {
+            gapBytes += after.records().sizeBytes();
+        }
+        return after;
     }
 
     /**
@@ -291,7 +310,7 @@ final class FetchOperation implements WaitingFetch, AdvanceListener, RemoteWait 
             errors += each.message() == null ? 0 : 1;
             bytes += each.records().sizeBytes();
         }
-        return errors > remoteFailures || bytes >= Math.max(1, command.minBytes());
+        return errors > remoteFailures || bytes - gapBytes >= Math.max(1, command.minBytes());
     }
 
     /**

@@ -15,6 +15,7 @@ import java.util.List;
  * @param maxBytes stop adding partitions once this many bytes are found (the first batch found is
  *     always returned, however large)
  * @param partitions in the order in which they are to be served
+ * @param gaps what a partition returns if its next batches have no records
  */
 public record FetchCommand(
         Isolation isolation,
@@ -22,7 +23,8 @@ public record FetchCommand(
         int maxWaitMs,
         int minBytes,
         int maxBytes,
-        List<PartitionFetch> partitions) {
+        List<PartitionFetch> partitions,
+        Gaps gaps) {
     /** In place of an epoch: the client does not know it. */
     public static final int NO_EPOCH = -1;
 
@@ -31,6 +33,30 @@ public record FetchCommand(
      * result may then be empty below the end of the log.
      */
     public static final int NO_WAIT = -1;
+
+    /** How the reader copes with a result that has only gap batches. */
+    public enum Gaps {
+        /** The result always begins with the batch that has the wanted offset. */
+        AS_STORED,
+        /**
+         * The records after the gaps are returned instead. Gaps at the end of the log are returned
+         * when the wait ends, so that the reader can reach the end offset.
+         */
+        ALONE_AT_END,
+        /** As {@link #ALONE_AT_END}, but gaps at the end of the log are not returned. */
+        NEVER_ALONE
+    }
+
+    /** A fetch that returns gap batches as they are stored. */
+    public FetchCommand(
+            Isolation isolation,
+            boolean allowFollower,
+            int maxWaitMs,
+            int minBytes,
+            int maxBytes,
+            List<PartitionFetch> partitions) {
+        this(isolation, allowFollower, maxWaitMs, minBytes, maxBytes, partitions, Gaps.AS_STORED);
+    }
 
     /** A consumer's fetch from the leaders, up to the high watermark. */
     public static FetchCommand ofConsumer(
@@ -61,6 +87,11 @@ public record FetchCommand(
                 TopicPartition partition, long offset, int maxBytes, int currentLeaderEpoch) {
             return new PartitionFetch(
                     partition, TopicId.ZERO, offset, maxBytes, currentLeaderEpoch);
+        }
+
+        /** The same from another offset. */
+        public PartitionFetch from(long other) {
+            return new PartitionFetch(partition, topicId, other, maxBytes, currentLeaderEpoch);
         }
     }
 }

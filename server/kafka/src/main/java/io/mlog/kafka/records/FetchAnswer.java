@@ -42,6 +42,9 @@ import org.jspecify.annotations.Nullable;
  * thread after the other. Owns the slices from {@link #fillAndSend} until the reply is passed on.
  */
 final class FetchAnswer {
+    /** kafka-python 2.0 uses version 4, and fails on batches without any record. */
+    private static final int FIRST_WITH_LONE_GAPS = 5;
+
     private static final int FIRST_WITH_LEADERS = 12;
     private static final int FIRST_WITH_TOPIC_IDS = 13;
     private static final int FIRST_WITH_ENDPOINTS = 16;
@@ -113,7 +116,10 @@ final class FetchAnswer {
                 waits ? Math.clamp(request.maxWaitMs(), 0, limits.maxFetchWaitMs()) : 0,
                 Math.clamp(request.minBytes(), 0, mostBytes),
                 Math.clamp(request.maxBytes(), 0, mostBytes),
-                wanted);
+                wanted,
+                call.version() < FIRST_WITH_LONE_GAPS
+                        ? FetchCommand.Gaps.NEVER_ALONE
+                        : FetchCommand.Gaps.ALONE_AT_END);
     }
 
     /** Fills the waiting entries, in the command's order, and answers. */
