@@ -1,6 +1,7 @@
 package io.mlog.shares.delivery;
 
 import io.mlog.records.BatchHeader;
+import io.mlog.records.GapBatch;
 import io.mlog.records.RecordsSlice;
 import java.io.IOException;
 import java.nio.ByteBuffer;
@@ -23,6 +24,9 @@ final class BatchHeaders {
 
     private static final int SMALL_BATCH_BYTES = 2 << 10;
 
+    /** A larger gap, such as that of a restore, would take too many fetches to deliver in parts. */
+    private static final int MAX_DELIVERED_GAP = 1_000_000;
+
     private final RecordsSlice slice;
     private ByteBuffer piece = ByteBuffer.allocate(0);
     private int pieceStart;
@@ -31,6 +35,7 @@ final class BatchHeaders {
     private int[] ends = new int[4];
     private int count;
     private long lastOffset = -1;
+    private long largeGapEnd = -1;
 
     private BatchHeaders(RecordsSlice slice) {
         this.slice = slice;
@@ -38,7 +43,7 @@ final class BatchHeaders {
 
     /**
      * Reads the headers of a slice that is not empty. The counts start at {@code newOffset}, or at
-     * the first batch if that is later.
+     * the first batch if that is later. Reading ends before a large gap.
      *
      * @param startOffset the group's; a batch of a transaction appears to begin no earlier, because
      *     Kafka fails for an aborted batch that begins before its state
@@ -53,7 +58,10 @@ final class BatchHeaders {
         int at = read.headerAt(0);
         long from = Math.max(newOffset, BatchHeader.baseOffset(read.piece, at));
         long endOffset = from + Math.min(wanted, allowed);
-        while (BatchHeader.baseOffset(read.piece, at) < endOffset) {
+        if (read.isLargeGap(at)) {
+            read.largeGapEnd = BatchHeader.lastOffset(read.piece, at) + 1;
+        }
+        while (BatchHeader.baseOffset(read.piece, at) < endOffset && !read.isLargeGap(at)) {
             read.add(at, startOffset, from + allowed - 1);
             if (read.end(read.count) >= slice.sizeBytes() || read.lastOffset + 1 >= endOffset) {
                 break;
@@ -61,6 +69,11 @@ final class BatchHeaders {
             at = read.headerAt(read.end(read.count));
         }
         return read;
+    }
+
+    private boolean isLargeGap(int at) {
+        return BatchHeader.lastOffsetDelta(piece, at) >= MAX_DELIVERED_GAP
+                && GapBatch.is(piece, at);
     }
 
     /** Makes sure that {@link #piece} has the header at that position, and returns its index. */
@@ -124,6 +137,11 @@ final class BatchHeaders {
 
     boolean isEmpty() {
         return count == 0;
+    }
+
+    /** The offset after the slice's first batch if that is a large gap, and otherwise -1. */
+    long largeGapEnd() {
+        return largeGapEnd;
     }
 
     long firstOffset() {

@@ -3,9 +3,6 @@ package io.mlog.shares.delivery;
 import io.mlog.kafka.api.KafkaErrors;
 import io.mlog.model.ErrorCode;
 import io.mlog.model.MlogException;
-import io.mlog.records.BatchHeader;
-import io.mlog.records.GapBatch;
-import io.mlog.records.RecordsSlice;
 import io.mlog.services.Acknowledgement;
 import io.mlog.services.AcquiredRecords;
 import io.mlog.services.DeliveryStatus;
@@ -13,7 +10,6 @@ import io.mlog.services.PartitionFetched;
 import io.mlog.services.ShareFetchCommand;
 import io.mlog.shares.state.StateException;
 import java.io.IOException;
-import java.nio.ByteBuffer;
 import java.util.List;
 import java.util.Optional;
 import java.util.OptionalInt;
@@ -40,9 +36,6 @@ import org.jspecify.annotations.Nullable;
 final class RecordStates implements StateWrites.Listener {
     /** Kafka acquires a producer's batch as a whole, whatever its size. This is the bound here. */
     private static final int MAX_NEW_RECORDS = 20_000;
-
-    /** A larger gap, such as that of a restore, would take too many fetches to deliver in parts. */
-    private static final int MAX_DELIVERED_GAP = 1_000_000;
 
     /** A start offset that has moved is stored after this time, unless a write has stored it. */
     private static final long STORE_START_AFTER_MS = 1_000;
@@ -169,11 +162,6 @@ final class RecordStates implements StateWrites.Listener {
     @Nullable AcquiredRecords acquire(
             ShareFetchCommand fetch, int maxRecords, long fetchOffset, PartitionFetched read)
             throws IOException {
-        if (fetchOffset <= partition.startOffset()
-                && read.highWatermark() - fetchOffset > MAX_NEW_RECORDS
-                && skippedGap(read.records(), fetchOffset)) {
-            return null;
-        }
         memory.heldBy(fetch.memberId());
         long newOffset = Math.max(fetchOffset, partition.endOffset() + (span() > 0 ? 1 : 0));
         long allowed = Math.min(memory.room(), MAX_NEW_RECORDS);
@@ -188,6 +176,10 @@ final class RecordStates implements StateWrites.Listener {
                         maxRecords + 1,
                         allowed);
         if (batches.isEmpty()) {
+            // The start offset can pass a gap only when every record before the gap is finished.
+            if (fetchOffset <= partition.startOffset() && batches.largeGapEnd() > fetchOffset) {
+                skipTo(batches.largeGapEnd());
+            }
             return null;
         }
         bytesPerRecord = batches.bytesPerOffset();
@@ -210,21 +202,6 @@ final class RecordStates implements StateWrites.Listener {
                 null,
                 batches.covering(ranges.getFirst().firstOffset(), ranges.getLast().lastOffset()),
                 ranges);
-    }
-
-    /** Moves the start offset past the first batch, if that is a large gap. */
-    private boolean skippedGap(RecordsSlice batches, long startOffset) throws IOException {
-        ByteBuffer header = ByteBuffer.allocate(BatchHeader.SIZE);
-        batches.read(0, header);
-        long end = BatchHeader.lastOffset(header, 0) + 1;
-        boolean skips =
-                GapBatch.is(header, 0)
-                        && end > startOffset
-                        && BatchHeader.lastOffsetDelta(header, 0) >= MAX_DELIVERED_GAP;
-        if (skips) {
-            skipTo(end);
-        }
-        return skips;
     }
 
     private List<AcquiredRecords.Range> acquire(

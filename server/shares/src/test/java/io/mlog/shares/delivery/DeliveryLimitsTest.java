@@ -53,9 +53,9 @@ class DeliveryLimitsTest extends DeliveryScene {
         log.appendGap(1 << 30);
         log.append(1);
         new Fetch().start("b");
-        acknowledged("b", 2, status().inFlight() - 1L, GAP);
+        assertThat(status().inFlight()).as("no offset of the gap is acquired").isEqualTo(2);
         acknowledged("a", 0, 1, RELEASE);
-        assertThat(fetch("a")).startsWith("0-1#2");
+        assertThat(fetch("a")).isEqualTo("0-1#2");
         acknowledged("a", 0, 1, ACCEPT);
 
         Fetch next = waiting().start("b");
