@@ -87,6 +87,19 @@ class RemoteLogsTest {
         assertThat(remote().hasManifest()).isFalse();
     }
 
+    /**
+     * A topic that a restore has emptied starts there, and the next restore must start above it.
+     */
+    @Test
+    void disablingKeepsTheLogStartOffset() {
+        long start = 1_000_000_000_000L;
+        commit(new RemoteChange.Deleted(id, 0, start), upload(1, 0, start + 10));
+
+        cluster.done(new ReplaceTopicConfigs("t", Map.of("remote.log.delete.on.disable", "true")));
+
+        assertThat(List.of(remote().start(), remote().end())).containsExactly(start, start);
+    }
+
     @Test
     void theConfirmationAloneDeletesTheBackupOfAnInternalTopic() {
         cluster.done(cluster.topic(InternalTopics.CONSUMER_OFFSETS, 1, 1));

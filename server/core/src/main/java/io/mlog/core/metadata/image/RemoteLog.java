@@ -2,7 +2,8 @@ package io.mlog.core.metadata.image;
 
 /**
  * The part of a partition that is in the remote store: a pointer of fixed size to the manifest that
- * lists its objects. Start and end never fall, until tiering is disabled for the topic.
+ * lists its objects. The start never falls, and the end only when tiering is disabled for the
+ * topic.
  *
  * @param start the first offset that is not deleted; also applies to the local logs
  * @param end the first offset that is not uploaded, at least {@code start}
@@ -70,9 +71,12 @@ public record RemoteLog(
                         oldest);
     }
 
-    /** Without any object. The sequence rises, so that no upload in progress can be committed. */
+    /**
+     * Without any object. The sequence rises, so that no upload in progress can be committed. The
+     * start stays, so that a later restore does not use the offsets below it again.
+     */
     public RemoteLog cleared() {
         return new RemoteLog(
-                0, 0, -1, 0, -1, 0, new Version(version.sequence + 1, -1, 0), Oldest.NONE);
+                start, start, -1, 0, -1, 0, new Version(version.sequence + 1, -1, 0), Oldest.NONE);
     }
 }
