@@ -1,5 +1,6 @@
 package io.mlog.protocol;
 
+import io.mlog.model.TopicPartition;
 import java.io.IOException;
 import java.util.List;
 import java.util.Locale;
@@ -49,7 +50,8 @@ public final class RestoreCluster {
      * @param takeOver declares that the source never runs again, so that its backups and unused
      *     objects are deleted
      * @param withoutUsers whether to leave out the users, who need the source's cluster key
-     * @param withoutRecords topics that are restored without their records
+     * @param withoutRecords the topics, and single partitions as {@code TOPIC:PARTITION}, that are
+     *     restored without their records
      */
     public record Request(
             String from,
@@ -99,11 +101,17 @@ public final class RestoreCluster {
      * @param withRecords false if the topic comes back empty
      * @param bytes the size of its records in the remote store
      * @param uploadAgeMs the time since its last upload; empty if there was none
+     * @param leftOut the partitions that come back empty although {@code withRecords} is true
      */
     public record Topic(
             String name,
             int partitions,
             boolean withRecords,
             long bytes,
-            OptionalLong uploadAgeMs) {}
+            OptionalLong uploadAgeMs,
+            @OmitDefault List<TopicPartition> leftOut) {
+        public Topic {
+            leftOut = List.copyOf(leftOut);
+        }
+    }
 }

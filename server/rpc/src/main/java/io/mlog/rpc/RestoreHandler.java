@@ -1,6 +1,7 @@
 package io.mlog.rpc;
 
 import io.mlog.model.ResourceType;
+import io.mlog.model.TopicPartition;
 import io.mlog.protocol.CountServed;
 import io.mlog.protocol.RestoreCluster;
 import io.mlog.services.Caller;
@@ -71,7 +72,10 @@ record RestoreHandler(Services services) {
                 topic.partitions(),
                 topic.withRecords(),
                 topic.bytes(),
-                topic.uploadAgeMs());
+                topic.uploadAgeMs(),
+                topic.leftOut().stream()
+                        .map(each -> new TopicPartition(topic.name(), each))
+                        .toList());
     }
 
     private void count(Call call) {

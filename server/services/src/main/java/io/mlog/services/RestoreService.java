@@ -25,7 +25,8 @@ public interface RestoreService {
      *
      * @param from the URL of the remote store, optionally followed by the source's cluster ID
      * @param backupIndex empty for the newest intact backup
-     * @param withoutRecords topics whose objects are not read, so that they come back empty
+     * @param withoutRecords each a TOPIC or a TOPIC:PARTITION whose objects are not read, so that
+     *     it comes back empty
      */
     record Order(
             String from,
@@ -75,13 +76,19 @@ public interface RestoreService {
      *
      * @param withRecords false if it comes back empty
      * @param uploadAgeMs the time since its last upload; empty if there was none
+     * @param leftOut the partitions that come back empty although the topic has records
      */
     record Topic(
             String name,
             int partitions,
             boolean withRecords,
             long bytes,
-            OptionalLong uploadAgeMs) {}
+            OptionalLong uploadAgeMs,
+            List<Integer> leftOut) {
+        public Topic {
+            leftOut = List.copyOf(leftOut);
+        }
+    }
 
     /**
      * How many partitions clients can use.

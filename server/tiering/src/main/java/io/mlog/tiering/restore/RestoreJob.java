@@ -165,8 +165,11 @@ final class RestoreJob {
                 if (attempt == ATTEMPTS) {
                     throw new MlogException(
                             ErrorCode.UNKNOWN_SERVER_ERROR,
-                            "%s cannot be restored (%s): run the command again when the remote store works, or add --without-records %s if its objects are lost"
-                                    .formatted(name, failure.getMessage(), topic.name()));
+                            "%s cannot be restored (%s): run the command again when the remote store works, or add --without-records %s if the objects of this partition are lost"
+                                    .formatted(
+                                            name,
+                                            failure.getMessage(),
+                                            LeftOutPartitions.nameOf(name)));
                 }
             }
         }

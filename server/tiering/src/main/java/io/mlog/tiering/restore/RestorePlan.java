@@ -23,7 +23,6 @@ import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
 import java.util.OptionalLong;
-import java.util.Set;
 
 /** What one backup turns into. It does no I/O. Immutable. */
 final class RestorePlan {
@@ -36,7 +35,7 @@ final class RestorePlan {
     private final MetadataImage source;
     private final AccessImage access;
     private final String schemasTopic;
-    private final Set<String> withoutRecords;
+    private final LeftOutPartitions leftOut;
     private final List<TopicImage> topics;
 
     /**
@@ -46,8 +45,8 @@ final class RestorePlan {
         this.found = found;
         this.source = found.contents().image();
         this.schemasTopic = context.settings().schemasTopic();
-        this.withoutRecords = order.withoutRecords();
         check();
+        this.leftOut = new LeftOutPartitions(order.withoutRecords(), source);
         this.access =
                 order.withoutUsers()
                         ? source.access()
@@ -67,14 +66,6 @@ final class RestorePlan {
                             .formatted(
                                     source.clusterId(),
                                     source.remote().restore().orElseThrow().source()));
-        }
-        for (String name : withoutRecords) {
-            if (source.topic(name).isEmpty()) {
-                throw new MlogException(
-                        ErrorCode.INVALID_REQUEST,
-                        "--without-records names the topic '%s', which is not in the backup"
-                                .formatted(name));
-            }
         }
     }
 
@@ -131,7 +122,7 @@ final class RestorePlan {
     /** The part of the source's remote log that is restored. */
     RemoteLog logOf(TopicImage topic, int partition) {
         RemoteLog log = source.remote().of(topic.id(), partition);
-        return withoutRecords.contains(topic.name()) ? log.startingAt(log.end()) : log;
+        return leftOut.contains(topic, partition) ? log.startingAt(log.end()) : log;
     }
 
     /** Clients that outlive the source ignore metadata with a lower epoch than they have seen. */
@@ -171,12 +162,15 @@ final class RestorePlan {
                         .filter(RemoteLog::hasManifest)
                         .mapToLong(log -> Math.max(0, nowMs - log.uploadedMs()))
                         .min();
+        List<Integer> without = leftOut.of(topic);
+        boolean withRecords = isBackedUp(topic) && without.size() < logs.size();
         return new RestoreService.Topic(
                 topic.name(),
                 logs.size(),
-                isBackedUp(topic) && !withoutRecords.contains(topic.name()),
+                withRecords,
                 logs.stream().filter(log -> !log.isEmpty()).mapToLong(RemoteLog::bytes).sum(),
-                uploadAgeMs);
+                uploadAgeMs,
+                withRecords ? without : List.of());
     }
 
     /** What will differ from the source, apart from the records. */

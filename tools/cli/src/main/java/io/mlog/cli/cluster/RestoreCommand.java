@@ -41,6 +41,7 @@ import picocli.CommandLine.Spec;
         footer = {
             "  mlog cluster restore --from s3://backups/mlog --dry-run",
             "  mlog cluster restore --from s3://backups/mlog",
+            "  mlog cluster restore --from s3://backups/mlog --without-records orders:0,orders:4",
             "  mlog cluster restore --from file:///mnt/mlog --take-over --yes"
         })
 final class RestoreCommand implements Callable<Integer> {
@@ -82,12 +83,12 @@ final class RestoreCommand implements Callable<Integer> {
 
     @Option(
             names = "--without-records",
-            paramLabel = "TOPIC,...",
+            paramLabel = "TOPIC[:N],...",
             split = ",",
             hideParamSyntax = true,
             description =
-                    "Restore these topics without their records. Use it if their objects are"
-                            + " missing or corrupt.")
+                    "Restore partition N of TOPIC, or the whole TOPIC, without its records. Use"
+                            + " it if their objects are missing or corrupt. Can be repeated.")
     private List<String> withoutRecords = new ArrayList<>();
 
     @Option(
@@ -114,8 +115,7 @@ final class RestoreCommand implements Callable<Integer> {
             if (changes && !yes && !confirmed()) {
                 return 1;
             }
-            return follow(
-                    admin, request(sourceUrl(plan), false, OptionalLong.of(plan.backupIndex())));
+            return follow(admin, plan);
         }
     }
 
@@ -149,13 +149,15 @@ final class RestoreCommand implements Callable<Integer> {
         return agreed;
     }
 
-    private int follow(AdminClient admin, RestoreCluster.Request request)
+    private int follow(AdminClient admin, RestoreCluster.Response plan)
             throws InterruptedException {
+        RestoreCluster.Request request =
+                request(sourceUrl(plan), false, OptionalLong.of(plan.backupIndex()));
         long deadline = System.nanoTime() + TimeUnit.SECONDS.toNanos(timeoutSeconds);
         String told = "";
         while (true) {
             RestoreCluster.Response progress = admin.restore(request);
-            String now = RestoreText.progress(progress);
+            String now = RestoreText.progress(progress, plan.topics());
             if (!now.equals(told)) {
                 told = now;
                 tell(now, progress);

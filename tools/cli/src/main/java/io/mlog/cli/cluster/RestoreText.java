@@ -1,7 +1,9 @@
 package io.mlog.cli.cluster;
 
 import io.mlog.cli.terminal.Table;
+import io.mlog.model.InternalTopics;
 import io.mlog.model.Plural;
+import io.mlog.model.TopicPartition;
 import io.mlog.protocol.RestoreCluster;
 import io.mlog.protocol.RestoreCluster.Phase;
 import io.mlog.services.text.ByteSize;
@@ -11,9 +13,12 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
+import java.util.stream.Collectors;
 
 /** The plan and the progress of a restore, for people and for scripts. */
 final class RestoreText {
+    private static final int MOST_NAMED = 10;
+
     private RestoreText() {}
 
     static String plan(RestoreCluster.Response plan, boolean takeOver) {
@@ -36,6 +41,17 @@ final class RestoreText {
         long empty = plan.topics().stream().filter(topic -> !topic.withRecords()).count();
         if (empty > 0) {
             lines.add(Plural.of(empty, "topic comes", "topics come") + " back empty");
+        }
+        int leftOut = plan.topics().stream().mapToInt(topic -> leftOut(topic).size()).sum();
+        if (leftOut > 0) {
+            lines.add(
+                    (empty > 0
+                                    ? Plural.of(
+                                            leftOut,
+                                            "partition of another topic comes",
+                                            "partitions of other topics come")
+                                    : Plural.of(leftOut, "partition comes", "partitions come"))
+                            + " back empty");
         }
         if (takeOver && !plan.takenOver()) {
             lines.add(
@@ -62,25 +78,86 @@ final class RestoreText {
         if (!topic.withRecords()) {
             return (uploaded ? "left out" : "not tiered") + ": comes back empty";
         }
-        return uploaded ? age(topic.uploadAgeMs().getAsLong()) + " ago" : "never";
+        String when = uploaded ? age(topic.uploadAgeMs().getAsLong()) + " ago" : "never";
+        return leftOut(topic).isEmpty()
+                ? when
+                : when
+                        + "; partitions left out: "
+                        + leftOut(topic).stream()
+                                .map(String::valueOf)
+                                .collect(Collectors.joining(", "));
     }
 
-    static String progress(RestoreCluster.Response progress) {
+    /**
+     * @param planned the topics of the plan, which a response with the progress does not repeat
+     */
+    static String progress(RestoreCluster.Response progress, List<RestoreCluster.Topic> planned) {
         String count =
                 progress.completed() + " of " + Plural.of(progress.partitions(), "partition");
         return switch (progress.phase()) {
             case PLANNED, CREATING -> "creating topics: " + count;
             case LOADING -> "loading: " + count + " served";
             case DONE ->
-                    "restored: %s served\n%s"
+                    "restored: %s served\n%s%s"
                             .formatted(
                                     count,
                                     progress.takenOver()
                                             ? "this cluster has taken over the objects of cluster "
                                                     + progress.source()
                                             : "this cluster reads, but never deletes, the objects of cluster %s: if that cluster is permanently lost, run this command again with --take-over"
-                                                    .formatted(progress.source()));
+                                                    .formatted(progress.source()),
+                                    groupAdvice(planned));
         };
+    }
+
+    /** The committed offsets of an empty partition are below its log start offset. */
+    private static String groupAdvice(List<RestoreCluster.Topic> planned) {
+        List<RestoreCluster.Topic> emptied =
+                planned.stream()
+                        .filter(topic -> !topic.withRecords() || !leftOut(topic).isEmpty())
+                        .filter(topic -> !InternalTopics.contains(topic.name()))
+                        .toList();
+        if (emptied.isEmpty()) {
+            return "";
+        }
+        // An example with partitions keeps users from resetting the intact partitions too.
+        RestoreCluster.Topic example =
+                emptied.stream()
+                        .filter(RestoreCluster.Topic::withRecords)
+                        .findFirst()
+                        .orElse(emptied.getFirst());
+        return """
+
+
+        restored empty: %s
+        a consumer with auto.offset.reset=latest skips the records that are written there before it starts
+        reset each affected group before you start its consumers, for example:
+          mlog group seek GROUP --topic %s%s --start\
+        """
+                .formatted(
+                        emptyNames(emptied),
+                        example.name(),
+                        leftOut(example).stream()
+                                .map(each -> " --partition " + each)
+                                .collect(Collectors.joining()));
+    }
+
+    private static String emptyNames(List<RestoreCluster.Topic> emptied) {
+        List<String> names = new ArrayList<>();
+        for (RestoreCluster.Topic topic : emptied) {
+            if (!topic.withRecords()) {
+                names.add(topic.name());
+            }
+            leftOut(topic).forEach(each -> names.add(topic.name() + ":" + each));
+        }
+        return String.join(", ", names.stream().limit(MOST_NAMED).toList())
+                + (names.size() > MOST_NAMED
+                        ? " and " + (names.size() - MOST_NAMED) + " more"
+                        : "");
+    }
+
+    private static List<Integer> leftOut(RestoreCluster.Topic topic) {
+        return topic.leftOut().stream().map(TopicPartition::partition).toList();
     }
 
     /** Names and values in turn. */
@@ -106,6 +183,9 @@ final class RestoreText {
         fields.put("withRecords", topic.withRecords());
         fields.put("bytes", topic.bytes());
         topic.uploadAgeMs().ifPresent(ms -> fields.put("uploadAgeMs", ms));
+        if (!leftOut(topic).isEmpty()) {
+            fields.put("leftOut", leftOut(topic));
+        }
         return fields;
     }
 
