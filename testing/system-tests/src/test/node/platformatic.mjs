@@ -1,5 +1,6 @@
 // @platformatic/kafka for the client matrix: COMMAND ADDRESSES TOPIC GROUP [COUNT]
 // write-*: lines of stdin to partition 0 | group-*: COUNT records as a member to stdout | admin
+// resume-*: as group-*, from the group's committed offsets
 import assert from "node:assert";
 import fs from "node:fs";
 
@@ -23,9 +24,9 @@ async function write(settings) {
   await producer.close();
 }
 
-async function readAsMember(groupProtocol) {
+async function readAsMember(groupProtocol, start = { mode: "earliest" }) {
   const consumer = new Consumer({ ...common, groupId: group, groupProtocol, deserializers: stringDeserializers });
-  const stream = await consumer.consume({ topics: [topic], mode: "earliest", autocommit: false, maxWaitTime: 500 });
+  const stream = await consumer.consume({ topics: [topic], ...start, autocommit: false, maxWaitTime: 500 });
   let left = Number(count);
   for await (const message of stream) {
     process.stdout.write(message.value + "\n");
@@ -60,6 +61,7 @@ async function administer() {
   await admin.close();
 }
 
+const committed = { mode: "committed", fallbackMode: "earliest" };
 const commands = {
   write: () => write({}),
   "write-idempotent": () => write({ idempotent: true }),
@@ -67,6 +69,8 @@ const commands = {
   "write-gzip": () => write({ compression: "gzip" }),
   "group-classic": () => readAsMember("classic"),
   "group-consumer": () => readAsMember("consumer"),
+  "resume-classic": () => readAsMember("classic", committed),
+  "resume-consumer": () => readAsMember("consumer", committed),
   admin: administer,
 };
 await commands[command]();

@@ -138,7 +138,7 @@ final class ConnectRows {
         return connector;
     }
 
-    private static Map<String, String> sink(Stage stage) {
+    static Map<String, String> sink(Stage stage) {
         Map<String, String> connector = new TreeMap<>();
         connector.put("name", "sink-of-" + stage.name());
         connector.put("connector.class", "FileStreamSink");
@@ -151,7 +151,7 @@ final class ConnectRows {
         return stage.folder().resolve("from");
     }
 
-    private static Path to(Stage stage) {
+    static Path to(Stage stage) {
         return stage.folder().resolve("to");
     }
 }

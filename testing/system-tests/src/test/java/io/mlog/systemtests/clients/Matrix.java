@@ -38,7 +38,12 @@ final class Matrix {
      * regular expression, finds something in client or words.
      */
     static List<Row> chosen() {
+        return chosen(rows());
+    }
+
+    /** The same choice among other rows. */
+    static List<Row> chosen(List<Row> rows) {
         Pattern only = Pattern.compile(System.getProperty("mlog.clients.only", ""));
-        return rows().stream().filter(row -> only.matcher(row.toString()).find()).toList();
+        return rows.stream().filter(row -> only.matcher(row.toString()).find()).toList();
     }
 }

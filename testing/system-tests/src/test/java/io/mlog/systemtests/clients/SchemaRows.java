@@ -65,7 +65,7 @@ final class SchemaRows {
         addRow(
                 format.title + ": " + what,
                 stage -> {
-                    try (SchemaTopic topic = new SchemaTopic(stage)) {
+                    try (SchemaTopic topic = SchemaTopic.create(stage)) {
                         check.run(topic);
                     }
                 });
@@ -143,7 +143,7 @@ final class SchemaRows {
     }
 
     private void usesHeaders(Stage stage, SchemaExample example) throws Exception {
-        try (SchemaTopic topic = new SchemaTopic(stage)) {
+        try (SchemaTopic topic = SchemaTopic.create(stage)) {
             assertThat(topic.client(client).roundTrip(example, true, stage.addresses()))
                     .isEqualTo(values(example));
             List<FetchedRecord> stored = List.of(topic.fetch(0), topic.fetch(1));

@@ -32,15 +32,19 @@ final class SchemaTopic implements AutoCloseable {
     private final AdminClient admin;
     private final KafkaProducer<byte[], byte[]> producer;
 
-    /** Creates the topic. */
-    SchemaTopic(Stage stage) throws Exception {
+    /** Opens a topic that exists. */
+    SchemaTopic(Stage stage) {
         this.stage = stage;
         name = stage.topic();
-        stage.createTopic(
-                new NewTopic(name, 1, stage.replicas())
-                        .configs(Map.of("schema.validation", "full")));
         admin = AdminClient.connect(stage.addresses().split(",", -1));
         producer = KafkaClients.producer(stage.addresses(), Map.of("linger.ms", 0));
+    }
+
+    static SchemaTopic create(Stage stage) throws Exception {
+        stage.createTopic(
+                new NewTopic(stage.topic(), 1, stage.replicas())
+                        .configs(Map.of("schema.validation", "full")));
+        return new SchemaTopic(stage);
     }
 
     /** In a cluster, neighbors in the order of {@link Serializer} use different brokers. */

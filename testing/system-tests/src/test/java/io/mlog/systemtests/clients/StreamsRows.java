@@ -45,7 +45,7 @@ final class StreamsRows {
     }
 
     private static void counts(Stage stage, String protocol) throws Exception {
-        WordCounts words = new WordCounts(stage, protocol);
+        WordCounts words = WordCounts.onNewTopics(stage, protocol);
         try (KafkaConsumer<byte[], byte[]> consumer =
                 KafkaClients.consumer(stage.addresses(), Map.of())) {
             TopicPartition partition = new TopicPartition(words.output(), 0);
@@ -71,7 +71,7 @@ final class StreamsRows {
 
     /** The second life must neither restore nor pass on what the first one had not committed. */
     private static void countsOnce(Stage stage, String protocol) throws Exception {
-        WordCounts words = new WordCounts(stage, protocol);
+        WordCounts words = WordCounts.onNewTopics(stage, protocol);
         TopicPartition output = new TopicPartition(words.output(), 0);
         try (var committed = new CommittedReader(stage, output);
                 var uncommitted = KafkaClients.consumer(stage.addresses(), Map.of())) {

@@ -19,7 +19,7 @@ final class ToolStreamsRows {
     }
 
     private static void all(Stage stage) throws Exception {
-        WordCounts words = new WordCounts(stage, "streams");
+        WordCounts words = WordCounts.onNewTopics(stage, "streams");
         words.write();
         try (Child application = words.start()) {
             Await.until(

@@ -25,12 +25,18 @@ final class WordCounts {
     private final String protocol;
     private final Map<String, Long> expected = new HashMap<>();
 
-    /** With that {@code group.protocol}; the topics are new. */
-    WordCounts(Stage stage, String protocol) throws Exception {
+    /** With that {@code group.protocol}. The caller creates the topics. */
+    WordCounts(Stage stage, String protocol) {
         this.stage = stage;
         this.protocol = protocol;
+    }
+
+    /** The same, and creates the topics. */
+    static WordCounts onNewTopics(Stage stage, String protocol) throws Exception {
+        WordCounts words = new WordCounts(stage, protocol);
         stage.createTopic(2);
-        stage.createTopic(output(), 1);
+        stage.createTopic(words.output(), 1);
+        return words;
     }
 
     /** The topic with the counts. */

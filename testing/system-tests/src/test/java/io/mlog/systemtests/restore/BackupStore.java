@@ -8,6 +8,7 @@ import io.mlog.storage.file.RealFileStore;
 import io.mlog.storage.remote.DirectoryObjectStore;
 import io.mlog.storage.remote.ObjectStore;
 import io.mlog.systemtests.harness.BrokerProcess;
+import io.mlog.systemtests.harness.ClusterProcesses;
 import io.mlog.systemtests.harness.Commands;
 import io.mlog.systemtests.harness.KafkaClients;
 import io.mlog.systemtests.harness.Launch;
@@ -32,15 +33,15 @@ import org.apache.kafka.common.IsolationLevel;
 import org.apache.kafka.common.TopicPartition;
 
 /** A remote store in a directory, and the command that restores from it. */
-record BackupStore(Path root) {
+public record BackupStore(Path root) {
     static final Duration LIMIT = Duration.ofMinutes(2);
     static final String KEY = "the-key-of-the-source-cluster";
 
-    static BackupStore in(Path directory) throws IOException {
+    public static BackupStore in(Path directory) throws IOException {
         return new BackupStore(Files.createDirectory(directory.resolve("store")));
     }
 
-    String url() {
+    public String url() {
         return "file://" + root;
     }
 
@@ -52,11 +53,27 @@ record BackupStore(Path root) {
     }
 
     /** Runs {@code mlog cluster restore}. */
-    static Ran restore(String addresses, String from, String... flags) throws Exception {
-        return Commands.run(
-                LIMIT,
-                Launch.bin("mlog", "cluster", "restore", "-b", addresses, "--from", from)
-                        .with(flags));
+    public static Ran restore(String addresses, String from, String... flags) throws Exception {
+        return Commands.run(LIMIT, command(addresses, from).with(flags));
+    }
+
+    static Launch command(String addresses, String from) {
+        return Launch.bin("mlog", "cluster", "restore", "-b", addresses, "--from", from);
+    }
+
+    /** Starts brokers that use this store, with their data in a new directory. */
+    ClusterProcesses startCluster(Path directory, int size) throws Exception {
+        ClusterProcesses cluster = ClusterProcesses.in(Files.createDirectory(directory), size);
+        try {
+            for (int node = 1; node <= size; node++) {
+                configure(cluster.node(node));
+            }
+            cluster.startWithObservers();
+            return cluster;
+        } catch (Exception | AssertionError failure) {
+            cluster.close();
+            throw failure;
+        }
     }
 
     List<Backup> backups(String cluster) throws IOException {
@@ -71,7 +88,7 @@ record BackupStore(Path root) {
      * Waits for a backup that has every topic, and every stable record except those of the untiered
      * topics. Returns the cluster's ID.
      */
-    String awaitBackup(String addresses, Set<String> untiered) throws Exception {
+    public String awaitBackup(String addresses, Set<String> untiered) throws Exception {
         return awaitBackup(objects(), addresses, untiered);
     }
 

@@ -17,6 +17,7 @@ import java.util.List;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.IntStream;
 import org.apache.kafka.clients.admin.NewTopic;
+import org.apache.kafka.common.config.ConfigResource;
 import org.apache.kafka.common.errors.RetriableException;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeAll;
@@ -33,6 +34,7 @@ class RestoreFaultsTest {
     @TempDir static Path shared;
     private static String source = "";
     private static String ordersId = "";
+    private static String visitsId = "";
 
     @TempDir Path directory;
     private BackupStore store;
@@ -56,16 +58,15 @@ class RestoreFaultsTest {
                         .all()
                         .get();
                 shop.fill((short) 1);
-                ordersId =
-                        shop.kafka
-                                .describeTopics(List.of("orders"))
-                                .allTopicNames()
-                                .get()
-                                .values()
-                                .iterator()
-                                .next()
-                                .topicId()
-                                .toString();
+                ordersId = shop.topicId("orders");
+                shop.kafka
+                        .createTopics(
+                                List.of(new NewTopic("visits", 2, (short) 1).configs(Shop.TIERED)))
+                        .all()
+                        .get();
+                shop.send("visits", 0, "lost", "v");
+                shop.send("visits", 1, "intact", "v");
+                visitsId = shop.topicId("visits");
                 source = original.awaitBackup(lost.address(), Shop.UNTIERED);
                 shop.mlog.createTopic("late");
                 original.awaitBackup(lost.address(), Shop.UNTIERED);
@@ -96,7 +97,7 @@ class RestoreFaultsTest {
 
         assertThat(failed.exit()).isEqualTo(1);
         assertThat(failed.err())
-                .contains("orders-0 cannot be restored", "--without-records orders");
+                .contains("orders-0 cannot be restored", "--without-records orders:0 ");
         broker.kill9();
         broker.start();
         try (Shop shop = new Shop(broker.address())) {
@@ -160,6 +161,41 @@ class RestoreFaultsTest {
     }
 
     @Test
+    void oneLostPartitionIsLeftOutAndATakeOverKeepsTheOthers() throws Exception {
+        for (Path manifest : store.files(source, visitsId + "/0/")) {
+            if (manifest.toString().endsWith(".manifest")) {
+                Files.delete(manifest);
+            }
+        }
+        broker.flag("--remote-delete-delay-ms", "500").start();
+        assertRejected("add --without-records visits:0 if", store.url());
+        assertRejected("write visits:0", store.url(), "--without-records", "visits-0");
+
+        Ran ran =
+                restore(
+                                broker.address(),
+                                store.url(),
+                                "--yes",
+                                "--take-over",
+                                "--without-records",
+                                "visits:0")
+                        .ok();
+
+        assertThat(ran.out())
+                .containsPattern("visits +2 .* ago; partitions left out: 0\n")
+                .contains("mlog group seek GROUP --topic visits --partition 0 --start");
+        Await.until(
+                BackupStore.LIMIT,
+                "the remaining objects of the lost partition are deleted",
+                () -> store.files(source, visitsId + "/0/").isEmpty());
+        try (Shop shop = new Shop(broker.address())) {
+            assertThat(shop.read("visits", 1)).containsExactly("intact=v");
+            assertThat(shop.read("visits", 0)).isEmpty();
+            assertThat(shop.send("visits", 0, "new", "v")).isEqualTo(1 + Shop.GAP);
+        }
+    }
+
+    @Test
     void aWrongKeyAnotherStoreAndAUsedClusterChangeNothing() throws Exception {
         broker.environment("MLOG_CLUSTER_KEY", "the-key-of-another-cluster").start();
         try (Shop shop = new Shop(broker.address())) {
@@ -199,6 +235,11 @@ class RestoreFaultsTest {
         String second;
         try (Shop shop = new Shop(broker.address())) {
             shop.send("orders", "second", "v");
+            // The offsets of a topic that came back empty stay used when its tiering ends.
+            ConfigResource scratch = new ConfigResource(ConfigResource.Type.TOPIC, "scratch");
+            shop.set(scratch, "remote.storage.enable", "true");
+            shop.set(scratch, "remote.storage.enable", "false");
+            shop.mlog.createTopic("later"); // The awaited backup is then newer than that change.
             second = store.awaitBackup(broker.address(), Shop.UNTIERED);
         }
         broker.kill9();

@@ -56,7 +56,8 @@ class RestoreTest {
                 assertThat(shop.kafka.listTopics().names().get()).isEmpty();
 
                 assertThat(restore(broker.address(), store.url(), "--yes").ok().out())
-                        .containsPattern("restored: (\\d+) of \\1 partitions served");
+                        .containsPattern("restored: (\\d+) of \\1 partitions served")
+                        .contains("mlog group seek GROUP --topic scratch --start");
                 assertThat(shop.mlog.committedOffset("billing", new TopicPartition("orders", 0)))
                         .hasValue(7);
                 shop.verifyRestored();

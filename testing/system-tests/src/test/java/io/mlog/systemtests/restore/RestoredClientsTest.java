@@ -38,7 +38,7 @@ class RestoredClientsTest {
     void threeBrokersAreRestoredOntoTwo() throws Exception {
         Tools.requireOrSkip("kcat");
         BackupStore store = BackupStore.in(directory);
-        try (ClusterProcesses lost = cluster(store, "lost", 3);
+        try (ClusterProcesses lost = store.startCluster(directory.resolve("lost"), 3);
                 Shop shop = new Shop(lost.addresses())) {
             shop.fill((short) 3);
             assertThat(work(lost.addresses(), 8)).hasSize(8);
@@ -52,7 +52,7 @@ class RestoredClientsTest {
         }
         Folders.delete(directory.resolve("lost"));
 
-        try (ClusterProcesses cluster = cluster(store, "new", 2);
+        try (ClusterProcesses cluster = store.startCluster(directory.resolve("new"), 2);
                 Shop shop = new Shop(cluster.addresses())) {
             assertThat(restore(cluster.node(2).address(), store.url(), "--yes").ok().err())
                     .contains("is lowered to 2, the number of brokers");
@@ -73,21 +73,6 @@ class RestoredClientsTest {
             assertThat(shop.read("orders")).startsWith("o2=v").contains("new=v");
             assertThat(shop.read("payments")).containsExactly("committed=v", "open=v");
             assertThat(shop.read("prices")).contains("milk=4");
-        }
-    }
-
-    private ClusterProcesses cluster(BackupStore store, String name, int size) throws Exception {
-        ClusterProcesses cluster =
-                ClusterProcesses.in(Files.createDirectory(directory.resolve(name)), size);
-        try {
-            for (int node = 1; node <= size; node++) {
-                store.configure(cluster.node(node));
-            }
-            cluster.startWithObservers();
-            return cluster;
-        } catch (Exception | AssertionError failure) {
-            cluster.close();
-            throw failure;
         }
     }
 

@@ -133,7 +133,7 @@ final class Shop implements AutoCloseable {
         transactional.add(begun);
         begun.initTransactions();
         begun.beginTransaction();
-        begun.send(record("payments", id, "v")).get();
+        begun.send(record("payments", 0, id, "v")).get();
         return begun;
     }
 
@@ -202,18 +202,41 @@ final class Shop implements AutoCloseable {
 
     /** Returns the record's offset in partition 0. */
     long send(String topic, String key, @Nullable String value) throws Exception {
-        return producer.send(record(topic, key, value)).get().offset();
+        return send(topic, 0, key, value);
     }
 
-    static ProducerRecord<byte[], byte[]> record(String topic, String key, @Nullable String value) {
+    long send(String topic, int partition, String key, @Nullable String value) throws Exception {
+        return producer.send(record(topic, partition, key, value)).get().offset();
+    }
+
+    String topicId(String topic) throws Exception {
+        return kafka.describeTopics(List.of(topic))
+                .allTopicNames()
+                .get()
+                .values()
+                .iterator()
+                .next()
+                .topicId()
+                .toString();
+    }
+
+    static ProducerRecord<byte[], byte[]> record(
+            String topic, int partition, String key, @Nullable String value) {
         return new ProducerRecord<>(
-                topic, 0, key.getBytes(UTF_8), value == null ? null : value.getBytes(UTF_8));
+                topic,
+                partition,
+                key.getBytes(UTF_8),
+                value == null ? null : value.getBytes(UTF_8));
     }
 
     /** The committed records of partition 0. */
     List<String> read(String topic) {
+        return read(topic, 0);
+    }
+
+    List<String> read(String topic, int number) {
         List<String> lines = new ArrayList<>();
-        TopicPartition partition = new TopicPartition(topic, 0);
+        TopicPartition partition = new TopicPartition(topic, number);
         try (var consumer = consumer(Map.of())) {
             consumer.assign(List.of(partition));
             consumer.seekToBeginning(List.of(partition));

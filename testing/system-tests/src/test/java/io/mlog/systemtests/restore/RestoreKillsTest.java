@@ -1,0 +1,207 @@
+package io.mlog.systemtests.restore;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.mlog.fixtures.Await;
+import io.mlog.systemtests.harness.Child;
+import io.mlog.systemtests.harness.ClusterProcesses;
+import io.mlog.systemtests.harness.ClusterView;
+import io.mlog.systemtests.harness.Commands;
+import io.mlog.systemtests.harness.Folders;
+import io.mlog.systemtests.harness.Launch;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.nio.file.StandardCopyOption;
+import java.time.Duration;
+import java.util.List;
+import java.util.concurrent.TimeUnit;
+import java.util.stream.IntStream;
+import org.apache.kafka.clients.admin.NewTopic;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.io.TempDir;
+
+/**
+ * A broker fails during a restore onto three brokers, and the same command finishes the restore.
+ * The controller runs the job. Each test has its own copy of one backup.
+ */
+@Tag("slow")
+@Timeout(value = 5, unit = TimeUnit.MINUTES)
+class RestoreKillsTest {
+    private static final Duration LIMIT = BackupStore.LIMIT;
+    private static final int NODES = 3;
+
+    /** These topics fill the first command of the restore. */
+    private static final List<String> FIRST =
+            IntStream.range(0, 50).mapToObj(i -> "a" + i).toList();
+
+    @TempDir static Path shared;
+    private static String source = "";
+    private static String ordersId = "";
+    private static String pricesId = "";
+
+    @TempDir Path directory;
+    private BackupStore store;
+    private ClusterProcesses cluster;
+    private ClusterView view;
+
+    @BeforeAll
+    @Timeout(value = 5, unit = TimeUnit.MINUTES)
+    static void loseTheSource() throws Exception {
+        BackupStore original = BackupStore.in(shared);
+        try (ClusterProcesses lost = original.startCluster(shared.resolve("lost"), NODES);
+                Shop shop = new Shop(lost.addresses())) {
+            shop.kafka
+                    .createTopics(
+                            FIRST.stream()
+                                    .map(name ->
+                                            new NewTopic(name, 1, (short) NODES)
+                                                    .configs(Shop.TIERED))
+                                    .toList())
+                    .all()
+                    .get();
+            for (String topic : FIRST) {
+                shop.send(topic, topic, "v");
+            }
+            shop.fill((short) NODES);
+            ordersId = shop.topicId("orders");
+            pricesId = shop.topicId("prices");
+            source = original.awaitBackup(lost.addresses(), Shop.UNTIERED);
+            for (int node = 1; node <= NODES; node++) {
+                lost.node(node).kill9();
+            }
+        }
+    }
+
+    @BeforeEach
+    void startCluster() throws Exception {
+        store = new BackupStore(directory.resolve("store"));
+        Folders.copy(shared.resolve("store"), store.root());
+        cluster = store.startCluster(directory.resolve("new"), NODES);
+        view = new ClusterView(cluster);
+    }
+
+    @AfterEach
+    void stop() {
+        cluster.close();
+    }
+
+    @Test
+    void theControllerIsKilledWhileItCreatesTopics() throws Exception {
+        Path manifest = blockOrders();
+        try (Child command = startRestore()) {
+            awaitFirstTopics();
+            int controller = controller();
+            // Only a request of the command starts a job, which must not open the pipe again.
+            command.signal("STOP");
+            cluster.node(controller).kill9();
+            putBack(manifest);
+            command.signal("CONT");
+
+            assertFinishes(command);
+            cluster.startAgain(List.of(controller));
+        }
+        verifyEverythingIsBack();
+    }
+
+    @Test
+    void theControllerIsKilledWhileLeadersLoadTheirLogs() throws Exception {
+        Path prices =
+                store.files(source, pricesId).stream()
+                        .filter(file -> file.toString().endsWith(".data"))
+                        .toList()
+                        .getLast();
+        Files.move(prices, aside());
+        try (Child command = startRestore()) {
+            command.err().awaitLine(LIMIT, "the warning", line -> line.contains("prices-0"));
+            int controller = controller();
+            cluster.node(controller).kill9();
+            putBack(prices);
+
+            assertFinishes(command);
+            cluster.startAgain(List.of(controller));
+        }
+        verifyEverythingIsBack();
+    }
+
+    @Test
+    void theJobOfADeposedControllerIsKilledAfterAnotherBrokerHasFinished() throws Exception {
+        Path manifest = blockOrders();
+        try (Child command = startRestore()) {
+            awaitFirstTopics();
+            int deposed = controller();
+            command.signal("STOP");
+            cluster.node(deposed).process().signal("STOP");
+            Await.until(
+                    LIMIT,
+                    "another controller",
+                    () -> view.raftLeader(deposed % NODES + 1).orElse(deposed) != deposed);
+            putBack(manifest);
+            cluster.node(deposed).process().signal("CONT");
+            command.signal("CONT");
+
+            assertFinishes(command);
+            cluster.node(deposed).kill9();
+            cluster.startAgain(List.of(deposed));
+        }
+        verifyEverythingIsBack();
+    }
+
+    /** Replaces the manifest of orders-0 with a named pipe, at which the job waits. */
+    private Path blockOrders() throws Exception {
+        Path manifest =
+                store.files(source, ordersId + "/0/").stream()
+                        .filter(file -> file.toString().endsWith(".manifest"))
+                        .toList()
+                        .getLast();
+        Files.move(manifest, aside());
+        Commands.run(LIMIT, Launch.of("mkfifo", manifest.toString())).ok();
+        return manifest;
+    }
+
+    private Path aside() {
+        return directory.resolve("aside");
+    }
+
+    private void putBack(Path object) throws Exception {
+        Files.move(aside(), object, StandardCopyOption.ATOMIC_MOVE);
+    }
+
+    private Child startRestore() throws Exception {
+        return Child.start(BackupStore.command(cluster.addresses(), store.url()).with("--yes"));
+    }
+
+    private void awaitFirstTopics() throws Exception {
+        Await.until(LIMIT, "the first topics", () -> view.leader(1, "a0", 0).isPresent());
+        assertThat(view.leader(1, "orders", 0)).isEmpty();
+    }
+
+    private int controller() throws Exception {
+        return view.raftLeader(1).orElseThrow();
+    }
+
+    private static void assertFinishes(Child command) throws Exception {
+        assertThat(command.awaitExit(LIMIT)).as(command.output()).isZero();
+        assertThat(command.out().text()).containsPattern("restored: (\\d+) of \\1 partitions");
+    }
+
+    private void verifyEverythingIsBack() throws Exception {
+        try (Shop shop = new Shop(cluster.addresses())) {
+            for (String topic : shop.kafka.listTopics().names().get()) {
+                Await.until(
+                        LIMIT,
+                        "three replicas of " + topic,
+                        () -> view.inSync(1, topic, 0) == NODES);
+            }
+            for (String topic : FIRST) {
+                assertThat(shop.read(topic)).containsExactly(topic + "=v");
+            }
+            shop.verifyRestored();
+            shop.verifyContinues();
+        }
+    }
+}
