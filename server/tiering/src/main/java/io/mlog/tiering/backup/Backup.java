@@ -51,6 +51,21 @@ public record Backup(String cluster, long index, long timeMs) {
         return found;
     }
 
+    /** The keys that crashes left in a directory store while they wrote earlier backups. Blocks. */
+    List<String> unfinishedBefore(ObjectStore store) throws IOException {
+        List<String> keys = new ArrayList<>();
+        store.forEach(
+                Keys.backups(cluster),
+                name -> {
+                    String key = Keys.backups(cluster) + name;
+                    if (name.endsWith(".image" + CheckedFile.TEMPORARY)
+                            && key.compareTo(key()) < 0) {
+                        keys.add(key);
+                    }
+                });
+        return keys;
+    }
+
     /** Blocks. */
     void write(ObjectStore store, BackupContents contents) throws IOException {
         store.put(

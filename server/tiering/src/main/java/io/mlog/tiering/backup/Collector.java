@@ -182,6 +182,9 @@ public final class Collector {
         for (Backup older : backups.subList(0, last)) {
             delete(older.key());
         }
+        for (String unfinished : backups.get(last).unfinishedBefore(store)) {
+            delete(unfinished);
+        }
         return horizon;
     }
 

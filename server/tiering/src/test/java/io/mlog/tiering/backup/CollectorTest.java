@@ -8,6 +8,7 @@ import io.mlog.core.metadata.image.MetadataImage;
 import io.mlog.core.metadata.image.RemoteLog;
 import io.mlog.model.TopicId;
 import io.mlog.model.TopicIdPartition;
+import io.mlog.storage.file.CheckedFile;
 import io.mlog.storage.remote.Manifest;
 import io.mlog.tiering.StoredCluster;
 import io.mlog.tiering.objects.Keys;
@@ -82,6 +83,19 @@ class CollectorTest {
         collectAfterTheDelay();
 
         assertThat(cluster.keys("new/logs/")).isNotEmpty().isEqualTo(written);
+    }
+
+    @Test
+    void aBackupThatACrashLeftUnfinishedIsDeletedOnceALaterOneIsOldEnough() throws IOException {
+        String earlier = new Backup("new", 1, 5).key() + CheckedFile.TEMPORARY;
+        String inProgress = new Backup("new", 1000, 5).key() + CheckedFile.TEMPORARY;
+        cluster.put(earlier);
+        cluster.put(inProgress);
+        finish();
+
+        collectAfterTheDelay();
+
+        assertThat(cluster.keys(Keys.backups("new"))).contains(inProgress).doesNotContain(earlier);
     }
 
     @Test
