@@ -29,6 +29,13 @@ final class UploadLatency {
     }
 
     void compare(Brokers brokers, WorkFolder otherDisk) throws Exception {
+        try (LoopbackS3 bucket = new LoopbackS3(otherDisk.fresh())) {
+            compare(brokers, otherDisk, bucket);
+        }
+    }
+
+    private void compare(Brokers brokers, WorkFolder otherDisk, LoopbackS3 bucket)
+            throws Exception {
         TieredTopic plain = new TieredTopic(brokers.mlog(List.of()));
         plain.create(Map.of());
         List<Turn> turns =
@@ -39,7 +46,8 @@ final class UploadLatency {
                                 brokers.mlog(Brokers.storeFlags(brokers.newDirectory()))),
                         uploading(
                                 "store on " + otherDisk.fileSystem(),
-                                brokers.mlog(Brokers.storeFlags(otherDisk.fresh()))));
+                                brokers.mlog(Brokers.storeFlags(otherDisk.fresh()))),
+                        uploading("store in S3", brokers.mlog(bucket.brokerFlags())));
         String row = "produce %d records of 1 KiB per second".formatted(rate);
         Table table = rounds.run(row, turns);
         for (Turn turn : turns.subList(1, turns.size())) {
