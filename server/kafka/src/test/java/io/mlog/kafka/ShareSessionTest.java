@@ -160,7 +160,7 @@ final class ShareSessionTest {
 
     @Test
     void beyondTheMemoryLimitANewSessionIsRejectedAfterItsWaitTime() {
-        ShareExchange small = new ShareExchange(KafkaLimits.DEFAULTS, 80_000);
+        ShareExchange small = new ShareExchange(KafkaLimits.DEFAULTS, 100_000);
         small.open();
         long oneSession = small.usedBytes();
 

@@ -16,19 +16,19 @@ public enum MemoryKind {
             "consumer groups and their offsets",
             "delete unused groups with 'mlog group delete', set offsets-retention-minutes"),
     /** Sequence numbers of idempotent producers, in every partition that they wrote to. */
-    PRODUCERS(11, "producer state", "reuse producers instead of creating one for each task"),
+    PRODUCERS(14, "producer state", "reuse producers instead of creating one for each task"),
     /** Transactional ids and their open transactions. */
     TRANSACTIONS(5, "transactional ids", "reuse transactional ids"),
 
     /** The schema registry's texts, and the schemas that it keeps parsed. */
-    SCHEMAS(6, "schemas", "permanently delete unused subjects with 'mlog schema delete'"),
+    SCHEMAS(5, "schemas", "permanently delete unused subjects with 'mlog schema delete'"),
     /** The records in flight in share groups, the stored state of these, and share sessions. */
     SHARE_GROUPS(
-            5,
+            4,
             "records in flight in share groups",
             "lower share.partition.max.record.locks, delete unused share groups"),
     /** Fetch sessions of consumers. */
-    FETCH_SESSIONS(3, "fetch sessions", "run fewer consumers"),
+    FETCH_SESSIONS(2, "fetch sessions", "run fewer consumers"),
     /** Requests that wait for their response, and responses that wait for earlier ones. */
     WAITING_REQUESTS(5, "waiting requests", "run fewer clients"),
     /** The table of keys of the partition that is being compacted. */

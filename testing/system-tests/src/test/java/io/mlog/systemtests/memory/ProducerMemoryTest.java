@@ -27,7 +27,6 @@ class ProducerMemoryTest {
     @TempDir private Path folder;
 
     @Test
-    @Tag("slow")
     void tenThousandShortLivedProducersFitTheHeapAlsoAfterAKill() throws Exception {
         try (BrokerProcess broker = BrokerProcess.in(folder).environment("MLOG_HEAP", "256m")) {
             startWithTopics(broker);
