@@ -297,11 +297,14 @@ public final class TieredLog {
                 start, -1, isInUse() ? epochAt(start) : replica.role().leaderEpoch());
     }
 
+    /** As in Kafka, a deleted record still counts, but has no leader epoch. */
     OffsetFound latestUploaded() {
         RemoteLog remote = remote();
-        return remote.isEmpty()
-                ? new OffsetFound(-1, -1, -1)
-                : new OffsetFound(remote.end() - 1, -1, remote.lastEpoch());
+        if (!remote.isEmpty()) {
+            return new OffsetFound(remote.end() - 1, -1, remote.lastEpoch());
+        }
+        // A deletion beyond the remote end has moved that end, and has removed the epoch.
+        return new OffsetFound(remote.lastEpoch() >= 0 ? remote.end() - 1 : -1, -1, -1);
     }
 
     /** As in Kafka, the result is -1 unless a record below {@code readableEnd} is waiting. */

@@ -185,8 +185,11 @@ final class TieringLikeKafkaTest {
         change(log, "remote.log.copy.disable=true local.retention.ms=-2");
         produce(log, 5);
 
+        deleteBefore(log, 10);
+        awaitOffsets(log, "10@0 10@0 9 10@0");
+
         deleteBefore(log, 12);
-        // Kafka keeps returning the last uploaded offset after that record is deleted.
+        // mlog forgets the last uploaded offset when later records are deleted before their upload.
         awaitOffsets(log, IS_KAFKA ? "12@0 12@0 9 12@0" : "12@0 12@0 -1 12@0");
     }
 
