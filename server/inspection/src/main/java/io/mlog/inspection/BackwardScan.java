@@ -4,15 +4,11 @@ import io.mlog.model.ErrorCode;
 import io.mlog.model.MlogException;
 import io.mlog.model.TopicPartition;
 import io.mlog.protocol.FetchedRecord;
-import io.mlog.protocol.Refusal;
 import io.mlog.protocol.Search;
 import io.mlog.records.LogRecord;
 import io.mlog.services.Isolation;
 import io.mlog.services.PartitionStatus;
-import java.util.ArrayDeque;
-import java.util.Deque;
 import java.util.Iterator;
-import java.util.Optional;
 import java.util.OptionalLong;
 
 /**
@@ -31,61 +27,34 @@ final class BackwardScan implements Scan {
     private final RecordTest test;
     private final TopicPartition partition;
 
-    /** All matches from {@link #searchedFrom} up to {@link #to}, by offset. */
-    private final Deque<Search.Match> matches = new ArrayDeque<>();
+    /** Has all matches from {@link #searchedFrom} up to {@code to}. */
+    private final ScanState state;
 
-    private long from;
-    private long to;
     private long searchedFrom;
     private long width = FIRST_WIDTH;
-    private OptionalLong atMs;
-    private Optional<Refusal> error;
 
     BackwardScan(LedLogs logs, RecordTest test, Search.Span span, TopicPartition partition) {
         this.logs = logs;
         this.test = test;
         this.partition = partition;
-        this.from = span.from();
-        this.to = span.to();
-        this.atMs = span.atMs();
-        this.error = span.error();
+        this.state = new ScanState(span);
     }
 
     @Override
-    public boolean goesOn() {
-        return from < to && error.isEmpty();
-    }
-
-    @Override
-    public OptionalLong atMs() {
-        return atMs;
-    }
-
-    @Override
-    public boolean hasMatch() {
-        return !matches.isEmpty();
+    public ScanState state() {
+        return state;
     }
 
     @Override
     public Search.Match take() {
-        Search.Match match = matches.removeLast();
+        Search.Match match = state.matches.removeLast();
         moveToNextMatch();
         return match;
     }
 
     @Override
-    public void forget() {
-        matches.clear();
-    }
-
-    @Override
-    public Search.Span rest() {
-        return new Search.Span(partition.partition(), from, to, atMs, error);
-    }
-
-    @Override
     public long advance(BatchWalker walker, SearchPace pace) {
-        while (goesOn()) {
+        while (state.goesOn()) {
             Window window = new Window(pace);
             try {
                 walker.read(
@@ -107,49 +76,45 @@ final class BackwardScan implements Scan {
     }
 
     private void narrow() {
-        matches.clear();
+        state.matches.clear();
         width = Math.max(1, width / 4);
     }
 
     /** Retention may have passed the window; and what lies behind damage is still to be found. */
     private void recover(MlogException failure) {
-        matches.clear();
-        long start = logs.status(partition).map(PartitionStatus::logStartOffset).orElse(from);
-        if (start > from) {
-            from = Math.min(start, to);
+        state.matches.clear();
+        long start = logs.status(partition).map(PartitionStatus::logStartOffset).orElse(state.from);
+        if (start > state.from) {
+            state.from = Math.min(start, state.to);
         } else if (width > 1
                 && (failure.code() == ErrorCode.CORRUPT_MESSAGE
                         || failure.code() == ErrorCode.MESSAGE_TOO_LARGE)) {
             narrow();
         } else {
-            fail(failure);
+            state.fail(failure);
         }
     }
 
-    private void fail(MlogException failure) {
-        error = Optional.of(new Refusal(failure.code(), failure.reason()));
-    }
-
     private void accept(Window window) {
-        if (window.work.bytes < GOOD_WINDOW_BYTES && width < to / 2) {
+        if (window.work.bytes < GOOD_WINDOW_BYTES && width < state.to / 2) {
             width *= 2;
         } else if (window.work.bytes > 4 * GOOD_WINDOW_BYTES) {
             width = Math.max(1, width / 2);
         }
         searchedFrom = window.start;
         if (window.firstMs.isPresent()) {
-            atMs = window.firstMs;
+            state.atMs = window.firstMs;
         }
         moveToNextMatch();
     }
 
     private void moveToNextMatch() {
-        if (matches.isEmpty()) {
-            to = searchedFrom;
+        if (state.matches.isEmpty()) {
+            state.to = searchedFrom;
         } else {
-            FetchedRecord next = matches.getLast().record();
-            to = next.offset() + 1;
-            atMs = OptionalLong.of(next.timestampMs());
+            FetchedRecord next = state.matches.getLast().record();
+            state.to = next.offset() + 1;
+            state.atMs = OptionalLong.of(next.timestampMs());
         }
     }
 
@@ -159,7 +124,7 @@ final class BackwardScan implements Scan {
      */
     private final class Window implements BatchWalker.Visitor {
         final RecordTest.Work work;
-        long start = Math.max(from, to - width);
+        long start = Math.max(state.from, state.to - width);
         OptionalLong firstMs = OptionalLong.empty();
         long matchBytes;
         boolean tooWide;
@@ -171,11 +136,11 @@ final class BackwardScan implements Scan {
         @Override
         public boolean visit(
                 long baseOffset, long endOffset, int sizeBytes, Iterator<LogRecord> records) {
-            start = Math.max(from, Math.min(start, baseOffset));
+            start = Math.max(state.from, Math.min(start, baseOffset));
             long openedBytes = 0;
             while (records.hasNext()) {
                 FetchedRecord record = FetchedRecords.fetched(records.next());
-                if (record.offset() >= to) {
+                if (record.offset() >= state.to) {
                     break;
                 }
                 long recordBytes = FetchedRecords.sizeBytes(record);
@@ -187,8 +152,8 @@ final class BackwardScan implements Scan {
             }
             work.pace.passed(sizeBytes);
             work.bytes += Math.max(sizeBytes, openedBytes);
-            tooWide = endOffset < to && work.bytes > MAX_WINDOW_BYTES;
-            return endOffset < to && !tooWide;
+            tooWide = endOffset < state.to && work.bytes > MAX_WINDOW_BYTES;
+            return endOffset < state.to && !tooWide;
         }
 
         private void test(FetchedRecord record) {
@@ -199,11 +164,11 @@ final class BackwardScan implements Scan {
             if (match == null) {
                 return;
             }
-            matches.addLast(match);
-            matchBytes += RecordTest.weight(matches.getLast());
-            while (matches.size() > test.maxCount()
-                    || (matchBytes > RecordTest.MAX_MATCH_BYTES && matches.size() > 1)) {
-                Search.Match oldest = matches.removeFirst();
+            state.matches.addLast(match);
+            matchBytes += RecordTest.weight(state.matches.getLast());
+            while (state.matches.size() > test.maxCount()
+                    || (matchBytes > RecordTest.MAX_MATCH_BYTES && state.matches.size() > 1)) {
+                Search.Match oldest = state.matches.removeFirst();
                 matchBytes -= RecordTest.weight(oldest);
                 start = oldest.record().offset() + 1;
             }

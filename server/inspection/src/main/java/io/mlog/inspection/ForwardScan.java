@@ -3,15 +3,11 @@ package io.mlog.inspection;
 import io.mlog.model.MlogException;
 import io.mlog.model.TopicPartition;
 import io.mlog.protocol.FetchedRecord;
-import io.mlog.protocol.Refusal;
 import io.mlog.protocol.Search;
 import io.mlog.records.LogRecord;
 import io.mlog.services.Isolation;
 import io.mlog.services.PartitionStatus;
-import java.util.ArrayDeque;
-import java.util.Deque;
 import java.util.Iterator;
-import java.util.Optional;
 import java.util.OptionalLong;
 
 /**
@@ -25,73 +21,46 @@ final class ForwardScan implements Scan {
     private final LedLogs logs;
     private final RecordTest test;
     private final TopicPartition partition;
-    private final long to;
 
-    /** All matches from {@link #from} up to {@link #searchedTo}, by offset. */
-    private final Deque<Search.Match> matches = new ArrayDeque<>();
+    /** Has all matches from {@code from} up to {@link #searchedTo}. */
+    private final ScanState state;
 
-    private long from;
     private long searchedTo;
     private OptionalLong searchedMs;
-    private OptionalLong atMs;
-    private Optional<Refusal> error;
     private int windowBytes = FIRST_WINDOW_BYTES;
 
     ForwardScan(LedLogs logs, RecordTest test, Search.Span span, TopicPartition partition) {
         this.logs = logs;
         this.test = test;
         this.partition = partition;
-        this.from = span.from();
-        this.to = span.to();
-        this.atMs = span.atMs();
-        this.searchedMs = atMs;
-        this.error = span.error();
+        this.state = new ScanState(span);
+        this.searchedMs = span.atMs();
     }
 
     @Override
-    public boolean goesOn() {
-        return from < to && error.isEmpty();
-    }
-
-    @Override
-    public OptionalLong atMs() {
-        return atMs;
-    }
-
-    @Override
-    public boolean hasMatch() {
-        return !matches.isEmpty();
+    public ScanState state() {
+        return state;
     }
 
     @Override
     public Search.Match take() {
-        Search.Match match = matches.removeFirst();
+        Search.Match match = state.matches.removeFirst();
         moveToNextMatch();
         return match;
     }
 
     @Override
-    public void forget() {
-        matches.clear();
-    }
-
-    @Override
-    public Search.Span rest() {
-        return new Search.Span(partition.partition(), from, to, atMs, error);
-    }
-
-    @Override
     public long advance(BatchWalker walker, SearchPace pace) {
         Window window = new Window(pace);
-        searchedTo = from;
+        searchedTo = state.from;
         try {
-            walker.read(partition, from, Isolation.READ_COMMITTED, windowBytes, window);
-            if (searchedTo == from) {
-                searchedTo = to; // The log has no batch at these offsets.
+            walker.read(partition, state.from, Isolation.READ_COMMITTED, windowBytes, window);
+            if (searchedTo == state.from) {
+                searchedTo = state.to; // The log has no batch at these offsets.
             }
         } catch (MlogException e) {
             // What precedes a failure is still returned. The next window then fails at its start.
-            if (searchedTo == from) {
+            if (searchedTo == state.from) {
                 recover(e);
             }
         }
@@ -102,22 +71,22 @@ final class ForwardScan implements Scan {
 
     /** Retention may have passed the start of the span. */
     private void recover(MlogException failure) {
-        long start = logs.status(partition).map(PartitionStatus::logStartOffset).orElse(from);
-        if (start > from) {
+        long start = logs.status(partition).map(PartitionStatus::logStartOffset).orElse(state.from);
+        if (start > state.from) {
             searchedTo = start;
         } else {
-            error = Optional.of(new Refusal(failure.code(), failure.reason()));
+            state.fail(failure);
         }
     }
 
     private void moveToNextMatch() {
-        if (matches.isEmpty()) {
-            from = Math.min(searchedTo, to);
-            atMs = searchedMs;
+        if (state.matches.isEmpty()) {
+            state.from = Math.min(searchedTo, state.to);
+            state.atMs = searchedMs;
         } else {
-            FetchedRecord next = matches.getFirst().record();
-            from = next.offset();
-            atMs = OptionalLong.of(next.timestampMs());
+            FetchedRecord next = state.matches.getFirst().record();
+            state.from = next.offset();
+            state.atMs = OptionalLong.of(next.timestampMs());
         }
     }
 
@@ -137,18 +106,18 @@ final class ForwardScan implements Scan {
             long openedBytes = 0;
             while (records.hasNext()) {
                 FetchedRecord record = FetchedRecords.fetched(records.next());
-                if (record.offset() >= to) {
+                if (record.offset() >= state.to) {
                     break;
                 }
                 openedBytes += FetchedRecords.sizeBytes(record);
                 work.pace.passed(FetchedRecords.sizeBytes(record) + RecordTest.OBJECT_BYTES);
-                if (record.offset() >= from && !gather(record)) {
+                if (record.offset() >= state.from && !gather(record)) {
                     return false;
                 }
             }
             searchedTo = Math.max(searchedTo, endOffset);
             work.bytes += Math.max(sizeBytes, openedBytes);
-            return endOffset < to && work.bytes < windowBytes;
+            return endOffset < state.to && work.bytes < windowBytes;
         }
 
         /** Returns whether the window has room for more matches. */
@@ -157,10 +126,11 @@ final class ForwardScan implements Scan {
             searchedTo = record.offset() + 1;
             searchedMs = OptionalLong.of(record.timestampMs());
             if (match != null) {
-                matches.addLast(match);
+                state.matches.addLast(match);
                 matchBytes += RecordTest.weight(match);
             }
-            return matches.size() < test.maxCount() && matchBytes < RecordTest.MAX_MATCH_BYTES;
+            return state.matches.size() < test.maxCount()
+                    && matchBytes < RecordTest.MAX_MATCH_BYTES;
         }
     }
 }

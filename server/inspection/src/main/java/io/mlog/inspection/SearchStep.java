@@ -55,19 +55,20 @@ final class SearchStep {
         // Of two at one time that with a match goes first: the other's search could make it forget.
         Comparator<Scan> order =
                 request.oldestFirst()
-                        ? Comparator.comparingLong(scan -> scan.atMs().orElse(Long.MIN_VALUE))
-                        : Comparator.<Scan>comparingLong(scan -> scan.atMs().orElse(Long.MAX_VALUE))
+                        ? Comparator.comparingLong(scan -> scan.state().atMs.orElse(Long.MIN_VALUE))
+                        : Comparator.<Scan>comparingLong(
+                                        scan -> scan.state().atMs.orElse(Long.MAX_VALUE))
                                 .reversed();
         PriorityQueue<Scan> pending =
-                new PriorityQueue<>(order.thenComparing(scan -> !scan.hasMatch()));
-        scans.stream().filter(Scan::goesOn).forEach(pending::add);
+                new PriorityQueue<>(order.thenComparing(scan -> scan.state().matches.isEmpty()));
+        scans.stream().filter(scan -> scan.state().goesOn()).forEach(pending::add);
         List<Search.Match> matches = new ArrayList<>();
         long bytes = 0;
         while (!pending.isEmpty()
                 && matches.size() < request.maxCount()
                 && bytes < RecordTest.MAX_MATCH_BYTES) {
             Scan scan = pending.remove();
-            if (scan.hasMatch()) {
+            if (!scan.state().matches.isEmpty()) {
                 matches.add(scan.take());
                 bytes += RecordTest.weight(matches.getLast());
             } else if (System.nanoTime() - endNanos < 0) {
@@ -75,12 +76,14 @@ final class SearchStep {
             } else {
                 break;
             }
-            if (scan.goesOn()) {
+            if (scan.state().goesOn()) {
                 pending.add(scan);
             }
         }
         return new Search.Response(
-                matches, scans.stream().map(Scan::rest).toList(), request.oldestFirst());
+                matches,
+                scans.stream().map(scan -> scan.state().rest()).toList(),
+                request.oldestFirst());
     }
 
     private void begin() {
@@ -143,7 +146,7 @@ final class SearchStep {
 
     private void advance(Scan scan) {
         if (heldBytes > MAX_HELD_BYTES) {
-            scans.forEach(Scan::forget);
+            scans.forEach(each -> each.state().matches.clear());
             heldBytes = 0;
         }
         heldBytes += scan.advance(walker, pace);
