@@ -5,14 +5,11 @@ import static io.mlog.tiering.TieredPartition.UPLOAD_MS;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.mlog.records.BatchHeader;
 import io.mlog.records.RecordBatchBuilder;
-import io.mlog.records.RecordReader;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.util.List;
 import java.util.Map;
-import java.util.Objects;
 import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
@@ -85,7 +82,7 @@ class RewritesTest {
 
         assertThat(log.remote().bytes()).isLessThan(oldBytes);
         log.pass(60_000);
-        assertThat(restored()).isEqualTo(expected);
+        assertThat(log.restoredOffsets(log.remote())).isEqualTo(expected);
     }
 
     @Test
@@ -117,7 +114,7 @@ class RewritesTest {
         log.pass(60_000);
 
         assertThat(log.remote().bytes()).isLessThan(oldBytes / 2);
-        assertThat(restored()).isEqualTo(expected);
+        assertThat(log.restoredOffsets(log.remote())).isEqualTo(expected);
     }
 
     @Test
@@ -138,7 +135,7 @@ class RewritesTest {
 
     private void assertRewritten() throws IOException {
         assertThat(log.remote().bytes()).isLessThan(oldBytes / 3);
-        assertThat(restored()).isEqualTo(expected);
+        assertThat(log.restoredOffsets(log.remote())).isEqualTo(expected);
     }
 
     private void put(String key) {
@@ -150,30 +147,5 @@ class RewritesTest {
         RecordBatchBuilder builder = new RecordBatchBuilder(1024, 2 * VALUE_BYTES);
         builder.append(log.timer.millis(), UTF_8.encode(key), value, List.of());
         log.append(log.partition, builder.build());
-    }
-
-    /** The offset of each key's value, as a restore would find it. */
-    private Map<String, Long> restored() throws IOException {
-        Map<String, Long> offsets = new TreeMap<>();
-        log.tiering.download(
-                log.partition.tiered().id(),
-                log.remote(),
-                batches -> {
-                    for (int at = 0;
-                            at < batches.limit();
-                            at += BatchHeader.sizeBytes(batches, at)) {
-                        try (RecordReader records = RecordReader.open(batches, at, 1 << 20)) {
-                            records.forEachRemaining(record ->
-                                    offsets.compute(
-                                            UTF_8.decode(Objects.requireNonNull(record.key()))
-                                                    .toString(),
-                                            (key, old) ->
-                                                    record.value() == null
-                                                            ? null
-                                                            : record.offset()));
-                        }
-                    }
-                });
-        return offsets;
     }
 }

@@ -1,5 +1,7 @@
 package io.mlog.tiering;
 
+import static java.nio.charset.StandardCharsets.UTF_8;
+
 import io.mlog.core.metadata.MetadataMachine;
 import io.mlog.core.metadata.command.CommandResult;
 import io.mlog.core.metadata.command.MetadataCommand;
@@ -36,6 +38,7 @@ import io.mlog.partitions.flush.GroupFlusher;
 import io.mlog.records.BatchHeader;
 import io.mlog.records.Codec;
 import io.mlog.records.RecordBatchBuilder;
+import io.mlog.records.RecordReader;
 import io.mlog.records.Room;
 import io.mlog.services.FetchCommand;
 import io.mlog.services.MemoryBudget;
@@ -68,6 +71,7 @@ import java.util.Objects;
 import java.util.Optional;
 import java.util.Queue;
 import java.util.Random;
+import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Predicate;
 
@@ -106,6 +110,7 @@ final class TieredPartition implements MetadataLog {
     Predicate<String> denied = key -> false;
 
     boolean holdsDownloads;
+    Runnable afterApply = () -> {};
     long freeBytes = Long.MAX_VALUE;
 
     private final Queue<Runnable> downloads = new ArrayDeque<>();
@@ -349,6 +354,31 @@ final class TieredPartition implements MetadataLog {
         return all.toByteArray();
     }
 
+    /** The offset of each key's value, as a restore would find it. */
+    Map<String, Long> restoredOffsets(RemoteLog backup) throws IOException {
+        Map<String, Long> offsets = new TreeMap<>();
+        tiering.download(
+                partition.tiered().id(),
+                backup,
+                batches -> {
+                    for (int at = 0;
+                            at < batches.limit();
+                            at += BatchHeader.sizeBytes(batches, at)) {
+                        try (RecordReader records = RecordReader.open(batches, at, 1 << 20)) {
+                            records.forEachRemaining(record ->
+                                    offsets.compute(
+                                            UTF_8.decode(Objects.requireNonNull(record.key()))
+                                                    .toString(),
+                                            (key, old) ->
+                                                    record.value() == null
+                                                            ? null
+                                                            : record.offset()));
+                        }
+                    }
+                });
+        return offsets;
+    }
+
     RemoteLog remote() {
         return partition.tiered().remote();
     }
@@ -376,6 +406,7 @@ final class TieredPartition implements MetadataLog {
     CommandResult apply(MetadataCommand command) {
         CommandResult result = machine.apply(machine.image().appliedIndex() + 1, command);
         tiering.published(machine.image());
+        afterApply.run();
         return result;
     }
 

@@ -38,7 +38,7 @@ public final class TierPlan {
      * The leader's local log.
      *
      * @param stableEnd the last stable offset; only records below it are uploaded
-     * @param cleanedOffset the first offset that was not compacted
+     * @param cleanedOffset the first offset that no compaction, finished or not, has reached
      * @param waitingBytes an estimate of the bytes after the remote end
      * @param waitingMs how long the oldest record that can be uploaded has waited
      */

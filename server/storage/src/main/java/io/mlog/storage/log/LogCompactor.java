@@ -34,6 +34,7 @@ final class LogCompactor implements CompactedLog {
     private final LogFlush flush;
     private final SegmentSwap swap;
     private volatile CleanerOffset cleaned;
+    private volatile long plannedEnd;
     private volatile @Nullable Damage uncleanable;
     private int cuts; // Guarded by this.
 
@@ -48,6 +49,11 @@ final class LogCompactor implements CompactedLog {
         return cleaned;
     }
 
+    /** See {@link PartitionLog#compactionReach}. */
+    long reach() {
+        return Math.max(cleaned.offset(), plannedEnd);
+    }
+
     /** Why the log cannot be compacted, as long as the damaged part is still in the log. */
     Optional<Damage> uncleanable() {
         Damage present = uncleanable;
@@ -60,6 +66,7 @@ final class LogCompactor implements CompactedLog {
     synchronized void endAt(long offset) {
         cuts++;
         cleaned = cleaned.endingAt(offset);
+        plannedEnd = Math.min(plannedEnd, offset);
         uncleanable = null;
     }
 
@@ -74,7 +81,10 @@ final class LogCompactor implements CompactedLog {
     @Override
     public synchronized void cleanedUpTo(CleanerOffset next, int cutsAtPlan) {
         if (cuts == cutsAtPlan) {
-            cleaned = next;
+            // A run with a lower limit must not hide that later records were compacted.
+            cleaned =
+                    new CleanerOffset(
+                            Math.max(cleaned.offset(), next.offset()), next.deleteHorizonMs());
         }
     }
 
@@ -187,6 +197,7 @@ final class LogCompactor implements CompactedLog {
             return Optional.empty();
         }
         long end = cleanable.getLast().end().offset();
+        plannedEnd = Math.max(plannedEnd, end);
         CompactionRange range =
                 new CompactionRange(
                         cleanable,

@@ -361,6 +361,11 @@ public final class PartitionLog {
         return compactor.cleaned().offset();
     }
 
+    /** As {@link #cleanedOffset}, but includes compactions that are running or were stopped. */
+    public long compactionReach() {
+        return compactor.reach();
+    }
+
     /**
      * Whole batches from the one that holds {@code offset} on, out of one segment, all below {@code
      * limitOffset}. Bytes that this process has neither written nor checked are checked first,

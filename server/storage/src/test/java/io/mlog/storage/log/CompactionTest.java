@@ -18,6 +18,7 @@ import io.mlog.storage.compaction.CompactionReport;
 import io.mlog.storage.compaction.CompactionReport.End;
 import io.mlog.storage.compaction.CompactionRun;
 import io.mlog.storage.memory.MemoryFileStore.Crash;
+import io.mlog.storage.segment.LogConfig;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
@@ -86,6 +87,27 @@ class CompactionTest {
             assertThat(mostOfOneKey(found, keyed.disk.log.cleanedOffset())).isLessThan(2);
             assertNoOffsetIsMissing();
         }
+    }
+
+    @Test
+    void aCompactionWithALowerLimitDoesNotLowerTheCleanedOffset() {
+        for (String key : List.of("a", "b", "c")) {
+            keyed.append(key + "=1");
+            keyed.rollAndFlush();
+        }
+        assertDone();
+        keyed.append("d=1");
+        keyed.rollAndFlush();
+        keyed.disk.log.updateConfig(new LogConfig(64, Long.MAX_VALUE, 100, 1 << 20));
+        assertDone();
+
+        keyed.disk
+                .log
+                .compaction(keyed.config, keyed.disk.nowMs.get(), 3, true)
+                .orElseThrow()
+                .run(new CompactionMemory(1 << 20, Room.UNSHARED), bytes -> true);
+
+        assertThat(keyed.disk.log.cleanedOffset()).isEqualTo(4);
     }
 
     @Test

@@ -75,7 +75,7 @@ final class Tenure {
         return new TierPlan.Local(
                 start,
                 stableEnd,
-                log.cleanedOffset(),
+                log.compactionReach(),
                 log.sizeBytes(),
                 Math.max(0, log.estimateBytesFrom(first) - uncommitted),
                 waits ? waitingMs + inheritedMs : 0);
