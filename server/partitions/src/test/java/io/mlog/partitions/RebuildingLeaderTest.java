@@ -82,7 +82,7 @@ class RebuildingLeaderTest {
     /** Returns when the thread has ended or is parked. */
     private static boolean blocks(Thread thread) {
         while (thread.isAlive() && thread.getState() != Thread.State.WAITING) {
-            Thread.yield();
+            Thread.onSpinWait();
         }
         return thread.isAlive();
     }
