@@ -52,6 +52,9 @@ public final class ProducerSnapshots {
     /** The offset of the base; -1 if there is none. */
     private volatile long base = -1;
 
+    /** False for a base that was found at the start: it may be any snapshot of the last process. */
+    private volatile boolean baseIsConfirmed;
+
     /**
      * @param files that the directory has
      */
@@ -82,7 +85,8 @@ public final class ProducerSnapshots {
     /** Writes the latest snapshot taken, and deletes the ones that it replaces. */
     void writeTaken() throws IOException {
         Taken next = taken.getAndSet(null);
-        if (next == null) {
+        // A lazy write must not replace the durable file of the base.
+        if (next == null || next.offset() == base) {
             return;
         }
         byte[] state = next.bytes().get();
@@ -99,11 +103,15 @@ public final class ProducerSnapshots {
         return saved.tailSet(base, false);
     }
 
+    /** The offset of a base that is known to be durable and committed; -1 if there is none. */
     long base() {
-        return base;
+        return baseIsConfirmed ? base : -1;
     }
 
-    /** After a start, the oldest usable snapshot is the base, since a base replaces older ones. */
+    /**
+     * After a start, the oldest usable snapshot is kept as the base, since a base replaces older
+     * ones. It counts only after {@link #advanceBase}.
+     */
     void findBase(long logStartOffset) {
         base = Objects.requireNonNullElse(saved.ceiling(logStartOffset), -1L);
     }
@@ -119,7 +127,8 @@ public final class ProducerSnapshots {
      */
     void advanceBase(long limitOffset) throws IOException {
         Long offset = saved.floor(limitOffset);
-        ByteBuffer state = offset == null || offset <= base ? null : read(offset);
+        ByteBuffer state =
+                offset == null || offset < base || offset == base() ? null : read(offset);
         if (offset != null && state != null) {
             writeDurably(offset, state);
             rebase(offset);
@@ -131,6 +140,7 @@ public final class ProducerSnapshots {
      */
     void rebase(long offset) throws IOException {
         base = offset;
+        baseIsConfirmed = true;
         if (saved.lower(offset) != null) {
             for (long older : saved.headSet(offset, false)) {
                 delete(older);

@@ -235,6 +235,51 @@ class ProducerStateTest {
         }
     }
 
+    @Test
+    void aSnapshotThatIsFoundAtTheStartIsMadeDurableBeforeRetentionReliesOnIt() throws IOException {
+        LastSequence producers = new LastSequence();
+        try (Disk disk = disk(producers)) {
+            append(disk, producers, 5);
+            disk.log.roll();
+            disk.log.flush();
+            disk.crash(Crash.PROCESS);
+            disk.log.producerBase().recover();
+
+            dropUpToTheBase(disk);
+            disk.crash(Crash.POWER);
+
+            assertThat(disk.log.logStartOffset()).isEqualTo(5);
+            assertThat(producers.last).isEqualTo(4);
+        }
+    }
+
+    @Test
+    void aCleanStopDoesNotReplaceTheBaseWithAFileThatIsNotDurable() throws IOException {
+        LastSequence producers = new LastSequence();
+        try (Disk disk = disk(producers)) {
+            append(disk, producers, 5);
+            disk.log.roll();
+            dropUpToTheBase(disk);
+
+            disk.stopCleanlyAndReopen();
+            disk.store.syncDirectory(Disk.LOG_DIR);
+            disk.crash(Crash.POWER);
+
+            assertThat(disk.log.logStartOffset()).isEqualTo(5);
+            assertThat(producers.last).isEqualTo(4);
+        }
+    }
+
+    /** As local retention does after an upload of everything. */
+    private static void dropUpToTheBase(Disk disk) throws IOException {
+        ProducerBase base = disk.log.producerBase();
+        if (base.prepareAdvance()) {
+            base.advance(disk.log.logEndOffset());
+        }
+        disk.log.advanceLogStart(base.offset());
+        disk.checkpoint();
+    }
+
     private static List<Path> snapshots(Disk disk) throws IOException {
         return disk.store.list(Disk.LOG_DIR).stream()
                 .filter(file -> file.toString().endsWith(ProducerSnapshots.ENDING))
