@@ -85,11 +85,24 @@ record TierAtRest(Cluster cluster) {
     private void uploadOneMore(int index) {
         long end = cluster.invariants().records(index).end();
         cluster.until("all is settled", cluster::allKnowFullIsr);
-        new AcksOneProducer(cluster.clients(), index)
-                .append(cluster.broker(cluster.decided(index).leader()).running());
+        AcksOneProducer producer = new AcksOneProducer(cluster.clients(), index);
+        // A leader rejects records until it has contact with the controller again.
+        cluster.until(
+                "a record is appended",
+                () -> {
+                    if (cluster.allKnowFullIsr()) {
+                        producer.append(leaderOf(index));
+                    }
+                    return cluster.decided(index).hasLeader()
+                            && leaderOf(index).logEnd(index) > end;
+                });
         cluster.until(
                 "the record is committed", () -> cluster.invariants().records(index).end() > end);
         awaitUploads();
+    }
+
+    private BrokerLife leaderOf(int index) {
+        return cluster.broker(cluster.decided(index).leader()).running();
     }
 
     /** A backup from a clock that was ahead stays until the controller's clock has passed it. */
