@@ -10,6 +10,7 @@ import io.mlog.kafka.api.TopicIds;
 import io.mlog.model.ErrorCode;
 import io.mlog.model.TopicPartition;
 import io.mlog.services.FetchCommand;
+import io.mlog.services.FetchCommand.Gaps;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
@@ -168,6 +169,16 @@ final class FetchTest {
         fetch(12, request(12, 0).setRackId("rack-7"));
         assertThat(kafka.records.fetches.getLast().allowFollower()).isTrue();
         assertThat(kafka.api.followerReadBytes()).isPositive();
+    }
+
+    @Test
+    void onlyVersionFourNeverGetsAGapWithoutRecords() {
+        produce("one");
+
+        fetch(4, request(4, 0));
+        assertThat(kafka.records.fetches.getLast().gaps()).isEqualTo(Gaps.NEVER_ALONE);
+        fetch(5, request(5, 0));
+        assertThat(kafka.records.fetches.getLast().gaps()).isEqualTo(Gaps.ALONE_AT_END);
     }
 
     @Test
