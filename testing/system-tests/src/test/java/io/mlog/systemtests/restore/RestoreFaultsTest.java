@@ -238,6 +238,7 @@ class RestoreFaultsTest {
             // The offsets of a topic that came back empty stay used when its tiering ends.
             ConfigResource scratch = new ConfigResource(ConfigResource.Type.TOPIC, "scratch");
             shop.set(scratch, "remote.storage.enable", "true");
+            shop.set(scratch, "remote.log.delete.on.disable", "true");
             shop.set(scratch, "remote.storage.enable", "false");
             shop.mlog.createTopic("later"); // The awaited backup is then newer than that change.
             second = store.awaitBackup(broker.address(), Shop.UNTIERED);
