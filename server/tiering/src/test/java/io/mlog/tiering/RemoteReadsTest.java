@@ -187,6 +187,29 @@ class RemoteReadsTest {
     }
 
     @Test
+    void smallChunksDoNotKeepOvertakingALargeOneThatWaitsForRoom() throws IOException {
+        TieredPartition log = remoteLogOf(1, 100_000);
+        for (int object = 0; object < 40; object++) {
+            log.produce(100);
+            log.produce(100);
+            log.uploadAndDropLocally();
+        }
+        log.freeBytes = 50_000;
+        // Each of these readers leaves its chunk unfinished, so the cache keeps it for a while.
+        log.read(1, 1);
+        CompletableFuture<PartitionFetched> large = log.fetch(0, 1, 30_000);
+        assertThat(large).isNotDone();
+
+        for (int offset = 3; offset < 80 && !large.isDone(); offset += 2) {
+            var _ = log.fetch(offset, 1, 30_000).thenAccept(small -> small.records().release());
+            log.pass(500);
+        }
+
+        assertThat(large)
+                .isCompletedWithValueMatching(found -> found.records().sizeBytes() > 100_000);
+    }
+
+    @Test
     void theCacheGivesItsSpaceToProducers() throws IOException {
         TieredPartition log = remoteLogOf(3, 100);
         log.read(0, 1);

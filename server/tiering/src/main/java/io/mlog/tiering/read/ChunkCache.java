@@ -40,6 +40,9 @@ public final class ChunkCache {
      */
     private static final long BEGUN_MS = 2000;
 
+    /** A rejected chunk keeps its turn this long after it was last requested. */
+    private static final long TURN_MS = 2000;
+
     /** A file is still in the page cache this long after it was written. */
     private static final long FRESH_MS = 2000;
 
@@ -55,6 +58,11 @@ public final class ChunkCache {
     private long bytes;
     private long heapBytes;
     private long files;
+
+    /**
+     * The first rejected chunk that a reader waits for. Smaller ones must not keep overtaking it.
+     */
+    private @Nullable Entry next;
 
     /**
      * Where the cache is.
@@ -89,6 +97,12 @@ public final class ChunkCache {
         /** Null during the download. */
         @Nullable ChunkFile content() {
             return content;
+        }
+
+        private boolean overlaps(Entry other) {
+            return partition.equals(other.partition)
+                    && chunk.base() < other.chunk.end()
+                    && other.chunk.base() < chunk.end();
         }
 
         private long heapBytes() {
@@ -172,7 +186,7 @@ public final class ChunkCache {
             entry =
                     new Entry(
                             partition, chunk, aborted, disk.directory.resolve(files++ + ".chunk"));
-            if (find(partition, offset) != null || !hasRoom(entry, ahead ? 2 : 1)) {
+            if (find(partition, offset) != null || !admit(entry, ahead)) {
                 return null;
             }
             bytes += chunk.bytes();
@@ -189,10 +203,23 @@ public final class ChunkCache {
         return entry;
     }
 
+    private boolean admit(Entry wanted, boolean ahead) {
+        long nowMs = timer.nowMs();
+        boolean itsTurn = next == null || next.keptUntilMs <= nowMs || next.overlaps(wanted);
+        boolean admitted = hasRoom(wanted, ahead ? 2 : 1, itsTurn ? null : next);
+        if (itsTurn && admitted) {
+            next = null;
+        } else if (itsTurn && !ahead) {
+            wanted.keptUntilMs = nowMs + TURN_MS;
+            next = wanted;
+        }
+        return admitted;
+    }
+
     /** One wanted chunk always fits, however large its batch is. */
-    private boolean hasRoom(Entry wanted, int divisor) {
-        long neededBytes = 0;
-        long neededHeap = 0;
+    private boolean hasRoom(Entry wanted, int divisor, @Nullable Entry earlier) {
+        long neededBytes = earlier == null ? 0 : earlier.chunk.bytes();
+        long neededHeap = earlier == null ? 0 : earlier.heapBytes();
         long nowMs = timer.nowMs();
         for (Entry each : leastRecentFirst) {
             if (each.pins > 0 || each.keptUntilMs > nowMs) {
@@ -268,13 +295,13 @@ public final class ChunkCache {
         long capacity = capacity();
         long nowMs = timer.nowMs();
         for (Iterator<Entry> all = leastRecentFirst.iterator(); all.hasNext(); ) {
-            Entry next = all.next();
+            Entry each = all.next();
             boolean tooMuch = bytes > capacity || heapBytes > mostHeapBytes;
-            if (next.pins == 0
-                    && (next.broken || (tooMuch && (urgent || next.keptUntilMs <= nowMs)))) {
+            if (each.pins == 0
+                    && (each.broken || (tooMuch && (urgent || each.keptUntilMs <= nowMs)))) {
                 all.remove();
-                forget(next);
-                evicted.add(next);
+                forget(each);
+                evicted.add(each);
             }
         }
         return evicted;
