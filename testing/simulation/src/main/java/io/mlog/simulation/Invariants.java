@@ -169,6 +169,14 @@ final class Invariants {
         }
     }
 
+    /** An unclean leader with an empty log serves from the start of the remote log. */
+    private static long startOffset(Partition replica) {
+        long localStart = replica.log().logStartOffset();
+        return localStart == replica.log().logEndOffset()
+                ? Math.max(localStart, replica.tiered().startOffset())
+                : localStart;
+    }
+
     private void checkDeleted(int index, long acknowledged) {
         if (acknowledged == 0) {
             return;
@@ -178,9 +186,7 @@ final class Invariants {
             SimulatedBroker broker = machines.broker(member);
             BrokerLife life = broker.life();
             Partition open = life == null ? null : life.partition(index);
-            if (open != null
-                    && open.log().logStartOffset() < acknowledged
-                    && broker.hasKnownDisk()) {
+            if (open != null && startOffset(open) < acknowledged && broker.hasKnownDisk()) {
                 throw new Violation(
                         "%s: the deletion below %d was acknowledged, but the log of broker %d of the last ISR starts at %d: %s"
                                 .formatted(
