@@ -2,6 +2,7 @@ package io.mlog.simulation;
 
 import io.mlog.core.metadata.image.MetadataImage;
 import io.mlog.core.metadata.image.PartitionImage;
+import io.mlog.core.replication.IsrMember;
 import io.mlog.model.InternalTopics;
 import io.mlog.partitions.LeaderStatus;
 import io.mlog.partitions.Partition;
@@ -200,19 +201,22 @@ final class Invariants {
     }
 
     private void checkMaximal(int index, ReplicaWatch leader, LeaderStatus status) {
-        Set<Integer> proposed =
+        Set<IsrMember> proposed =
                 machines.proposals()
                         .membersOf(
                                 machines.settings().partition(index),
                                 status.leaderEpoch(),
                                 status.partitionEpoch());
-        for (int member : proposed) {
-            long safe = machines.broker(member).safeOffset(index);
+        for (IsrMember member : proposed) {
+            SimulatedBroker broker = machines.broker(member.brokerId());
+            long safe = broker.safeOffset(index);
             if (safe < leader.highWatermark()
-                    && !machines.broker(member).wasRemovedAfter(index, status.partitionEpoch())) {
+                    && !broker.hasLostRecordsSince(member.bootEpoch(), index)
+                    && !broker.wasRemovedAfter(index, status.partitionEpoch())) {
                 throw new Violation(
                         "%s commits up to %d, but broker %d, which it proposed for the ISR, has %d on disk"
-                                .formatted(leader.who(), leader.highWatermark(), member, safe));
+                                .formatted(
+                                        leader.who(), leader.highWatermark(), broker.id(), safe));
             }
         }
     }

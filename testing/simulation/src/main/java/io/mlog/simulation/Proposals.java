@@ -4,7 +4,7 @@ import io.mlog.core.replication.IsrMember;
 import io.mlog.core.replication.IsrProposal;
 import io.mlog.model.TopicPartition;
 import java.util.HashMap;
-import java.util.HashSet;
+import java.util.LinkedHashSet;
 import java.util.Map;
 import java.util.Set;
 
@@ -12,18 +12,15 @@ import java.util.Set;
 final class Proposals {
     private record Change(TopicPartition partition, int leaderEpoch, int partitionEpoch) {}
 
-    private final Map<Change, Set<Integer>> members = new HashMap<>();
+    private final Map<Change, Set<IsrMember>> members = new HashMap<>();
 
     void made(TopicPartition partition, IsrProposal proposal) {
         Change change = new Change(partition, proposal.leaderEpoch(), proposal.partitionEpoch());
-        Set<Integer> all = members.computeIfAbsent(change, first -> new HashSet<>());
-        for (IsrMember each : proposal.isr()) {
-            all.add(each.brokerId());
-        }
+        members.computeIfAbsent(change, first -> new LinkedHashSet<>()).addAll(proposal.isr());
     }
 
-    /** Brokers that were in any proposal made on that partition epoch. */
-    Set<Integer> membersOf(TopicPartition partition, int leaderEpoch, int partitionEpoch) {
+    /** Broker incarnations that were in any proposal made on that partition epoch. */
+    Set<IsrMember> membersOf(TopicPartition partition, int leaderEpoch, int partitionEpoch) {
         return members.getOrDefault(new Change(partition, leaderEpoch, partitionEpoch), Set.of());
     }
 }

@@ -254,6 +254,11 @@ final class SimulatedBroker {
         return lossy[partition];
     }
 
+    /** Whether that incarnation has ended, and the disk may lack committed records. */
+    boolean hasLostRecordsSince(long bootEpoch, int partition) {
+        return lossy[partition] && (life == null || life.bootEpoch() != bootEpoch);
+    }
+
     /** The process stops cleanly. */
     void stop() {
         BrokerLife gone = life;

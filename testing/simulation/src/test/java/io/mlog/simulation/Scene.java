@@ -161,10 +161,12 @@ final class Scene {
     /** Whether the leader has asked for these to be in sync, on the present partition epoch. */
     boolean hasProposed(int member) {
         PartitionImage now = decided();
-        return cluster.machines()
+        return cluster
+                .machines()
                 .proposals()
                 .membersOf(settings.partition(0), now.leaderEpoch(), now.partitionEpoch())
-                .contains(member);
+                .stream()
+                .anyMatch(each -> each.brokerId() == member);
     }
 
     /** An operator makes another in-sync replica the leader; nobody is fenced. */
