@@ -64,6 +64,8 @@ public final class ChunkCache {
      */
     private @Nullable Entry next;
 
+    private long nextSinceMs;
+
     /**
      * Where the cache is.
      *
@@ -152,7 +154,10 @@ public final class ChunkCache {
 
     /** A pinned chunk was read, possibly up to its end. */
     synchronized void used(Entry entry, boolean finished) {
-        entry.keptUntilMs = timer.nowMs() + (finished ? 0 : BEGUN_MS);
+        long nowMs = timer.nowMs();
+        // Readers that never finish a chunk must not keep another one out for ever.
+        boolean yields = isTurnTaken(nowMs) && nowMs - nextSinceMs >= UNREAD_MS;
+        entry.keptUntilMs = nowMs + (finished || yields ? 0 : BEGUN_MS);
         leastRecentFirst.remove(entry);
         leastRecentFirst.add(entry);
     }
@@ -205,15 +210,20 @@ public final class ChunkCache {
 
     private boolean admit(Entry wanted, boolean ahead) {
         long nowMs = timer.nowMs();
-        boolean itsTurn = next == null || next.keptUntilMs <= nowMs || next.overlaps(wanted);
+        boolean itsTurn = next == null || !isTurnTaken(nowMs) || next.overlaps(wanted);
         boolean admitted = hasRoom(wanted, ahead ? 2 : 1, itsTurn ? null : next);
         if (itsTurn && admitted) {
             next = null;
         } else if (itsTurn && !ahead) {
+            nextSinceMs = isTurnTaken(nowMs) ? nextSinceMs : nowMs;
             wanted.keptUntilMs = nowMs + TURN_MS;
             next = wanted;
         }
         return admitted;
+    }
+
+    private boolean isTurnTaken(long nowMs) {
+        return next != null && next.keptUntilMs > nowMs;
     }
 
     /** One wanted chunk always fits, however large its batch is. */
