@@ -4,7 +4,6 @@ import io.mlog.core.metadata.image.TopicImage;
 import io.mlog.kafka.api.FieldReader;
 import io.mlog.services.Acknowledgement;
 import java.util.ArrayList;
-import java.util.Comparator;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -62,10 +61,6 @@ record ShareRequest(
 
     /** A partition as the client names it. Being comparable keeps hash tables fast. */
     record PartitionKey(Uuid topicId, int partition) implements Comparable<PartitionKey> {
-        private static final Comparator<PartitionKey> ORDER =
-                Comparator.comparing(PartitionKey::topicId)
-                        .thenComparingInt(PartitionKey::partition);
-
         /** Whether the topic has a partition of this number. */
         boolean isIn(TopicImage topic) {
             return partition >= 0 && partition < topic.partitions().size();
@@ -73,7 +68,21 @@ record ShareRequest(
 
         @Override
         public int compareTo(PartitionKey other) {
-            return ORDER.compare(this, other);
+            int byTopic = topicId.compareTo(other.topicId);
+            return byTopic != 0 ? byTopic : Integer.compare(partition, other.partition);
+        }
+
+        // Written out, because the generated method is slow until the optimizing compiler has run.
+        @Override
+        public boolean equals(@Nullable Object other) {
+            return other instanceof PartitionKey key
+                    && partition == key.partition
+                    && topicId.equals(key.topicId);
+        }
+
+        @Override
+        public int hashCode() {
+            return 31 * topicId.hashCode() + partition;
         }
     }
 
