@@ -24,6 +24,7 @@ import java.util.regex.Pattern;
  * <tr><td>9</td><td>the balancer: pinned assignments, automatic moves and leaving brokers; new
  * topics are placed evenly per topic</td></tr>
  * <tr><td>10</td><td>tiered storage: remote logs, and restoring a cluster</td></tr>
+ * <tr><td>11</td><td>safeguards against operator mistakes</td></tr>
  * </table>
  *
  * <p>A broker registers with the newest level it knows as build metadata of its version: {@code
@@ -32,7 +33,7 @@ import java.util.regex.Pattern;
  */
 public final class MetadataLevel {
     /** The newest level that this build knows; a cluster founded by this build begins with it. */
-    public static final int NEWEST = 10;
+    public static final int NEWEST = 11;
 
     /** From this level on replicas report their logs while a partition has no leader. */
     public static final int LONGEST_LOG_LEADS = 3;
@@ -67,6 +68,9 @@ public final class MetadataLevel {
 
     /** From this level on partitions may have records in the remote store. */
     public static final int TIERED_STORAGE = 10;
+
+    /** From this level on the metadata keeps the evidence that protects data from mistakes. */
+    public static final int SAFEGUARDS = 11;
 
     /** The level that builds know whose version does not name one. */
     private static final int UNTOLD = 2;

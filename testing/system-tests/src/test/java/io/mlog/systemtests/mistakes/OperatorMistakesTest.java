@@ -1,0 +1,11 @@
+package io.mlog.systemtests.mistakes;
+
+import org.junit.jupiter.api.Timeout;
+
+/**
+ * No ordinary mistake loses a record of which a copy remains. Where an operator must act, a finding
+ * names the cause, and the command that it prints fixes or acknowledges it. Each nested class
+ * inherits the cases of one subject.
+ */
+@Timeout(240)
+class OperatorMistakesTest {}
