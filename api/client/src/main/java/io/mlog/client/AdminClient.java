@@ -45,6 +45,7 @@ import io.mlog.protocol.NewRecord;
 import io.mlog.protocol.PartitionOffset;
 import io.mlog.protocol.Produce;
 import io.mlog.protocol.ReassignPartitions;
+import io.mlog.protocol.ReleaseClaim;
 import io.mlog.protocol.RestoreCluster;
 import io.mlog.protocol.RpcRequest;
 import io.mlog.protocol.RpcResponse;
@@ -251,6 +252,14 @@ public final class AdminClient implements AutoCloseable {
     /** Makes the controller carry out the balancer's plan now, and returns when it has begun. */
     public StartBalance.Response startBalance() {
         return read(new StartBalance.Request());
+    }
+
+    /**
+     * Lets this cluster permanently delete the objects that it keeps in the remote store for
+     * another cluster, which then loses their records.
+     */
+    public void releaseClaim(String cluster) {
+        read(new ReleaseClaim.Request(cluster));
     }
 
     /**

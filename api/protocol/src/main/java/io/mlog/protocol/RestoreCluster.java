@@ -77,6 +77,9 @@ public final class RestoreCluster {
      * @param source the ID of the cluster that wrote the backup
      * @param completed the number of partitions that have passed the present phase
      * @param topics only after a dry run, until all topics are created
+     * @param unchecked the partitions whose objects a dry run has not checked yet; repeat it with
+     *     {@code backupIndex} to continue
+     * @param incomplete the partitions in which a dry run found missing or unreadable objects
      */
     public record Response(
             String source,
@@ -87,11 +90,38 @@ public final class RestoreCluster {
             int completed,
             @OmitDefault boolean takenOver,
             @OmitDefault List<Topic> topics,
-            @OmitDefault List<String> warnings)
+            @OmitDefault List<String> warnings,
+            @OmitDefault int unchecked,
+            @OmitDefault int incomplete)
             implements RpcResponse {
         public Response {
             topics = List.copyOf(topics);
             warnings = List.copyOf(warnings);
+        }
+
+        /** Without the result of a dry run's check. */
+        public Response(
+                String source,
+                long backupIndex,
+                long backupAgeMs,
+                Phase phase,
+                int partitions,
+                int completed,
+                boolean takenOver,
+                List<Topic> topics,
+                List<String> warnings) {
+            this(
+                    source,
+                    backupIndex,
+                    backupAgeMs,
+                    phase,
+                    partitions,
+                    completed,
+                    takenOver,
+                    topics,
+                    warnings,
+                    0,
+                    0);
         }
     }
 

@@ -71,6 +71,7 @@ public sealed interface RpcRequest<R extends RpcResponse> extends Message
                 Produce.Request,
                 ProduceBatch.Request,
                 ReassignPartitions.Request,
+                ReleaseClaim.Request,
                 RestoreCluster.Request,
                 Search.Request,
                 SetOffsets.Request,

@@ -67,6 +67,7 @@ public sealed interface RpcResponse extends Message
                 Produce.Response,
                 ProduceBatch.Response,
                 ReassignPartitions.Response,
+                ReleaseClaim.Response,
                 RestoreCluster.Response,
                 Search.Response,
                 SetOffsets.Response,

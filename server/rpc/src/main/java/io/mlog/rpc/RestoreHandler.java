@@ -3,6 +3,7 @@ package io.mlog.rpc;
 import io.mlog.model.ResourceType;
 import io.mlog.model.TopicPartition;
 import io.mlog.protocol.CountServed;
+import io.mlog.protocol.ReleaseClaim;
 import io.mlog.protocol.RestoreCluster;
 import io.mlog.services.Caller;
 import io.mlog.services.RestoreService;
@@ -10,11 +11,12 @@ import io.mlog.services.Services;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 
-/** RestoreCluster and CountServed. */
+/** RestoreCluster, ReleaseClaim and CountServed. */
 record RestoreHandler(Services services) {
 
     void addTo(RequestHandlers requests) {
         requests.on(RestoreCluster.Request.class, this::restore)
+                .on(ReleaseClaim.Request.class, this::release)
                 .on(CountServed.Request.class, (_, call) -> count(call));
     }
 
@@ -63,7 +65,9 @@ record RestoreHandler(Services services) {
                 status.completed(),
                 status.takenOver(),
                 status.topics().stream().map(RestoreHandler::topic).toList(),
-                status.warnings());
+                status.warnings(),
+                status.unchecked(),
+                status.incomplete());
     }
 
     private static RestoreCluster.Topic topic(RestoreService.Topic topic) {
@@ -76,6 +80,19 @@ record RestoreHandler(Services services) {
                 topic.leftOut().stream()
                         .map(each -> new TopicPartition(topic.name(), each))
                         .toList());
+    }
+
+    private void release(ReleaseClaim.Request request, Call call) {
+        if (!ControllerRedirect.sent(services, call, "the release of a claim")) {
+            call.answerWhenDone(
+                    call.caller()
+                            .audited(
+                                    "release a claim",
+                                    Caller.resource(
+                                            ResourceType.CLUSTER, ResourceType.CLUSTER_NAME),
+                                    services.restore().release(request.cluster())),
+                    _ -> new ReleaseClaim.Response());
+        }
     }
 
     private void count(Call call) {

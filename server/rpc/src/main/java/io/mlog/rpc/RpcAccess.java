@@ -72,6 +72,7 @@ import io.mlog.protocol.ListUsers;
 import io.mlog.protocol.Produce;
 import io.mlog.protocol.ProduceBatch;
 import io.mlog.protocol.ReassignPartitions;
+import io.mlog.protocol.ReleaseClaim;
 import io.mlog.protocol.RestoreCluster;
 import io.mlog.protocol.RpcRequest;
 import io.mlog.protocol.Search;
@@ -211,6 +212,7 @@ final class RpcAccess {
                     LeaveCluster.Request _,
                     CancelLeave.Request _,
                     StartBalance.Request _,
+                    ReleaseClaim.Request _,
                     RestoreCluster.Request _,
                     ReassignPartitions.Request _ ->
                     caller.requireCluster(ALTER);

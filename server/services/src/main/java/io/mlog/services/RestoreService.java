@@ -4,6 +4,7 @@ import java.util.List;
 import java.util.OptionalLong;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
+import java.util.stream.Stream;
 
 /**
  * Rebuilds this cluster from another cluster's backup in the remote store. Any thread; does not
@@ -16,6 +17,9 @@ public interface RestoreService {
 
     /** Starts or continues the restore in the background, and returns its progress. */
     CompletableFuture<Status> advance(Order order);
+
+    /** Stops keeping objects for a claimant, or for a cluster that was taken over. */
+    CompletableFuture<Void> release(String cluster);
 
     /** The partitions that this broker leads and has rebuilt. */
     Served served();
@@ -54,6 +58,8 @@ public interface RestoreService {
      *
      * @param completed the partitions that have passed the present phase
      * @param topics only in a plan
+     * @param unchecked in a plan, the partitions whose objects are not checked yet
+     * @param incomplete in a plan, the partitions with missing or unreadable objects
      */
     record Status(
             String source,
@@ -64,10 +70,28 @@ public interface RestoreService {
             int completed,
             boolean takenOver,
             List<Topic> topics,
-            List<String> warnings) {
+            List<String> warnings,
+            int unchecked,
+            int incomplete) {
         public Status {
             topics = List.copyOf(topics);
             warnings = List.copyOf(warnings);
+        }
+
+        /** With the result of checking the objects. */
+        public Status checked(int left, int failed, List<String> problems) {
+            return new Status(
+                    source,
+                    backupIndex,
+                    backupAgeMs,
+                    phase,
+                    partitions,
+                    completed,
+                    takenOver,
+                    topics,
+                    Stream.concat(warnings.stream(), problems.stream()).toList(),
+                    left,
+                    failed);
         }
     }
 

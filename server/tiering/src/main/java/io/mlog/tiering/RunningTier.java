@@ -33,7 +33,7 @@ final class RunningTier {
     private final RemotePointers pointers;
     private final ChunkCache cache;
     private final Uploader uploader;
-    private final Collector collector;
+    final Collector collector;
     private volatile boolean closed;
 
     RunningTier(
@@ -76,6 +76,7 @@ final class RunningTier {
                         log,
                         threads.collection(),
                         context.clock(),
+                        threads.timer()::nowMs,
                         settings.deleteDelayMs());
     }
 
@@ -94,6 +95,14 @@ final class RunningTier {
                 () -> {
                     if (leadsTheCluster()) {
                         collector.start();
+                    }
+                });
+        repeat(
+                MOST_TICK_MS,
+                Math.max(MOST_TICK_MS, stateMs),
+                () -> {
+                    if (leadsTheCluster()) {
+                        collector.survey();
                     }
                 });
     }

@@ -16,6 +16,7 @@ import io.mlog.services.RemoteStoreStatus;
 import io.mlog.services.Timer;
 import io.mlog.storage.remote.Extent;
 import io.mlog.storage.remote.Footer;
+import io.mlog.tiering.backup.Collector;
 import io.mlog.tiering.objects.RemoteObjects;
 import io.mlog.tiering.objects.RemotePointers;
 import io.mlog.tiering.read.WholeLog;
@@ -70,6 +71,11 @@ public final class Tiering implements Feature, RemoteTier {
     /** This cluster's objects, for a restore. */
     public RemoteObjects objects() {
         return running().objects;
+    }
+
+    /** Empty while this broker uses no remote store. */
+    public Optional<Collector> collector() {
+        return Optional.ofNullable(running).map(tier -> tier.collector);
     }
 
     private RunningTier running() {

@@ -43,10 +43,18 @@ public final class StoredCluster implements MetadataLog {
     private RemoteLog lastPointer = RemoteLog.NONE;
 
     public StoredCluster(String id) throws IOException {
-        timer.pass(1_800_000_000_000L);
-        MemoryFileStore files = new MemoryFileStore(timer::millis);
+        this(id, emptyStore());
+    }
+
+    private static ObjectStore emptyStore() throws IOException {
+        MemoryFileStore files = new MemoryFileStore(() -> 0);
         files.createDirectories(Path.of("/store"));
-        store = new DirectoryObjectStore(files, Path.of("/store"));
+        return new DirectoryObjectStore(files, Path.of("/store"));
+    }
+
+    public StoredCluster(String id, ObjectStore store) {
+        timer.pass(1_800_000_000_000L);
+        this.store = store;
         objects = objectsOf(id);
         HostPort address = new HostPort("127.0.0.1", 1);
         apply(new MetadataCommand.CreateCluster(id));

@@ -11,19 +11,12 @@ final class NodeClock extends Clock {
 
     private final Scheduler scheduler;
     private long aheadMs;
-    private long latestMs;
 
     NodeClock(Scheduler scheduler) {
         this.scheduler = scheduler;
     }
 
-    /** The latest time that this clock has ever shown. */
-    long latestMillis() {
-        return Math.max(latestMs, millis());
-    }
-
     void jump(long ms) {
-        latestMs = latestMillis();
         aheadMs += ms;
     }
 

@@ -33,6 +33,9 @@ final class SimulatedStore {
     /** The lowest byte of the leader epoch in a batch. */
     private static final int LEADER_EPOCH_BYTE = 15;
 
+    /** No broker has this ID. */
+    private static final int RELIABLE = 0;
+
     private final Scheduler scheduler;
     private final RandomGenerator random;
     private final Counts counts;
@@ -137,6 +140,11 @@ final class SimulatedStore {
         return new Client(broker);
     }
 
+    /** The store without faults. */
+    ObjectStore reliableClient() {
+        return new Client(RELIABLE);
+    }
+
     private void store(String key, byte[] bytes) {
         byte[] earlier = everWritten.putIfAbsent(key, bytes);
         boolean conflicts = earlier != null && !Arrays.equals(earlier, bytes);
@@ -191,7 +199,7 @@ final class SimulatedStore {
 
     /** An object of the same kind is the hardest to tell from the right one. */
     private byte[] anotherLike(String key) {
-        String ending = key.substring(key.lastIndexOf('.'));
+        String ending = key.substring(key.lastIndexOf('.') + 1);
         List<byte[]> alike =
                 objects.entrySet().stream()
                         .filter(each -> each.getKey().endsWith(ending))
@@ -229,7 +237,7 @@ final class SimulatedStore {
                 throw new NoSuchFileException(key);
             }
             byte[] bytes = range(all, position, length);
-            if (bytes.length > 0 && random.nextInt(100) < corruptionPercent) {
+            if (broker != RELIABLE && bytes.length > 0 && random.nextInt(100) < corruptionPercent) {
                 bytes = corrupted(key, bytes, position, length);
             }
             return Channels.newChannel(new ByteArrayInputStream(bytes));
@@ -262,7 +270,7 @@ final class SimulatedStore {
             if (cutOff.contains(broker)) {
                 throw failure(key);
             }
-            boolean fails = random.nextInt(100) < failurePercent;
+            boolean fails = broker != RELIABLE && random.nextInt(100) < failurePercent;
             if (effect != null) {
                 switch (fails ? random.nextInt(3) : 0) {
                     case 0 -> effect.run();

@@ -73,7 +73,6 @@ record TierAtRest(Cluster cluster) {
     void checkNoOrphans() {
         cluster.until("late calls end", () -> !cluster.machines().store().hasLateCalls());
         partitions().forEach(this::uploadOneMore);
-        passAllBackups();
         TierInvariants invariants = cluster.invariants().tier();
         long limitMs = cluster.scheduler().nowMs() + collectionMs();
         while (!invariants.isBackedUp() || !invariants.orphans().isEmpty()) {
@@ -103,18 +102,6 @@ record TierAtRest(Cluster cluster) {
 
     private BrokerLife leaderOf(int index) {
         return cluster.broker(cluster.decided(index).leader()).running();
-    }
-
-    /** A backup from a clock that was ahead stays until the controller's clock has passed it. */
-    private void passAllBackups() {
-        long latestMs =
-                cluster.machines().all().stream()
-                        .mapToLong(each -> each.clock().latestMillis())
-                        .max()
-                        .orElseThrow();
-        cluster.machines()
-                .all()
-                .forEach(each -> each.clock().jump(latestMs - each.clock().millis()));
     }
 
     /** Deletes the topic, and runs until its objects are collected. No other check can follow. */

@@ -1,6 +1,8 @@
 package io.mlog.simulation;
 
 import io.mlog.storage.memory.MemoryFileStore.Crash;
+import java.util.ArrayList;
+import java.util.List;
 import java.util.random.RandomGenerator;
 import java.util.stream.IntStream;
 
@@ -10,6 +12,7 @@ final class TierFaults {
     private final SimulatedStore store;
     private final RandomGenerator random;
     private final int gapMicros;
+    private final List<RestoredCluster> restored = new ArrayList<>();
     private boolean over;
 
     TierFaults(Cluster cluster, RandomGenerator random) {
@@ -30,6 +33,7 @@ final class TierFaults {
 
     void end() {
         over = true;
+        restored.forEach(RestoredCluster::cleanUp);
         store.recover();
     }
 
@@ -45,6 +49,8 @@ final class TierFaults {
             note("broker " + victim + " cannot reach the store");
             store.reachable(victim, false);
             recoverLater();
+        } else if (dice < 23) {
+            restore();
         } else if (dice < 38) {
             note("calls of the store fail");
             store.fail(5 + random.nextInt(50));
@@ -63,6 +69,15 @@ final class TierFaults {
             replaceDisk(any());
         } else if (!cluster.machines().settings().isIdempotent()) {
             new LossOfAllDisks(cluster, random).strike();
+        }
+    }
+
+    /** The source may be running, or may be down and return later. */
+    private void restore() {
+        if (cluster.invariants().tier().hasBackup()) {
+            note("the newest backup is restored elsewhere");
+            restored.add(new RestoredCluster(cluster, "restored-" + restored.size()));
+            restored.getLast().restore(false);
         }
     }
 

@@ -23,7 +23,8 @@ import java.util.stream.Collectors;
  *       never moves back ({@link RemoteLogWatch}).
  *   <li>No record leaves a local log before it is in a committed manifest, and a leader offers
  *       every record, except for what total retention or DeleteRecords may delete.
- *   <li>No object is deleted while the present metadata or a retained backup needs it.
+ *   <li>No object is deleted while the present metadata, a retained backup or a restored cluster
+ *       needs it.
  *   <li>A leader knows every idempotent producer that has a retained batch.
  *   <li>An empty local log has the leader epoch of the record before it, or none.
  * </ol>
@@ -39,6 +40,9 @@ final class TierInvariants implements SimulatedStore.Observer {
 
     /** By key. A backup that arrives after a newer one is never restored, and does not count. */
     private final TreeMap<String, MetadataImage> retainedBackups = new TreeMap<>();
+
+    /** The backup of each restored cluster. */
+    private final Map<String, MetadataImage> restored = new TreeMap<>();
 
     private final Map<Partition, Seen> seen = new HashMap<>();
     private String violation = "";
@@ -81,9 +85,27 @@ final class TierInvariants implements SimulatedStore.Observer {
                 violation = key + " is deleted, but the backup " + backup + " needs it";
             }
         });
+        restored.forEach((cluster, image) -> {
+            // A restored cluster has manifests of its own.
+            if (!key.endsWith(".manifest") && needs(image, key)) {
+                violation = key + " is deleted, but the restored cluster " + cluster + " needs it";
+            }
+        });
         if (needs(machines.quorum().image(), key)) {
             violation = key + " is deleted, but the present metadata needs it";
         }
+    }
+
+    void restored(String cluster, MetadataImage backup) {
+        restored.put(cluster, backup);
+    }
+
+    void cleanedUp(String cluster) {
+        restored.remove(cluster);
+    }
+
+    boolean hasBackup() {
+        return !retainedBackups.isEmpty();
     }
 
     private boolean needs(MetadataImage image, String key) {
@@ -96,6 +118,7 @@ final class TierInvariants implements SimulatedStore.Observer {
         Set<String> keys = new TreeSet<>(machines.store().keys());
         logs.forEach(log -> log.neededBy(image).forEach(keys::remove));
         keys.removeIf(key -> key.startsWith(BACKUPS) && indexOf(key) == image.appliedIndex());
+        keys.removeIf(key -> !key.startsWith(BACKUPS) && !key.startsWith(Keys.topics(Cluster.ID)));
         return keys;
     }
 

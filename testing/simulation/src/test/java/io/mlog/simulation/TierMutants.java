@@ -76,6 +76,27 @@ final class TierMutants {
                         TierScenarios.COLLECTION,
                         50),
                 new Mutant(
+                        "the collector ignores claims",
+                        TIERING + "backup/Sweep.java",
+                        "claimed.contains(owner, name)",
+                        "false",
+                        TierScenarios.RETURNING,
+                        200),
+                new Mutant(
+                        "an idle source does not show that it runs",
+                        TIERING + "backup/Claimants.java",
+                        "own.see(other);",
+                        "",
+                        TierScenarios.TAKE_OVER,
+                        Mutant.NEVER),
+                new Mutant(
+                        "the collector trusts the time in a backup's name",
+                        TIERING + "backup/BackupAges.java",
+                        "nowMs - written.beforeMs >= ageMs",
+                        "false",
+                        TierScenarios.FAST_CLOCK,
+                        Mutant.NEVER),
+                new Mutant(
                         "a follower starts without the producer snapshot",
                         PARTITION + "RemoteRestart.java",
                         "after(remote, producers,",

@@ -3,6 +3,7 @@ package io.mlog.simulation;
 import io.mlog.core.transaction.TransactionVersion;
 import io.mlog.model.Acks;
 import io.mlog.storage.memory.MemoryFileStore.Crash;
+import java.time.Duration;
 import java.util.Map;
 import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
@@ -26,6 +27,9 @@ final class TierScenarios {
     static final String DELETE_RECORDS =
             "DeleteRecords hides remote records while the store is down";
     static final String RETENTION = "total retention keeps retention.bytes in the store";
+    static final String RETURNING = "a returning source keeps what a restored cluster uses";
+    static final String TAKE_OVER = "a take-over deletes nothing of a source that runs";
+    static final String FAST_CLOCK = "collection continues after a fast clock is corrected";
 
     /** More objects than a manifest lists without a page. */
     private static final int PAGED_OBJECTS = 290;
@@ -49,6 +53,9 @@ final class TierScenarios {
         all.put(DIVERGED, TierScenarios::divergedLeader);
         all.put(DELETE_RECORDS, TierScenarios::deleteRecords);
         all.put(RETENTION, TierScenarios::totalRetention);
+        all.put(RETURNING, TierScenarios::returningSource);
+        all.put(TAKE_OVER, TierScenarios::takeOver);
+        all.put(FAST_CLOCK, TierScenarios::fastClock);
         return all;
     }
 
@@ -129,6 +136,47 @@ final class TierScenarios {
         tier.upload(12);
         tier.finish();
         tier.rest.checkTopicDeletion();
+    }
+
+    private static void returningSource() {
+        TierScene tier = new TierScene();
+        tier.upload(3);
+        tier.awaitBackup();
+        tier.scene.crashAll(Crash.PROCESS);
+        RestoredCluster restored = new RestoredCluster(tier.scene.cluster(), "restored");
+        restored.restore(false);
+        tier.scene.settle();
+        tier.upload(6);
+        delete(tier, 8);
+        tier.scene.run(2000);
+        restored.cleanUp();
+        tier.finish();
+    }
+
+    private static void takeOver() {
+        TierScene tier = new TierScene();
+        tier.upload(3);
+        tier.awaitBackup();
+        RestoredCluster restored = new RestoredCluster(tier.scene.cluster(), "restored");
+        restored.restore(true);
+        tier.scene.run(1100); // The idle source notices the restore.
+        restored.collect();
+        tier.upload(2);
+        restored.collect();
+        restored.cleanUp();
+        tier.finish();
+    }
+
+    private static void fastClock() {
+        TierScene tier = new TierScene();
+        tier.stepClocks(Duration.ofDays(8));
+        tier.upload(4);
+        tier.awaitBackup();
+        tier.stepClocks(Duration.ofDays(-8));
+        tier.scene.until(
+                "all garbage is collected",
+                () -> tier.scene.cluster().invariants().tier().orphans().isEmpty());
+        tier.finish();
     }
 
     private static void pages() {
@@ -231,7 +279,8 @@ final class TierScenarios {
     }
 
     private static void delete(TierScene tier, long offset) {
-        CompletableFuture<Void> deleted = tier.scene.deleteBefore(1, offset);
+        CompletableFuture<Void> deleted =
+                tier.scene.deleteBefore(tier.scene.decided().leader(), offset);
         tier.scene.until("DeleteRecords gets a response", deleted::isDone);
         check(!deleted.isCompletedExceptionally(), "DeleteRecords fails");
     }

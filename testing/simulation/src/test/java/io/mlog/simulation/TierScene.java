@@ -7,6 +7,7 @@ import io.mlog.partitions.Partition;
 import io.mlog.services.PartitionProduced;
 import io.mlog.services.ProduceCommand;
 import io.mlog.storage.memory.MemoryFileStore.Crash;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
@@ -70,6 +71,14 @@ final class TierScene {
                     "local retention has run",
                     () -> replica.log().logStartOffset() == remote().end());
         }
+    }
+
+    void awaitBackup() {
+        scene.until("the metadata is backed up", cluster.invariants().tier()::isBackedUp);
+    }
+
+    void stepClocks(Duration step) {
+        cluster.machines().all().forEach(each -> each.clock().jump(step.toMillis()));
     }
 
     void stopStore() {

@@ -43,8 +43,8 @@ public final class ClusterRestore implements Feature, RestoreService {
 
     private record Started(Restorer restorer, ExecutorService requests, ExecutorService workers) {}
 
-    private interface Request {
-        Status of(Restorer restorer) throws IOException;
+    private interface Request<T> {
+        T of(Restorer restorer) throws IOException;
     }
 
     public ClusterRestore(
@@ -78,6 +78,22 @@ public final class ClusterRestore implements Feature, RestoreService {
         return run(restorer -> restorer.advance(normalized(order)));
     }
 
+    @Override
+    public CompletableFuture<Void> release(String cluster) {
+        return run(_ -> storeRelease(cluster)).thenRun(() -> {});
+    }
+
+    private String storeRelease(String cluster) {
+        try {
+            tiering.collector().orElseThrow().release(cluster);
+            return cluster;
+        } catch (IOException failure) {
+            throw new MlogException(
+                    ErrorCode.UNKNOWN_SERVER_ERROR,
+                    "the release cannot be written to the remote store: " + failure.getMessage());
+        }
+    }
+
     /** With its URL spelled as the setting's. A malformed URL may contain a secret. */
     private static Order normalized(Order order) {
         try {
@@ -95,7 +111,7 @@ public final class ClusterRestore implements Feature, RestoreService {
         }
     }
 
-    private CompletableFuture<Status> run(Request request) {
+    private <T> CompletableFuture<T> run(Request<T> request) {
         String url =
                 broker.config()
                         .settings()
@@ -120,7 +136,7 @@ public final class ClusterRestore implements Feature, RestoreService {
         }
     }
 
-    private static Status run(Request request, Restorer restorer) {
+    private static <T> T run(Request<T> request, Restorer restorer) {
         try {
             return request.of(restorer);
         } catch (IOException failure) {

@@ -17,7 +17,8 @@ public enum FileKind {
     REMOTE_MANIFEST(13),
     REMOTE_PAGE(14),
     REMOTE_FOOTER(15),
-    CLUSTER_BACKUP(16);
+    CLUSTER_BACKUP(16),
+    REMOTE_CLAIM(20);
 
     private final short id;
 

@@ -71,6 +71,7 @@ final class CheckpointDump {
             case JOURNAL_STATE -> "journal state";
             case SYNCED_MARK -> "synced mark";
             case REMOTE_MANIFEST -> "remote manifest";
+            case REMOTE_CLAIM -> "remote claim";
             case REMOTE_PAGE -> "remote page";
             case REMOTE_FOOTER -> "remote footer";
             case CLUSTER_BACKUP -> "cluster backup";
@@ -88,6 +89,7 @@ final class CheckpointDump {
             case LEADER_EPOCHS -> leaderEpochs(LeaderEpochs.decode(body));
             case PRODUCERS -> producers(file, body);
             case REMOTE_MANIFEST -> new RemoteDump(producers, sink).manifest(body);
+            case REMOTE_CLAIM -> new RemoteDump(producers, sink).claim(body);
             case REMOTE_PAGE -> new RemoteDump(producers, sink).page(body);
             case REMOTE_FOOTER -> new RemoteDump(producers, sink).footer(body);
             case CLUSTER_BACKUP -> contents.backup(body, sink);

@@ -6,6 +6,7 @@ import io.mlog.storage.file.CheckedFile;
 import io.mlog.storage.file.Damage;
 import io.mlog.storage.file.FileKind;
 import io.mlog.storage.file.StoreFile;
+import io.mlog.storage.remote.Claim;
 import io.mlog.storage.remote.Extent;
 import io.mlog.storage.remote.Footer;
 import io.mlog.storage.remote.Manifest;
@@ -60,6 +61,21 @@ record RemoteDump(Function<ByteBuffer, List<DumpLine>> producers, Consumer<DumpL
     void page(ByteBuffer body) {
         Page page = valid(RemoteFormat.page(CheckedFile.encode(FileKind.REMOTE_PAGE, body)));
         page.objects().forEach(object -> print("object", object));
+    }
+
+    void claim(ByteBuffer body) {
+        Claim claim = valid(RemoteFormat.claim(CheckedFile.encode(FileKind.REMOTE_CLAIM, body)));
+        sink.accept(
+                DumpLine.of(
+                        "claim",
+                        "source",
+                        claim.source(),
+                        "backupIndex",
+                        claim.backupIndex(),
+                        "partitions",
+                        claim.logs().size(),
+                        "sizeBytes",
+                        claim.bytes()));
     }
 
     void footer(ByteBuffer body) {

@@ -1,5 +1,7 @@
 package io.mlog.storage.remote;
 
+import io.mlog.model.TopicId;
+import io.mlog.model.TopicIdPartition;
 import io.mlog.model.TopicPartition;
 import io.mlog.records.AbortedTransaction;
 import io.mlog.storage.file.CheckedFile;
@@ -16,9 +18,9 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * Manifests, pages and footers as bytes. Each is a {@link CheckedFile} whose body has the fields of
- * its record in their order, big-endian. A text is a length (2) and UTF-8, a list is a count (4)
- * and its elements, and a partition is its topic's name and its number (4).
+ * Manifests, pages, footers and claims as bytes. Each is a {@link CheckedFile} whose body has the
+ * fields of its record in their order, big-endian. A text is a length (2) and UTF-8, a list is a
+ * count (4) and its elements, and a partition is its topic's name and its number (4).
  */
 public final class RemoteFormat {
     private RemoteFormat() {}
@@ -112,6 +114,52 @@ public final class RemoteFormat {
                                 partition(in),
                                 list(in, RemoteFormat::chunk),
                                 list(in, RemoteFormat::aborted)));
+    }
+
+    public static ByteBuffer encode(Claim claim) {
+        return encode(
+                FileKind.REMOTE_CLAIM,
+                claim,
+                (it, out) -> {
+                    out.writeUTF(it.name());
+                    out.writeUTF(it.source());
+                    out.writeLong(it.backupIndex());
+                    out.writeLong(it.bytes());
+                    putList(it.logs(), out, RemoteFormat::put);
+                });
+    }
+
+    /** Empty if the bytes are not an intact claim. */
+    public static Optional<Claim> claim(ByteBuffer bytes) {
+        return decode(
+                FileKind.REMOTE_CLAIM,
+                bytes,
+                in ->
+                        new Claim(
+                                in.readUTF(),
+                                in.readUTF(),
+                                in.readLong(),
+                                in.readLong(),
+                                list(in, RemoteFormat::claimed)));
+    }
+
+    private static void put(Claim.Log log, DataOutputStream out) throws IOException {
+        out.writeLong(log.partition().topicId().mostSignificantBits());
+        out.writeLong(log.partition().topicId().leastSignificantBits());
+        out.writeInt(log.partition().partition());
+        out.writeInt(log.sequence());
+        out.writeInt(log.leaderEpoch());
+        out.writeLong(log.nonce());
+        out.writeBoolean(log.leftOut());
+    }
+
+    private static Claim.Log claimed(DataInputStream in) throws IOException {
+        return new Claim.Log(
+                new TopicIdPartition(new TopicId(in.readLong(), in.readLong()), in.readInt()),
+                in.readInt(),
+                in.readInt(),
+                in.readLong(),
+                in.readBoolean());
     }
 
     private static void put(TopicPartition partition, DataOutputStream out) throws IOException {

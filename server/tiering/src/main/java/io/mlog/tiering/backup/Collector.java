@@ -4,23 +4,28 @@ import io.mlog.core.metadata.command.MetadataLog;
 import io.mlog.core.metadata.image.MetadataImage;
 import io.mlog.core.metadata.image.PartitionImage;
 import io.mlog.core.metadata.image.RemoteLog;
+import io.mlog.core.metadata.image.RestoreState;
 import io.mlog.core.metadata.image.TopicImage;
 import io.mlog.core.tiering.Garbage;
 import io.mlog.metrics.Samples;
+import io.mlog.model.ErrorCode;
 import io.mlog.model.MlogException;
 import io.mlog.model.TopicId;
 import io.mlog.model.TopicIdPartition;
+import io.mlog.storage.remote.CorruptObjectException;
 import io.mlog.storage.remote.ObjectStore;
 import io.mlog.tiering.objects.Keys;
 import io.mlog.tiering.objects.RemoteObjects;
 import java.io.IOException;
+import java.nio.file.NoSuchFileException;
 import java.time.InstantSource;
 import java.util.ArrayList;
 import java.util.Arrays;
+import java.util.Comparator;
+import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
-import java.util.Optional;
 import java.util.Queue;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
@@ -29,7 +34,8 @@ import java.util.concurrent.Executor;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.concurrent.atomic.LongAdder;
-import org.jspecify.annotations.Nullable;
+import java.util.function.LongSupplier;
+import java.util.stream.Stream;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -41,6 +47,10 @@ import org.slf4j.LoggerFactory;
  * delay old. What is garbage there is garbage in all later metadata. So every backup from the
  * horizon on stays restorable, and readers of an older manifest have the delay to finish. The
  * controller calls it at intervals; a deposed controller does no harm. Any thread.
+ *
+ * <p>Objects that a {@link Claimant} uses are kept. A restore stores its claim and then checks that
+ * its backup exists. A round deletes backups and then looks for claims. So either the round sees
+ * the claim, or the restore does not begin.
  */
 public final class Collector {
     private static final Logger LOG = LoggerFactory.getLogger(Collector.class);
@@ -54,7 +64,7 @@ public final class Collector {
     private final RemoteObjects objects;
     private final MetadataLog log;
     private final Executor workers;
-    private final InstantSource clock;
+    private final BackupAges ages;
     private final long delayMs;
     private final AtomicBoolean busy = new AtomicBoolean();
     private final LongAdder deleted = new LongAdder();
@@ -69,6 +79,8 @@ public final class Collector {
     private final Map<TopicId, Long> unknownSince = new ConcurrentHashMap<>();
 
     private final InheritedObjects inherited;
+    private final Claimants claimants;
+    private final AtomicBoolean surveying = new AtomicBoolean();
     private final AtomicLong rounds = new AtomicLong();
     private final AtomicBoolean warned = new AtomicBoolean();
 
@@ -76,18 +88,30 @@ public final class Collector {
         void run() throws IOException;
     }
 
+    /** For a clock that is never set. */
     public Collector(
             RemoteObjects objects,
             MetadataLog log,
             Executor workers,
             InstantSource clock,
             long delayMs) {
+        this(objects, log, workers, clock, clock::millis, delayMs);
+    }
+
+    public Collector(
+            RemoteObjects objects,
+            MetadataLog log,
+            Executor workers,
+            InstantSource clock,
+            LongSupplier monotonicMs,
+            long delayMs) {
         this.objects = objects;
         this.log = log;
         this.workers = workers;
-        this.clock = clock;
+        this.ages = new BackupAges(clock, monotonicMs);
         this.delayMs = delayMs;
         this.inherited = new InheritedObjects(objects, this::delete);
+        this.claimants = new Claimants(objects);
     }
 
     /** Starts a round, unless one is in progress. */
@@ -99,6 +123,7 @@ public final class Collector {
         if (rounds.getAndIncrement() % FULL_ROUNDS == 0) {
             collected.clear();
             inherited.forget();
+            claimants.forgetSizes();
         }
         // A topic that has objects before the barrier, and is unknown after it, is deleted.
         var _ =
@@ -114,24 +139,62 @@ public final class Collector {
                         });
     }
 
-    private List<TopicId> storedTopics() {
-        List<TopicId> topics = new ArrayList<>();
-        attempt(() ->
-                objects.store()
-                        .forEach(
-                                Keys.topics(objects.cluster()),
-                                name -> topicOf(name).ifPresent(topics::add)));
-        return topics;
+    /** Brings {@link #claims} up to date in the background, and deletes nothing. */
+    public void survey() {
+        if (surveying.compareAndSet(false, true)) {
+            workers.execute(() -> {
+                try {
+                    MetadataImage now = log.image();
+                    var _ = claimants.find(now);
+                    var _ = inherited.owners(now);
+                } catch (IOException failure) {
+                    // The next round fails for the same reason, and reports it.
+                    LOG.debug("the claims in the remote store cannot be read", failure);
+                } finally {
+                    surveying.set(false);
+                }
+            });
+        }
     }
 
-    static Optional<TopicId> topicOf(String name) {
-        try {
-            return name.endsWith("/")
-                    ? Optional.of(TopicId.parse(name.substring(0, name.length() - 1)))
-                    : Optional.empty();
-        } catch (IllegalArgumentException foreign) {
-            return Optional.empty();
+    /** The clusters for which objects are kept, as last seen. */
+    public List<ClaimReport> claims() {
+        return Stream.concat(claimants.reports(), inherited.reports())
+                .sorted(Comparator.comparing(ClaimReport::cluster))
+                .toList();
+    }
+
+    /**
+     * Stops keeping objects for another cluster. Blocks.
+     *
+     * @throws MlogException if the store has no such cluster
+     */
+    public void release(String cluster) throws IOException {
+        ObjectStore store = objects.store();
+        if (cluster.equals(objects.cluster()) || !StoredLogs.clusters(store).contains(cluster)) {
+            throw new MlogException(
+                    ErrorCode.INVALID_REQUEST,
+                    "the remote store has no other cluster with the ID '%s': run 'mlog why cluster' to list the claims"
+                            .formatted(cluster));
         }
+        boolean takenOver =
+                log.image()
+                        .remote()
+                        .restore()
+                        .filter(state -> state.inherited().contains(cluster))
+                        .isPresent();
+        List<Backup> backups = takenOver ? Backup.list(store, cluster) : List.of();
+        new ClaimFiles(store, objects.cluster())
+                .release(cluster, backups.isEmpty() ? 0 : backups.getLast().index());
+        claimants.released(cluster);
+        inherited.released(cluster);
+        LOG.info("cluster {} is released: the objects that only it needs will be deleted", cluster);
+    }
+
+    private List<TopicId> storedTopics() {
+        List<TopicId> topics = new ArrayList<>();
+        attempt(() -> topics.addAll(StoredLogs.topics(objects.store(), objects.cluster())));
+        return topics;
     }
 
     private Queue<Work> plan(List<TopicId> topics) {
@@ -151,48 +214,81 @@ public final class Collector {
         }
         Queue<Work> work = new ConcurrentLinkedQueue<>();
         attempt(() -> {
-            MetadataImage horizon = horizon();
-            if (horizon != null) {
-                topics.forEach(topic -> plan(topic, horizon, work));
-                inherited.plan(horizon, work);
-            }
+            renewClaim(now);
+            plan(topics, work);
         });
         return work;
     }
 
-    /**
-     * Deletes the backups before the horizon, which may refer to what is collected next. Null if
-     * there is no horizon yet.
-     */
-    private @Nullable MetadataImage horizon() throws IOException {
+    /** Replaces a claim that was deleted, or that an earlier version never wrote. */
+    private void renewClaim(MetadataImage now) throws IOException {
+        RestoreState state = now.remote().restore().orElse(null);
+        if (state == null) {
+            return;
+        }
+        ClaimFiles own = new ClaimFiles(objects.store(), objects.cluster());
+        own.finish();
+        if (own.claimedMs().isPresent()) {
+            return;
+        }
+        Map<TopicIdPartition, RemoteLog> logs = new HashMap<>();
+        now.remote()
+                .logs()
+                .forEach((topic, all) ->
+                        all.forEach((index, remote) ->
+                                logs.put(new TopicIdPartition(topic, index), remote)));
+        Backup restored = new Backup(state.source(), state.backupIndex(), state.backupTimeMs());
+        try {
+            own.claim(
+                    restored.read(objects.store()), logs, state.backupTimeMs(), now.appliedIndex());
+        } catch (NoSuchFileException | CorruptObjectException gone) {
+            // This cluster's manifests protect the objects without it.
+            LOG.debug("the claim on {} cannot be renewed", restored.key(), gone);
+        }
+    }
+
+    /** Deletes the backups before the horizon first, which may refer to what the work deletes. */
+    private void plan(List<TopicId> topics, Queue<Work> work) throws IOException {
         ObjectStore store = objects.store();
         List<Backup> backups = Backup.list(store, objects.cluster());
-        long nowMs = clock.millis();
-        int last = backups.size() - 1;
-        while (last >= 0 && nowMs - backups.get(last).timeMs() < delayMs) {
-            last--;
-        }
+        int last = ages.lastOlderThan(delayMs, backups);
         if (last < 0) {
-            return null;
+            return;
         }
         if (backups.get(last).index() > log.appliedIndex()) {
             throw wentBack("the backup " + backups.get(last).key());
         }
         MetadataImage horizon = backups.get(last).read(store);
-        for (Backup older : backups.subList(0, last)) {
-            delete(older.key());
-        }
+        List<InheritedObjects.Owner> owners = inherited.owners(horizon);
+        List<Backup> obsolete = new ArrayList<>(backups.subList(0, last));
+        owners.forEach(owner -> obsolete.addAll(owner.backups()));
+        List<Claimant> others = deleteUnclaimed(obsolete, log.image());
         for (String unfinished : backups.get(last).unfinishedBefore(store)) {
             delete(unfinished);
         }
-        return horizon;
+        topics.forEach(topic -> plan(topic, horizon, others, work));
+        for (InheritedObjects.Owner owner : owners) {
+            inherited.plan(owner, horizon, others, work);
+        }
     }
 
-    private void plan(TopicId id, MetadataImage horizon, Queue<Work> work) {
+    /** Returns the claimants as they are after the deletion. */
+    private List<Claimant> deleteUnclaimed(List<Backup> backups, MetadataImage now)
+            throws IOException {
+        List<Claimant> before = claimants.find(now);
+        for (Backup backup : backups) {
+            if (before.stream().noneMatch(claimant -> claimant.needs(backup))) {
+                delete(backup.key());
+            }
+        }
+        return backups.isEmpty() ? before : claimants.find(now);
+    }
+
+    private void plan(TopicId id, MetadataImage horizon, List<Claimant> others, Queue<Work> work) {
         TopicImage topic = horizon.topic(id).orElse(null);
         if (topic == null) {
             if (unknownSince.getOrDefault(id, Long.MAX_VALUE) <= horizon.appliedIndex()) {
-                work.add(() -> deleteAll(Keys.topics(objects.cluster()) + id + "/"));
+                work.add(() -> deleteAll(id, others));
             }
             return;
         }
@@ -202,8 +298,11 @@ public final class Collector {
             Long state = (long) remote.version().sequence() << 32 | partition.leaderEpoch();
             if (!state.equals(collected.get(name))) {
                 work.add(() -> {
-                    collect(name, remote, partition.leaderEpoch());
-                    collected.put(name, state);
+                    Sweep sweep = sweep(name, others);
+                    collect(name, remote, partition.leaderEpoch(), sweep);
+                    if (sweep.isComplete()) {
+                        collected.put(name, state);
+                    }
                 });
             }
         }
@@ -230,7 +329,7 @@ public final class Collector {
      * An unreadable manifest or page ends the collection of its partition before anything is
      * deleted.
      */
-    private void collect(TopicIdPartition partition, RemoteLog remote, int leaderEpoch)
+    private void collect(TopicIdPartition partition, RemoteLog remote, int leaderEpoch, Sweep sweep)
             throws IOException {
         requireNotAhead(partition, remote);
         References references = References.of(objects, partition, remote);
@@ -245,7 +344,7 @@ public final class Collector {
                                                     Garbage.isSettled(written, remote, leaderEpoch))
                                             .isPresent();
                             if (settled && !references.contains(objects.cluster(), name)) {
-                                delete(directory + name);
+                                sweep.unused(name);
                             }
                         });
     }
@@ -268,17 +367,16 @@ public final class Collector {
                         + " is newer than this cluster's metadata, so the brokers run on old copies of their data directories: restore a new cluster with 'mlog cluster restore'");
     }
 
-    private void deleteAll(String directory) throws IOException {
-        objects.store()
-                .forEach(
-                        directory,
-                        name -> {
-                            if (name.endsWith("/")) {
-                                deleteAll(directory + name);
-                            } else {
-                                delete(directory + name);
-                            }
-                        });
+    private void deleteAll(TopicId topic, List<Claimant> others) throws IOException {
+        ObjectStore store = objects.store();
+        for (TopicIdPartition partition : StoredLogs.partitions(store, objects.cluster(), topic)) {
+            store.forEach(
+                    Keys.directory(objects.cluster(), partition), sweep(partition, others)::unused);
+        }
+    }
+
+    private Sweep sweep(TopicIdPartition partition, List<Claimant> others) {
+        return new Sweep(objects, objects.cluster(), partition, others, this::delete);
     }
 
     private void delete(String key) throws IOException {

@@ -7,12 +7,16 @@ import io.mlog.storage.remote.Manifest;
 import io.mlog.tiering.objects.RemoteObjects;
 import java.io.IOException;
 import java.util.Arrays;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
+import java.util.function.Consumer;
 import java.util.stream.LongStream;
+import java.util.stream.Stream;
 
 /**
- * The objects that one remote log refers to. It keeps hashes, so that years of objects need little
- * memory; a collision only leaves an unused object in the store.
+ * The objects that manifests of one partition refer to. It keeps hashes, so that years of objects
+ * need little memory; a collision only leaves an unused object in the store.
  */
 final class References {
     private final long[] hashes;
@@ -24,23 +28,64 @@ final class References {
     /** Reads the manifest and its pages. Blocks. */
     static References of(RemoteObjects objects, TopicIdPartition partition, RemoteLog remote)
             throws IOException {
-        LongStream.Builder found = LongStream.builder();
+        Builder found = new Builder(objects, partition);
         if (remote.hasManifest()) {
-            Manifest manifest = objects.manifest(partition, remote.version());
-            found.add(hash(objects.cluster(), manifest.name()));
-            for (Extent page : manifest.pages()) {
-                found.add(hash(page.owner(), page.name()));
-                add(objects.page(partition, page).objects(), manifest.start(), found);
-            }
-            add(manifest.objects(), manifest.start(), found);
+            found.add(objects.cluster(), remote.version());
         }
-        return new References(found.build().sorted().toArray());
+        return found.build();
     }
 
-    private static void add(List<Extent> objects, long start, LongStream.Builder found) {
-        objects.stream()
-                .filter(object -> object.end() > start)
-                .forEach(object -> found.add(hash(object.owner(), object.name())));
+    /** Visits the data objects of a manifest that are not deleted. Reads its pages. */
+    static void forEachObject(
+            RemoteObjects objects,
+            TopicIdPartition partition,
+            Manifest manifest,
+            Consumer<Extent> visitor)
+            throws IOException {
+        for (Extent page : manifest.pages()) {
+            retained(objects.page(partition, page).objects(), manifest).forEach(visitor);
+        }
+        retained(manifest.objects(), manifest).forEach(visitor);
+    }
+
+    private static Stream<Extent> retained(List<Extent> objects, Manifest manifest) {
+        return objects.stream().filter(object -> object.end() > manifest.start());
+    }
+
+    /** Combines manifests, which share most of their pages. One thread; blocks. */
+    static final class Builder {
+        private final RemoteObjects objects;
+        private final TopicIdPartition partition;
+        private final LongStream.Builder found = LongStream.builder();
+
+        /** The offset from which the objects of each page are added. */
+        private final Map<Extent, Long> addedFrom = new HashMap<>();
+
+        Builder(RemoteObjects objects, TopicIdPartition partition) {
+            this.objects = objects;
+            this.partition = partition;
+        }
+
+        void add(String owner, RemoteLog.Version version) throws IOException {
+            Manifest manifest = objects.manifest(owner, partition, version);
+            found.add(hash(owner, manifest.name()));
+            for (Extent page : manifest.pages()) {
+                if (manifest.start() < addedFrom.getOrDefault(page, Long.MAX_VALUE)) {
+                    add(page);
+                    retained(objects.page(partition, page).objects(), manifest).forEach(this::add);
+                    addedFrom.put(page, manifest.start());
+                }
+            }
+            retained(manifest.objects(), manifest).forEach(this::add);
+        }
+
+        private void add(Extent object) {
+            found.add(hash(object.owner(), object.name()));
+        }
+
+        References build() {
+            return new References(found.build().sorted().toArray());
+        }
     }
 
     boolean contains(String owner, String name) {

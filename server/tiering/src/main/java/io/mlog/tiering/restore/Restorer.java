@@ -7,10 +7,11 @@ import io.mlog.core.metadata.image.RestoreState;
 import io.mlog.core.metadata.image.TopicImage;
 import io.mlog.model.ErrorCode;
 import io.mlog.model.MlogException;
-import io.mlog.services.RestoreService;
 import io.mlog.services.RestoreService.Order;
 import io.mlog.services.RestoreService.Phase;
 import io.mlog.services.RestoreService.Status;
+import io.mlog.services.RestoreService;
+import io.mlog.tiering.backup.ClaimFiles;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
@@ -30,6 +31,7 @@ public final class Restorer {
     private final RestoreContext context;
     private final StoredBackups backups;
     private @Nullable Running running;
+    private @Nullable ObjectCheck unfinishedCheck;
 
     private record Running(RestoreJob job, CompletableFuture<Void> done) {}
 
@@ -49,28 +51,48 @@ public final class Restorer {
             backups.newerThan(state.get())
                     .ifPresent(newer ->
                             warnings.add(
-                                    "cluster %s wrote a newer backup at %s, so it may still be running and may have newer records"
+                                    "cluster %s wrote a newer backup at %s, so it may still be running and may have newer records: its objects stay until you release it"
                                             .formatted(
                                                     newer.cluster(), StoredBackups.timeOf(newer))));
         }
         if (state.isPresent() && state.get().finished()) {
             return loading(state.get(), warnings);
         }
-        RestorePlan plan = load(order, state);
+        StoredBackups.Found found = find(order, state);
+        RestorePlan plan = new RestorePlan(found, order, context);
         List<TopicImage> topics = plan.topics();
         new RestoreJob(context, plan)
                 .rehearse(topics.subList(0, Math.min(topics.size(), MOST_REHEARSED)));
         warnings.addAll(plan.warnings(context.log().image()));
+        warnings.addAll(new RestoreClaim(context, found, plan).warnings());
         long nowMs = context.clock().millis();
-        return status(
-                plan,
-                state.isPresent() ? Phase.CREATING : Phase.PLANNED,
-                topics.stream()
-                        .flatMap(topic -> context.log().image().topic(topic.id()).stream())
-                        .mapToInt(topic -> topic.partitions().size())
-                        .sum(),
-                topics.stream().map(topic -> plan.describe(topic, nowMs)).toList(),
-                warnings);
+        Status status =
+                status(
+                        plan,
+                        state.isPresent() ? Phase.CREATING : Phase.PLANNED,
+                        topics.stream()
+                                .flatMap(topic -> context.log().image().topic(topic.id()).stream())
+                                .mapToInt(topic -> topic.partitions().size())
+                                .sum(),
+                        topics.stream().map(topic -> plan.describe(topic, nowMs)).toList(),
+                        warnings);
+        // A running job occupies the workers.
+        return running == null
+                ? checked(status, plan, order)
+                : status.checked(plan.partitions(), 0, List.of());
+    }
+
+    private Status checked(Status status, RestorePlan plan, Order order) {
+        ObjectCheck check =
+                unfinishedCheck != null && unfinishedCheck.isContinuedBy(plan, order)
+                        ? unfinishedCheck
+                        : new ObjectCheck(context, plan, order);
+        unfinishedCheck = null;
+        check.advance();
+        if (check.unchecked() > 0) {
+            unfinishedCheck = check;
+        }
+        return status.checked(check.unchecked(), check.incomplete(), check.problems());
     }
 
     /** See {@link RestoreService#advance}. A job's failure is reported once, and ends the job. */
@@ -85,8 +107,17 @@ public final class Restorer {
             return loading(order.takeOver() ? takeOver(state.get()) : state.get(), List.of());
         }
         if (running == null) {
-            RestoreJob job = new RestoreJob(context, load(order, state));
-            running = new Running(job, CompletableFuture.runAsync(job::run, context.workers()));
+            unfinishedCheck = null;
+            StoredBackups.Found found = find(order, state);
+            RestorePlan plan = new RestorePlan(found, order, context);
+            RestoreJob job = new RestoreJob(context, plan);
+            job.rehearse(List.of()); // A cluster that is not empty must leave no claim.
+            new RestoreClaim(context, found, plan).store();
+            running =
+                    new Running(
+                            job,
+                            CompletableFuture.runAsync(job::run, context.workers())
+                                    .thenRun(this::finishClaim));
         }
         RestoreJob job = running.job;
         requireSame(order, job.plan().backup().cluster(), job.plan().backup().index());
@@ -112,13 +143,18 @@ public final class Restorer {
         }
     }
 
-    private RestorePlan load(Order order, Optional<RestoreState> state) throws IOException {
-        return new RestorePlan(
-                state.isPresent()
-                        ? backups.again(state.get())
-                        : backups.find(order.from(), order.backupIndex()),
-                order,
-                context);
+    private StoredBackups.Found find(Order order, Optional<RestoreState> state) throws IOException {
+        return state.isPresent()
+                ? backups.again(state.get())
+                : backups.find(order.from(), order.backupIndex());
+    }
+
+    private void finishClaim() {
+        try {
+            new ClaimFiles(context.objects().store(), context.objects().cluster()).finish();
+        } catch (IOException failure) {
+            // The collector repeats it. Until then, the source also keeps the restored backup.
+        }
     }
 
     private RestoreState takeOver(RestoreState state) {
@@ -148,7 +184,9 @@ public final class Restorer {
                 completed,
                 false,
                 topics,
-                warnings);
+                warnings,
+                0,
+                0);
     }
 
     private Status loading(RestoreState state, List<String> warnings) {
@@ -169,7 +207,9 @@ public final class Restorer {
                 Math.min(partitions, served.partitions()),
                 state.takenOver(),
                 List.of(),
-                all);
+                all,
+                0,
+                0);
     }
 
     private long ageMs(long timeMs) {

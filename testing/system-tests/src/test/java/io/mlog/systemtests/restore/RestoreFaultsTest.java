@@ -184,6 +184,9 @@ class RestoreFaultsTest {
         assertThat(ran.out())
                 .containsPattern("visits +2 .* ago; partitions left out: 0\n")
                 .contains("mlog group seek GROUP --topic visits --partition 0 --start");
+        try (Shop shop = new Shop(broker.address())) {
+            shop.mlog.releaseClaim(source);
+        }
         Await.until(
                 BackupStore.LIMIT,
                 "the remaining objects of the lost partition are deleted",

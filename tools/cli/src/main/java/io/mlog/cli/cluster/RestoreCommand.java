@@ -5,8 +5,9 @@ import io.mlog.cli.terminal.OutputOption;
 import io.mlog.cli.terminal.Printable;
 import io.mlog.cli.terminal.Terminal;
 import io.mlog.client.AdminClient;
-import io.mlog.protocol.RestoreCluster;
+import io.mlog.model.Plural;
 import io.mlog.protocol.RestoreCluster.Phase;
+import io.mlog.protocol.RestoreCluster;
 import java.io.BufferedReader;
 import java.io.IOException;
 import java.io.InputStreamReader;
@@ -60,7 +61,11 @@ final class RestoreCommand implements Callable<Integer> {
                             + " several clusters.")
     private String from = "";
 
-    @Option(names = "--dry-run", description = "Show what would be restored, but change nothing.")
+    @Option(
+            names = "--dry-run",
+            description =
+                    "Show what would be restored and check that its objects exist, but change"
+                            + " nothing. The exit code is 1 if objects are missing.")
     private boolean dryRun;
 
     @Option(
@@ -104,9 +109,20 @@ final class RestoreCommand implements Callable<Integer> {
     public Integer call() throws IOException, InterruptedException {
         try (AdminClient admin = AdminClient.connect(connect.connection())) {
             RestoreCluster.Response plan = admin.restore(request(from, true, OptionalLong.empty()));
+            while (dryRun && plan.unchecked() > 0 && plan.phase() == Phase.PLANNED) {
+                say(
+                        "checking objects: %s left"
+                                .formatted(Plural.of(plan.unchecked(), "partition")));
+                plan =
+                        admin.restore(
+                                request(
+                                        sourceUrl(plan),
+                                        true,
+                                        OptionalLong.of(plan.backupIndex())));
+            }
             tell(RestoreText.plan(plan, takeOver), plan);
             if (dryRun) {
-                return 0;
+                return plan.incomplete() > 0 ? 1 : 0;
             }
             boolean changes =
                     plan.phase() == Phase.PLANNED

@@ -53,9 +53,19 @@ final class RestoreText {
                                     : Plural.of(leftOut, "partition comes", "partitions come"))
                             + " back empty");
         }
+        if (plan.incomplete() > 0) {
+            lines.add(
+                    Plural.of(plan.incomplete(), "partition has", "partitions have")
+                            + " missing or unreadable objects");
+        }
+        if (plan.unchecked() > 0) {
+            lines.add(
+                    "the objects of %s were not checked"
+                            .formatted(Plural.of(plan.unchecked(), "partition")));
+        }
         if (takeOver && !plan.takenOver()) {
             lines.add(
-                    "--take-over permanently deletes the backups of cluster %s, and every record that this cluster does not keep: never use it while that cluster may run again"
+                    "--take-over permanently deletes the backups of cluster %s, and its records once this cluster deletes them: never use it while that cluster may run again"
                             .formatted(plan.source()));
         }
         return String.join("\n", lines);
@@ -172,6 +182,8 @@ final class RestoreText {
             "completed", response.completed(),
             "takenOver", response.takenOver(),
             "topics", response.topics().stream().map(RestoreText::fields).toList(),
+            "unchecked", response.unchecked(),
+            "incomplete", response.incomplete(),
             "warnings", response.warnings()
         };
     }

@@ -6,13 +6,16 @@ import picocli.CommandLine.Command;
 /** The group of commands about the remote store. */
 @Command(
         name = "remote",
-        description = "Check the remote store for tiered storage.",
+        description = "Check and manage the remote store for tiered storage.",
         mixinStandardHelpOptions = true)
 public final class RemoteCommand {
     private RemoteCommand() {}
 
     /** This command and those below it. */
     public static CommandTree tree() {
-        return CommandTree.of(RemoteCommand.class, CommandTree.of(CheckRemoteCommand.class));
+        return CommandTree.of(
+                RemoteCommand.class,
+                CommandTree.of(CheckRemoteCommand.class),
+                CommandTree.of(ReleaseCommand.class));
     }
 }
