@@ -20,4 +20,7 @@ public record Finding(
 
     /** Information that requires no action. */
     public static final String NOTE = "note";
+
+    /** The cause of a note which says that a check has not run, or not on everything. */
+    public static final String NOT_CHECKED = "NOT_CHECKED";
 }

@@ -229,7 +229,7 @@ final class BrokerStart {
         // The coordinators write to partitions, so they must stop before the partitions do.
         closing.onEnd(providers.shares());
         closing.onEnd(providers.groups());
-        return serve(broker, member, providers, reconciler, selfCheck, scans);
+        return serve(broker, member, providers, reconciler, selfCheck, features, scans);
     }
 
     /** The features that partitions need, or that must see the metadata before logs are opened. */
@@ -453,6 +453,7 @@ final class BrokerStart {
             Providers providers,
             Reconciler reconciler,
             SelfCheck selfCheck,
+            Features features,
             Executor scans) {
         MetadataLog log = broker.log();
         int self = broker.self().brokerId();
@@ -519,6 +520,7 @@ final class BrokerStart {
                                 given.ports(),
                                 broker.directory().diskSpace(),
                                 selfCheck,
+                                features,
                                 providers.tiering()::status),
                         new StoredConfigs(
                                 self,

@@ -1,5 +1,7 @@
 package io.mlog.broker;
 
+import java.util.concurrent.CopyOnWriteArrayList;
+import io.mlog.services.FindingReport;
 import io.mlog.core.metadata.image.MetadataImage;
 import io.mlog.metrics.Metrics;
 import io.mlog.services.Feature;
@@ -17,6 +19,7 @@ final class Features {
     private final Consumer<MetadataImage> settings;
     private final Metrics metrics;
     private final CloseStack closing;
+    private final List<Feature> all = new CopyOnWriteArrayList<>();
     private final Listeners published = new Listeners(Feature::published);
     private final Listeners acted = new Listeners(Feature::acted);
 
@@ -33,6 +36,7 @@ final class Features {
         metrics.add(feature);
         published.add(feature);
         acted.add(feature);
+        all.add(feature);
         return feature;
     }
 
@@ -49,6 +53,11 @@ final class Features {
     /** Delivers an image on which the partitions have acted. */
     void acted(MetadataImage image) {
         acted.deliver(image);
+    }
+
+    /** Adds the findings of every feature. */
+    void report(FindingReport report) {
+        all.forEach(feature -> feature.report(report));
     }
 
     /** The features that listen to one kind of event. Guarded by its monitor. */

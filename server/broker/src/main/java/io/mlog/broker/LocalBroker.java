@@ -1,5 +1,6 @@
 package io.mlog.broker;
 
+import io.mlog.services.FindingReport;
 import io.mlog.broker.config.BrokerConfig;
 import io.mlog.broker.config.BrokerConfigs;
 import io.mlog.broker.config.LiveConfig;
@@ -43,6 +44,7 @@ final class LocalBroker implements BrokerService {
     private final BrokerPorts ports;
     private final DiskSpace disk;
     private final SelfCheck selfCheck;
+    private final Features features;
     private final Supplier<RemoteStoreStatus> remoteStore;
 
     LocalBroker(
@@ -56,7 +58,9 @@ final class LocalBroker implements BrokerService {
             BrokerPorts ports,
             DiskSpace disk,
             SelfCheck selfCheck,
+            Features features,
             Supplier<RemoteStoreStatus> remoteStore) {
+        this.features = features;
         this.config = live.now();
         this.live = live;
         this.brokerId = brokerId;
@@ -214,5 +218,10 @@ final class LocalBroker implements BrokerService {
     @Override
     public RemoteStoreStatus remoteStore() {
         return remoteStore.get();
+    }
+
+    @Override
+    public void report(FindingReport report) {
+        features.report(report);
     }
 }

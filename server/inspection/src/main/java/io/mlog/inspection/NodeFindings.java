@@ -39,6 +39,7 @@ final class NodeFindings {
     private final LedLogs logs;
     private final RemoteFindings remote;
     private final boolean usesStore;
+    private final String nodeId;
     private final Map<Integer, Effects> byBroker = new TreeMap<>();
     private final List<Finding> findings = new ArrayList<>();
 
@@ -58,10 +59,9 @@ final class NodeFindings {
         this.image = services.topics().metadata();
         this.logs = new LedLogs(services);
         BrokerImage self = image.brokers().get(services.broker().brokerId());
+        this.nodeId = self == null ? "this broker" : self.nodeId();
         RemoteStoreStatus store = services.broker().remoteStore();
-        this.remote =
-                new RemoteFindings(
-                        self == null ? "this broker" : self.nodeId(), store, image.level());
+        this.remote = new RemoteFindings(nodeId, store, image.level());
         this.usesStore = store.configured() || !image.remote().logs().isEmpty();
     }
 
@@ -101,6 +101,10 @@ final class NodeFindings {
                     .ifPresent(status ->
                             findings.addAll(BalanceFindings.all(status, image.clusterId())));
         }
+        FeatureFindings features =
+                new FeatureFindings(caller, request.topic(), services.broker().clusterId(), nodeId);
+        services.broker().report(features);
+        findings.addAll(features.all());
         return new ListFindings.Response(
                 findings, request.stop() ? StopRisks.of(image, services.broker()) : List.of());
     }

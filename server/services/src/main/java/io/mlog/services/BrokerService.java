@@ -66,4 +66,7 @@ public interface BrokerService {
 
     /** This broker's use of the remote store. */
     RemoteStoreStatus remoteStore();
+
+    /** Adds the findings of this broker's features. */
+    default void report(FindingReport report) {}
 }

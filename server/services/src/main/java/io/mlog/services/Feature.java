@@ -24,6 +24,9 @@ public interface Feature extends MetricSource, AutoCloseable {
     @Override
     default void collect(Samples samples) {}
 
+    /** Adds the feature's current findings. Any thread may call this method. Must not block. */
+    default void report(FindingReport report) {}
+
     /** Releases the feature's resources. Images may still arrive afterwards. */
     @Override
     default void close() {}

@@ -1,0 +1,36 @@
+package io.mlog.services;
+
+/**
+ * Receives the findings of a {@link Feature}, for {@code mlog why}, the console and the alerts. The
+ * report omits the findings that its reader is not allowed to see.
+ *
+ * <p>A cause is a code such as {@code DATA_SET_ASIDE}, which the manual lists. A sentence says what
+ * is wrong, and ends with the command that fixes or acknowledges it. Clients show one finding for
+ * each cause and subject.
+ */
+public interface FindingReport {
+    /** The severity of a finding. */
+    enum Level {
+        /** Something cannot be read or written. */
+        PROBLEM,
+        /** Something needs an operator's attention. */
+        WARNING,
+        /** A recommendation, which raises no alert. */
+        ADVICE
+    }
+
+    /** Adds a finding about the whole cluster. */
+    void cluster(Level level, String cause, String sentence);
+
+    /** Adds a finding about this broker. */
+    void broker(Level level, String cause, String sentence);
+
+    /** Adds a finding about a topic. {@code partitions} is 0 if they are not counted. */
+    void topic(Level level, String cause, String topic, int partitions, String sentence);
+
+    /** Adds a finding about a group. */
+    void group(Level level, String cause, String group, String sentence);
+
+    /** Says which check has not run, and why, so that the cluster is not reported as healthy. */
+    void notChecked(String sentence);
+}
