@@ -24,7 +24,7 @@ record FollowerTruncation(
         @Nullable RemoteEnd remoteEnd) {
 
     /** What the remote store knows about the records before a restarted log. */
-    record RemoteEnd(int lastEpoch, ByteBuffer producers) {}
+    record RemoteEnd(int lastEpoch, ByteBuffer producers, long firstOnlyLocal) {}
 
     private static final Logger LOG = LoggerFactory.getLogger(Partition.class);
     private static final long NO_LOSS = -1;
@@ -53,13 +53,14 @@ record FollowerTruncation(
     }
 
     /** Removes everything, to continue after the records in the remote store. */
-    static FollowerTruncation after(RemoteLog remote, ByteBuffer producers, long highWatermark) {
+    static FollowerTruncation after(
+            RemoteLog remote, ByteBuffer producers, long firstOnlyLocal, long highWatermark) {
         return new FollowerTruncation(
                 remote.end(),
                 true,
                 null,
                 lossAbove(remote.end(), highWatermark),
-                new RemoteEnd(remote.lastEpoch(), producers));
+                new RemoteEnd(remote.lastEpoch(), producers, firstOnlyLocal));
     }
 
     private static long lossAbove(long offset, long highWatermark) {
@@ -76,6 +77,7 @@ record FollowerTruncation(
             keepLost(replica);
         }
         if (remoteEnd != null) {
+            replica.tiered().keepOnlyLocal(remoteEnd.firstOnlyLocal());
             replica.log().restartAt(offset, remoteEnd.lastEpoch(), remoteEnd.producers());
         } else if (restarts) {
             replica.log().restartAt(offset);

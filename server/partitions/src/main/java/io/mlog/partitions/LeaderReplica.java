@@ -405,6 +405,17 @@ final class LeaderReplica implements Role {
 
     // ---- followers
 
+    /** The local start offsets of all replicas; empty until each has fetched up to {@code end}. */
+    List<Long> localStarts(long end) {
+        if (leadership.followers(replica.nowMs()).stream()
+                .anyMatch(each -> !each.inSync() || each.fetchOffset() < end)) {
+            return List.of();
+        }
+        List<Long> starts = new ArrayList<>(leadership.followerLogStarts());
+        starts.add(replica.log().logStartOffset());
+        return List.copyOf(starts);
+    }
+
     /** The brokers that have a replica. */
     List<Integer> replicas() {
         return leadership.view().replicas();

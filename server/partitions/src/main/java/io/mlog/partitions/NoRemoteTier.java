@@ -69,6 +69,11 @@ final class NoRemoteTier implements RemoteTier {
     }
 
     @Override
+    public long storedEnd(TieredLog replica, RemoteLog log, long from, long to) {
+        throw unused();
+    }
+
+    @Override
     public ByteBuffer producers(TopicIdPartition partition, RemoteLog log) {
         throw unused();
     }

@@ -26,6 +26,7 @@ public final class PartitionMaintenance implements FlushTarget {
 
     private final FlushTicket ticket = new FlushTicket();
     private final ReplicaState replica;
+    private final LocalRetention localRetention;
 
     /**
      * After a failed checkpoint of the journal, a flush fails too and takes the replica offline.
@@ -34,6 +35,7 @@ public final class PartitionMaintenance implements FlushTarget {
 
     PartitionMaintenance(ReplicaState replica) {
         this.replica = replica;
+        this.localRetention = new LocalRetention(replica, this);
         this.flushSoon = replica::flushSoon;
     }
 
@@ -116,7 +118,7 @@ public final class PartitionMaintenance implements FlushTarget {
      * Whether the log may be changed: not after the end of serving, and not while a follower
      * truncates it. Called with the lock held.
      */
-    private boolean mayChangeLog() {
+    boolean mayChangeLog() {
         return replica.stopped() == null && !replica.isCutting();
     }
 
@@ -142,8 +144,7 @@ public final class PartitionMaintenance implements FlushTarget {
                                                 replica.highWatermark().value()),
                                         nowMs,
                                         replica.context().timer().nowMs());
-                dropped[0] +=
-                        replica.tiered().deleteUploaded(nowMs, replica.context().timer().nowMs());
+                dropped[0] += localRetention.apply(nowMs);
                 needsBase[0] = replica.tiered().needsProducerBase();
                 now.compaction().ifPresent(how -> closeOldSegment(how, nowMs));
             }
@@ -151,12 +152,18 @@ public final class PartitionMaintenance implements FlushTarget {
         if (needsBase[0]) {
             dropped[0] += deleteAfterSavingProducers(nowMs);
         }
-        replica.log().reapDeleted();
-        if (dropped[0] > 0 && replica.log().hasUnsavedEpoch()) {
-            flush(); // A recovery cannot read the epoch from the dropped batches.
-        }
+        free(dropped[0]);
+        localRetention.checkStore();
         replica.log().unloadIdleSegments();
         return dropped[0];
+    }
+
+    /** Called without the lock, after retention has dropped that many segments. */
+    void free(int dropped) {
+        replica.log().reapDeleted();
+        if (dropped > 0 && replica.log().hasUnsavedEpoch()) {
+            flush(); // A recovery cannot read the epoch from the dropped batches.
+        }
     }
 
     /** Without that state, a restart would forget the producers whose batches are only remote. */
@@ -171,8 +178,7 @@ public final class PartitionMaintenance implements FlushTarget {
         replica.locked(() -> {
             if (mayChangeLog()) {
                 replica.flushed();
-                dropped[0] =
-                        replica.tiered().deleteUploaded(nowMs, replica.context().timer().nowMs());
+                dropped[0] = localRetention.apply(nowMs);
             }
         });
         return dropped[0];

@@ -109,7 +109,11 @@ final class RebuildingLeader implements Role {
             download(remote);
         } else {
             ByteBuffer producers = tiered.tier().producers(tiered.id(), remote);
-            change(() -> log.restartAt(remote.end(), remote.lastEpoch(), producers));
+            long firstOnlyLocal = tiered.firstOnlyLocal(remote);
+            change(() -> {
+                tiered.keepOnlyLocal(firstOnlyLocal);
+                log.restartAt(remote.end(), remote.lastEpoch(), producers);
+            });
         }
         LOG.info(
                 "the log of {}, which ended at offset {}, was rebuilt from the remote store and continues at offset {}",
@@ -120,6 +124,14 @@ final class RebuildingLeader implements Role {
 
     private void download(RemoteLog remote) throws IOException {
         PartitionLog log = replica.log();
+        long stored =
+                replica.tiered()
+                        .tier()
+                        .storedEnd(replica.tiered(), remote, remote.start(), remote.end());
+        if (stored < remote.end()) {
+            throw new IOException(
+                    "the object with offset " + stored + " is missing from the remote store");
+        }
         boolean[] begun = {false};
         replica.tiered()
                 .tier()

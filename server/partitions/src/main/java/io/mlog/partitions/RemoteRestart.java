@@ -55,6 +55,7 @@ final class RemoteRestart {
         return empty
                 && data.error() == ErrorCode.NONE
                 && problem.isEmpty()
+                && !tiered.policy().isDisabled()
                 && log.logEndOffset() < tiered.remote().end()
                 && tiered.isReadable(tiered.remote());
     }
@@ -105,11 +106,13 @@ final class RemoteRestart {
         }
         try {
             ByteBuffer producers = tiered.tier().producers(tiered.id(), remote);
+            long firstOnlyLocal = tiered.firstOnlyLocal(remote);
             LOG.info(
                     "resetting the log of {} to offset {}, the end of its remote log",
                     replica.name(),
                     remote.end());
-            return Optional.of(FollowerTruncation.after(remote, producers, highWatermark));
+            return Optional.of(
+                    FollowerTruncation.after(remote, producers, firstOnlyLocal, highWatermark));
         } catch (IOException | MlogException failure) {
             return failed(failure);
         }

@@ -91,6 +91,14 @@ public interface RemoteTier {
     /** The largest timestamp in the chunks that end after {@code offset}. Blocks. */
     long maxTimestamp(TopicIdPartition partition, RemoteLog log, long offset) throws IOException;
 
+    /**
+     * Checks, without any cache, that the store has the records of a range, and uploads missing
+     * objects again if the replica can. Blocks.
+     *
+     * @return the offset up to which the store has them, at most {@code to}
+     */
+    long storedEnd(TieredLog replica, RemoteLog log, long from, long to) throws IOException;
+
     /** The producer snapshot at the end of a remote log that is not empty. Blocks. */
     ByteBuffer producers(TopicIdPartition partition, RemoteLog log) throws IOException;
 

@@ -1,5 +1,10 @@
 package io.mlog.partitions;
 
+import org.slf4j.LoggerFactory;
+import org.slf4j.Logger;
+import io.mlog.model.TopicPartition;
+import java.io.IOException;
+import java.util.List;
 import io.mlog.core.metadata.command.MetadataCommand.RemoteChange;
 import io.mlog.core.metadata.image.RemoteLog;
 import io.mlog.core.metadata.image.TopicSettings;
@@ -11,7 +16,6 @@ import io.mlog.model.TopicIdPartition;
 import io.mlog.services.OffsetFound;
 import io.mlog.services.PartitionStatus;
 import io.mlog.storage.log.PartitionLog;
-import io.mlog.storage.log.RetentionLimits;
 import io.mlog.storage.log.StableReader;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
@@ -23,6 +27,8 @@ import org.jspecify.annotations.Nullable;
  * unless a method says so.
  */
 public final class TieredLog {
+    private static final Logger LOG = LoggerFactory.getLogger(Partition.class);
+
     /** How long a failed read is reported if no consumer repeats it. */
     private static final long FAILED_READ_MS = 60_000;
 
@@ -36,6 +42,15 @@ public final class TieredLog {
     private volatile Uploads uploads = Uploads.IDLE;
     private volatile int rewritingEpoch = -1;
     private volatile @Nullable FailedRead failedRead;
+
+    private volatile @Nullable Missing missing;
+
+    /**
+     * An object that the store has lost, and that this replica cannot upload under the same key.
+     *
+     * @param rewritable whether the store is known to be the right one for a new remote log
+     */
+    public record Missing(String key, long from, long to, boolean rewritable) {}
 
     private record FailedRead(long offset, long atMs, String problem) {}
 
@@ -155,27 +170,38 @@ public final class TieredLog {
                 && replica.log().producerBase().prepareAdvance();
     }
 
-    /** Drops the local segments that the store makes unnecessary. The partition's lock is held. */
-    int deleteUploaded(long nowMs, long uptimeMs) {
-        RemoteLog remote = remote();
-        long committed = replica.highWatermark().value();
-        if (replica.leads()) {
-            replica.log().advanceLogStart(Math.min(remote.start(), committed));
+    /**
+     * The first offset of the local records that the store should have but lacks; -1 if it has them
+     * all. Called before the local log is replaced by the remote log. Blocks on the store.
+     */
+    long firstOnlyLocal(RemoteLog remote) throws IOException {
+        long from = Math.max(replica.log().logStartOffset(), remote.start());
+        long to = Math.min(replica.log().logEndOffset(), remote.end());
+        long stored = from < to ? tier().storedEnd(this, remote, from, to) : to;
+        return stored < to ? stored : -1;
+    }
+
+    /** Saves the records from {@link #firstOnlyLocal} on in a file. Blocks on the disk. */
+    void keepOnlyLocal(long offset) {
+        if (offset >= 0) {
+            LOG.error(
+                    "the remote store lacks records of {} from offset {} on; this replica's records are saved in {}",
+                    replica.name(),
+                    offset,
+                    replica.log().keepCopyFrom(offset));
         }
-        TopicSettings topic = replica.settings().topic();
-        if (!isReadable(remote) || !topic.remote().enabled()) {
-            return 0;
+    }
+
+    /** The local start offsets of all replicas; empty unless all are known. Takes the lock. */
+    public List<Long> localStarts() {
+        replica.lock();
+        try {
+            return replica.role() instanceof LeaderReplica leader
+                    ? leader.localStarts(remote().end())
+                    : List.of();
+        } finally {
+            replica.unlock();
         }
-        long uploaded = Math.min(committed, remote.end());
-        return replica.log()
-                .deleteExpired(
-                        new RetentionLimits(
-                                topic.remote().localRetentionMs(),
-                                topic.remote().localRetentionBytes(),
-                                uploaded,
-                                replica.log().producerBase().offset()),
-                        nowMs,
-                        uptimeMs);
     }
 
     /**
@@ -287,6 +313,37 @@ public final class TieredLog {
                         readProblem(),
                         replica.role() instanceof RebuildingLeader,
                         isKeptLocally()));
+    }
+
+    // ---- missing objects
+
+    public TopicPartition name() {
+        return replica.name();
+    }
+
+    /** Whether the local log has the batches of this range exactly as they were uploaded. */
+    public boolean hasUploaded(RemoteLog remote, long from, long to) {
+        PartitionLog log = replica.log();
+        return from >= Math.max(log.logStartOffset(), log.compactionReach())
+                && to <= replica.stableEnd()
+                && !isBehind(remote);
+    }
+
+    public void missing(@Nullable Missing object) {
+        missing = object;
+    }
+
+    /** The first object that is known to be missing, unless its records have been deleted since. */
+    public Optional<Missing> missing() {
+        return Optional.ofNullable(missing)
+                .filter(object -> !remote().isEmpty() && object.to > remote().start());
+    }
+
+    /** Whether an object is missing, and the local log can replace the whole remote log. */
+    public boolean needsRewrite() {
+        return missing().filter(Missing::rewritable).isPresent()
+                && policy().uploads()
+                && (isKeptLocally() || replica.log().logStartOffset() <= remote().start());
     }
 
     // ---- ListOffsets

@@ -25,6 +25,9 @@ final class FakeRemoteTier implements RemoteTier {
     private final List<Runnable> background = new ArrayList<>();
     private RemoteLog remote = RemoteLog.NONE;
 
+    /** The store has lost the objects from this offset on. */
+    long missingFrom = Long.MAX_VALUE;
+
     /** Adds the leader's batches below {@code endOffset}. */
     void upload(Node leader, long endOffset) {
         for (long next = remote.end(); next < endOffset; next = remote.end()) {
@@ -81,6 +84,11 @@ final class FakeRemoteTier implements RemoteTier {
     @Override
     public Executor background() {
         return background::add;
+    }
+
+    @Override
+    public long storedEnd(TieredLog replica, RemoteLog log, long from, long to) {
+        return Math.min(to, missingFrom);
     }
 
     @Override

@@ -2,6 +2,7 @@ package io.mlog.partitions;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.mlog.fixtures.LogLines;
 import io.mlog.core.producer.SavedProducer;
 import io.mlog.fixtures.ManualTimer;
 import io.mlog.model.Acks;
@@ -40,6 +41,30 @@ class RebuildingLeaderTest {
                                 new Before(compacted, 9, 6),
                                 new Before(compacted, 9, 7),
                                 new Before(compacted, 9, 2)));
+    }
+
+    @Test
+    void aCompactedLogStaysWhileItsBackupIsIncomplete() {
+        FakeRemoteTier tier = new FakeRemoteTier();
+        tier.missingFrom = 5;
+        try (Node node = elected(new Before(true, 4, 2), tier)) {
+            tier.work();
+
+            assertThat(node.log()).containsExactly("0=old", "1=old", "2=old", "3=old");
+        }
+    }
+
+    @Test
+    void recordsThatTheStoreLacksAreSavedBeforeTheRebuild() {
+        FakeRemoteTier tier = new FakeRemoteTier();
+        tier.missingFrom = 3;
+        try (Node node = elected(new Before(false, 4, 2), tier);
+                LogLines lines = LogLines.of(Partition.class)) {
+            tier.work();
+
+            assertThat(lines.has("from offset 3 on", "are saved in")).isTrue();
+            assertThat(node.logEnd()).isEqualTo(REMOTE_END);
+        }
     }
 
     @Test

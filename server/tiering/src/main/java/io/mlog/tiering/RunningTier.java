@@ -1,5 +1,7 @@
 package io.mlog.tiering;
 
+import io.mlog.tiering.write.ObjectAudit;
+import io.mlog.tiering.write.StoredRecords;
 import io.mlog.core.metadata.command.MetadataLog;
 import io.mlog.core.metadata.image.MetadataLevel;
 import io.mlog.core.tiering.TierPolicy;
@@ -26,6 +28,7 @@ final class RunningTier {
     final TieringContext context;
     final RemoteObjects objects;
     final RemoteIndex index;
+    final StoredRecords stored;
     final RemoteReader reader;
     final MetadataBackups backups;
     final StallGuard restarts;
@@ -50,6 +53,7 @@ final class RunningTier {
         this.objects =
                 new RemoteObjects(context.store(), pointers.image().clusterId(), context.buffers());
         this.index = new RemoteIndex(objects, heapBytes);
+        this.stored = new StoredRecords(objects, () -> false);
         this.cache = new ChunkCache(context.cache(), heapBytes, threads.timer());
         this.reader =
                 new RemoteReader(
@@ -88,6 +92,14 @@ final class RunningTier {
         long tickMs = Math.clamp(stateMs / 10, LEAST_TICK_MS, MOST_TICK_MS);
         repeat(tickMs, tickMs, uploader::tick);
         repeat(MOST_TICK_MS, MOST_TICK_MS, cache::shrink);
+        ObjectAudit audit =
+                new ObjectAudit(
+                        context.hosted(),
+                        stored,
+                        context.threads().timer(),
+                        context.threads().rebuilds(),
+                        settings.deleteDelayMs());
+        repeat(ObjectAudit.TICK_MS, ObjectAudit.TICK_MS, audit::tick);
         repeat(tickMs, stateMs, this::backUp);
         repeat(
                 Math.min(stateMs, settings.deleteDelayMs()),

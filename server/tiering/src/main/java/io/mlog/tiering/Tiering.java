@@ -1,5 +1,6 @@
 package io.mlog.tiering;
 
+import io.mlog.partitions.TieredLog;
 import io.mlog.core.metadata.command.MetadataCommand.RemoteChange;
 import io.mlog.core.metadata.command.MetadataLog;
 import io.mlog.core.metadata.image.MetadataImage;
@@ -153,6 +154,13 @@ public final class Tiering implements Feature, RemoteTier {
     public long maxTimestamp(TopicIdPartition partition, RemoteLog remote, long offset)
             throws IOException {
         return running().index.maxTimestamp(partition, remote, offset);
+    }
+
+    @Override
+    public long storedEnd(TieredLog replica, RemoteLog remote, long from, long to)
+            throws IOException {
+        RunningTier tier = running();
+        return tier.restarts.call(() -> tier.stored.storedEnd(replica, remote, from, to));
     }
 
     @Override

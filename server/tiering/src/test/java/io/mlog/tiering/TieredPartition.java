@@ -109,6 +109,9 @@ final class TieredPartition implements MetadataLog {
     /** Requests for these keys fail. */
     Predicate<String> denied = key -> false;
 
+    /** How far the wall clock of uploads is ahead. */
+    long clockErrorMs;
+
     boolean holdsDownloads;
     Runnable afterApply = () -> {};
     long freeBytes = Long.MAX_VALUE;
@@ -236,7 +239,7 @@ final class TieredPartition implements MetadataLog {
                         files, Path.of("/data/remote-cache"), CACHE_BYTES, () -> freeBytes),
                 new TransferBuffers(() -> ByteBuffer.allocate(10_000)),
                 memory,
-                timer,
+                () -> timer.instant().plusMillis(clockErrorMs),
                 new Random(2));
     }
 
@@ -292,6 +295,7 @@ final class TieredPartition implements MetadataLog {
     void uploadAndDropLocally() {
         pass(UPLOAD_MS);
         partition.maintenance().clean();
+        settle();
     }
 
     /** Runs one compaction, if there is anything to compact. */

@@ -120,6 +120,7 @@ class UploadsTest {
         }
         log.pass(3 * DELETE_DELAY_MS);
         log.partition.maintenance().clean();
+        log.settle();
 
         assertThat(log.objects(".data")).hasSizeBetween(1, 8);
         assertThat(log.objects(".manifest")).hasSize(1);

@@ -42,9 +42,9 @@ final class TierMutants {
                         50),
                 new Mutant(
                         "local retention ignores the remote end",
-                        PARTITION + "TieredLog.java",
-                        "Math.min(committed, remote.end())",
-                        "committed",
+                        PARTITION + "LocalRetention.java",
+                        "limits(0)",
+                        "new RetentionLimits(0, 0, replica.highWatermark().value())",
                         TierScenarios.OUTAGE,
                         50),
                 new Mutant(
@@ -112,9 +112,9 @@ final class TierMutants {
                         Mutant.NEVER),
                 new Mutant(
                         "local retention does not wait for a durable producer snapshot",
-                        PARTITION + "TieredLog.java",
-                        "replica.log().producerBase().offset()),",
-                        "uploaded),",
+                        PARTITION + "LocalRetention.java",
+                        "Math.min(storedEnd, replica.log().producerBase().offset())",
+                        "storedEnd",
                         TierScenarios.RESTART,
                         200),
                 new Mutant(

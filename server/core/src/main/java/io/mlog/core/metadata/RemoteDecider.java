@@ -45,7 +45,7 @@ final class RemoteDecider {
                 rebuilt.add(partition);
                 records.add(nextEpoch(image, partition));
             }
-            RemoteLog next = after(present, change);
+            RemoteLog next = after(image, present, change);
             if (!next.equals(present)) {
                 changed.put(partition, next);
                 records.add(new RemoteLogChanged(partition, next));
@@ -73,9 +73,16 @@ final class RemoteDecider {
                 partition.partitionEpoch() + 1);
     }
 
-    private static RemoteLog after(RemoteLog present, RemoteChange change) {
+    private static RemoteLog after(MetadataImage image, RemoteLog present, RemoteChange change) {
         return switch (change) {
             case RemoteChange.Rebuilt _ -> present;
+            case RemoteChange.Released _ -> {
+                LevelDecider.require(image, MetadataLevel.SAFEGUARDS);
+                TopicImage topic = image.topic(change.partition().topicId()).orElseThrow();
+                yield isSet(topic.configs(), TopicConfigs.REMOTE_STORAGE_ENABLE)
+                        ? present
+                        : present.cleared();
+            }
             case RemoteChange.Deleted deleted -> present.startingAt(deleted.start());
             case RemoteChange.Uploaded uploaded -> {
                 RemoteLog next = uploaded.log().startingAt(present.start());
@@ -115,6 +122,16 @@ final class RemoteDecider {
                     ErrorCode.INVALID_CONFIG,
                     "disabling remote.storage.enable deletes the remote records of topic '%s': also set remote.log.delete.on.disable=true to confirm that, or set remote.log.copy.disable=true to stop uploads and keep the records"
                             .formatted(topic.name()));
+        }
+        if (image.level() >= MetadataLevel.SAFEGUARDS
+                && isSet(topic.configs(), TopicConfigs.REMOTE_STORAGE_ENABLE)
+                && !isCompacted(after)
+                && !InternalTopics.contains(topic.name())) {
+            // Replicas may start at different offsets, so their leader decides what can be deleted.
+            logs.entrySet()
+                    .removeIf(each ->
+                            !each.getValue().isEmpty()
+                                    && topic.partitions().get(each.getKey()).replicas().size() > 1);
         }
         List<MetadataRecord> records = new ArrayList<>();
         logs.forEach((index, log) ->

@@ -170,6 +170,11 @@ public final class LeaderState {
                 .toList();
     }
 
+    /** The log start offsets that the followers have reported. */
+    public List<Long> followerLogStarts() {
+        return Arrays.stream(followers).map(each -> each.logStartOffset()).toList();
+    }
+
     /** Whether that follower has reported a log start offset at or below {@code offset}. */
     public boolean retains(int brokerId, long offset) {
         FollowerProgress follower = find(brokerId);

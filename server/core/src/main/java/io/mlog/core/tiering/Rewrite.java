@@ -34,7 +34,7 @@ public record Rewrite(int sequence, long leastEnd, RemoteLog draft, int seenSequ
     /** False if the draft is no longer wanted, may have been collected, or cannot be continued. */
     public boolean canContinue(TierPolicy policy, RemoteLog remote, long localStart) {
         return policy.uploads()
-                && policy.keptLocally()
+                && (policy.keptLocally() || localStart <= remote.start())
                 && remote.version().sequence() < sequence
                 && localStart <= draft.end();
     }

@@ -14,6 +14,9 @@ public final class TierPlan {
      */
     private static final long FIRST_CREDIBLE_MS = 946_684_800_000L;
 
+    /** A producer's clock may be this far ahead before its timestamps count as wrong. */
+    private static final long CLOCK_SKEW_MS = 10_000;
+
     private TierPlan() {}
 
     /** The next step. */
@@ -85,6 +88,15 @@ public final class TierPlan {
         return expired || startsEarlier(policy, remote, local) ? Step.EXPIRE : Step.WAIT;
     }
 
+    /** The next step of replacing a remote log that has lost objects with the local log. */
+    public static Step nextOfRepair(RemoteLog remote, Local local, @Nullable Rewrite rewrite) {
+        if (local.stableEnd() < Math.max(remote.end(), local.cleanedOffset())
+                || local.stableEnd() <= local.start()) {
+            return Step.WAIT;
+        }
+        return rewrite != null && rewrite.isComplete(remote) ? Step.REPLACE : Step.REWRITE;
+    }
+
     private static Step nextOf(Rewrite rewrite, TierPolicy policy, RemoteLog remote, Local local) {
         if (rewrite.isComplete(remote)) {
             return Step.REPLACE;
@@ -115,6 +127,24 @@ public final class TierPlan {
                 : Math.min(maxTimestampMs, uploadedMs);
     }
 
+    /**
+     * The time from which retention counts at {@code nowMs}. A timestamp that is no longer in the
+     * future takes precedence over an earlier upload time, which may come from a slow clock.
+     */
+    public static long ageFromMs(long maxTimestampMs, long uploadedMs, long nowMs) {
+        return maxTimestampMs >= FIRST_CREDIBLE_MS && maxTimestampMs <= nowMs + CLOCK_SKEW_MS
+                ? maxTimestampMs
+                : ageFromMs(maxTimestampMs, uploadedMs);
+    }
+
+    /** Whether all remote records are beyond the retention time. */
+    public static boolean isAllOverAge(TierPolicy policy, RemoteLog remote, long nowMs) {
+        return policy.isOverAge(
+                        ageFromMs(remote.maxTimestampMs(), remote.uploadedMs(), nowMs), nowMs)
+                && (remote.oldest().end() <= remote.start()
+                        || policy.isOverAge(remote.oldest().ageFromMs(), nowMs));
+    }
+
     /** The first offset that the next upload reads from the local log. */
     public static long firstWaiting(RemoteLog remote, long localStart) {
         return Math.max(remote.end(), localStart);
@@ -127,7 +157,7 @@ public final class TierPlan {
     private static boolean isAllExpired(
             TierPolicy policy, RemoteLog remote, Local local, long nowMs) {
         return !remote.isEmpty()
-                && (policy.isOverAge(ageFromMs(remote.maxTimestampMs(), remote.uploadedMs()), nowMs)
+                && (isAllOverAge(policy, remote, nowMs)
                         || (local.start() > remote.end() && policy.isEnough(local.bytes())));
     }
 

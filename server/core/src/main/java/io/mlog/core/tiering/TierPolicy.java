@@ -50,6 +50,11 @@ public record TierPolicy(
         return new TierPolicy(topic, uploads, keptLocally, uploadMs, bytes);
     }
 
+    /** Whether a remote log may remain only for the replicas that lack its records. */
+    public boolean isDisabled() {
+        return !topic.remote().enabled() && !keptLocally && !uploads;
+    }
+
     /** Compaction and the coordinators need the whole log on the local disk. */
     public static boolean isKeptLocally(String name, TopicSettings topic) {
         return topic.compact() || InternalTopics.contains(name);
@@ -63,6 +68,13 @@ public record TierPolicy(
     /** Whether older records may be deleted because this many newer bytes remain. */
     public boolean isEnough(long remainingBytes) {
         return expires() && topic.retentionBytes() >= 0 && remainingBytes >= topic.retentionBytes();
+    }
+
+    /** Why retention has deleted records, for the broker's log. */
+    public String retentionReason(boolean byAge) {
+        return byAge
+                ? "their age exceeds retention.ms=" + topic.retentionMs()
+                : "the log's size exceeds retention.bytes=" + topic.retentionBytes();
     }
 
     /** A backup follows the start of its local log instead. */

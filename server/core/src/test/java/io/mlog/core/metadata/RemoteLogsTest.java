@@ -81,6 +81,8 @@ class RemoteLogsTest {
                 .contains("remote.log.delete.on.disable=true");
 
         cluster.done(new ReplaceTopicConfigs("t", Map.of("remote.log.delete.on.disable", "true")));
+        assertThat(remote().end()).as("a replica may lack the records").isEqualTo(10);
+        commit(new RemoteChange.Released(id, 0));
         commit(upload(2, 0, 20));
 
         assertThat(remote().isEmpty()).isTrue();
@@ -96,8 +98,28 @@ class RemoteLogsTest {
         commit(new RemoteChange.Deleted(id, 0, start), upload(1, 0, start + 10));
 
         cluster.done(new ReplaceTopicConfigs("t", Map.of("remote.log.delete.on.disable", "true")));
+        commit(new RemoteChange.Released(id, 0));
 
         assertThat(List.of(remote().start(), remote().end())).containsExactly(start, start);
+    }
+
+    @Test
+    void aLateReleaseDoesNotApplyWhileTieringIsEnabled() {
+        commit(upload(1, 0, 10), new RemoteChange.Released(id, 0));
+
+        assertThat(remote().end()).isEqualTo(10);
+    }
+
+    @Test
+    void anEarlierMetadataVersionDeletesTheRemoteLogWhenTieringIsDisabled() {
+        Commands old = Commands.clusterOf(2, MetadataLevel.SAFEGUARDS - 1).withTopic(TIERED, 1, 2);
+        old.done(
+                new CommitRemote(
+                        List.of(new RemoteChange.Uploaded(old.id("t", 0), log(1, 0, 10)))));
+
+        old.done(new ReplaceTopicConfigs("t", Map.of("remote.log.delete.on.disable", "true")));
+
+        assertThat(old.image().remote().of(old.id("t", 0))).isEqualTo(log(1, 0, 10).cleared());
     }
 
     @Test

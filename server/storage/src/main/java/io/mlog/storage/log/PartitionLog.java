@@ -254,6 +254,22 @@ public final class PartitionLog {
         return retention.deleteExpired(limits, nowMs, uptimeMs);
     }
 
+    /** The offset below which {@link #deleteExpired} would drop closed segments. */
+    public long expiredEnd(RetentionLimits limits, long nowMs, long uptimeMs) {
+        return retention.expiredEnd(limits, nowMs, uptimeMs);
+    }
+
+    /** The time of the latest append to the segments that have offsets in this range. */
+    public long lastAppendMs(long from, long to) {
+        long latestMs = 0;
+        for (Segment segment : log.segments().list()) {
+            if (segment.baseOffset() < to && segment.end().offset() > from) {
+                latestMs = Math.max(latestMs, segment.lastAppendMs());
+            }
+        }
+        return latestMs;
+    }
+
     /**
      * Closes the active segment when its first record is at least {@code ageMs} old and all are
      * committed, so that it can be compacted.

@@ -1,5 +1,7 @@
 package io.mlog.storage.log;
 
+import org.slf4j.LoggerFactory;
+import org.slf4j.Logger;
 import io.mlog.storage.segment.Segment;
 
 /**
@@ -11,6 +13,8 @@ import io.mlog.storage.segment.Segment;
  * in the future delays nothing.
  */
 final class Retention {
+    private static final Logger LOG = LoggerFactory.getLogger(Retention.class);
+
     private final LogState log;
     private final LogAppender appender;
     private final LogTruncator truncator;
@@ -31,9 +35,32 @@ final class Retention {
         }
         int count = droppable(limits, nowMs, uptimeMs);
         if (count > 0) {
+            logDeletion(limits, count, nowMs, uptimeMs);
             log.startAt(log.segments().list()[count].baseOffset());
         }
         return truncator.dropBelowStart();
+    }
+
+    /** See {@link PartitionLog#expiredEnd}. */
+    long expiredEnd(RetentionLimits limits, long nowMs, long uptimeMs) {
+        return log.segments().list()[droppable(limits, nowMs, uptimeMs)].baseOffset();
+    }
+
+    private void logDeletion(RetentionLimits limits, int count, long nowMs, long uptimeMs) {
+        Segment[] segments = log.segments().list();
+        long ageMs = segments[count - 1].ageMs(nowMs, uptimeMs);
+        String config = limits.local() ? "local.retention" : "retention";
+        LOG.info(
+                "deleting offsets {} to {} of {} from the local disk: {}",
+                segments[0].baseOffset(),
+                segments[count].baseOffset() - 1,
+                log.topicPartition(),
+                limits.isOverAge(ageMs)
+                        ? "their age of %s ms exceeds %s.ms=%s"
+                                .formatted(ageMs, config, limits.ms())
+                        : "the log's size of %s bytes exceeds %s.bytes=%s"
+                                .formatted(
+                                        LogSegments.sizeBytes(segments), config, limits.bytes()));
     }
 
     /** See {@link PartitionLog#rollIfOlder}. */

@@ -134,6 +134,28 @@ public final class DataObject implements ObjectStore.Content {
                 nowMs);
     }
 
+    /** Stores the object in place of a lost one. Returns false if it differs from that one. */
+    public boolean uploadAs(TopicPartition name, TopicIdPartition id, Extent lost)
+            throws IOException {
+        scan.endChunk();
+        ByteBuffer footer = RemoteFormat.encode(new Footer(lost.name(), name, chunks, aborted()));
+        boolean same =
+                chunks.getFirst().base() == lost.base()
+                        && end == lost.end()
+                        && size == lost.bytes()
+                        && footer.remaining() == lost.footerBytes()
+                        && chunks.stream()
+                                        .mapToLong(Footer.Chunk::maxTimestampMs)
+                                        .max()
+                                        .orElseThrow()
+                                == lost.maxTimestampMs();
+        if (same) {
+            append(ObjectStore.Content.of(footer));
+            objects.put(id, lost.name(), this);
+        }
+        return same;
+    }
+
     @Override
     public long size() {
         return size;

@@ -118,8 +118,12 @@ public final class ManifestDraft {
 
     /** Uploads an object from {@link #newObject} and lists it. */
     public void add(DataObject object, long firstUploadMs) throws IOException {
-        Extent extent =
-                object.upload(before.partition(), id, version, firstUploadMs, clock.millis());
+        add(object, firstUploadMs, clock.millis());
+    }
+
+    /** Also sets the upload time, which limits how long a wrong timestamp delays retention. */
+    void add(DataObject object, long firstUploadMs, long uploadedMs) throws IOException {
+        Extent extent = object.upload(before.partition(), id, version, firstUploadMs, uploadedMs);
         objects.add(extent);
         bytes += extent.bytes();
         end = extent.end();
@@ -152,7 +156,7 @@ public final class ManifestDraft {
                         0,
                         maxTimestampMs(paged),
                         paged.getFirst().firstUploadMs(),
-                        paged.getLast().uploadedMs()));
+                        uploadedMs(paged)));
         paged.clear();
     }
 
@@ -193,7 +197,7 @@ public final class ManifestDraft {
         }
     }
 
-    private RemoteLog.Oldest oldest() throws IOException {
+    RemoteLog.Oldest oldest() throws IOException {
         List<Extent> first = pages.isEmpty() ? objects : firstPage().objects();
         if (first.isEmpty()) {
             return RemoteLog.Oldest.NONE;
@@ -202,7 +206,7 @@ public final class ManifestDraft {
         return new RemoteLog.Oldest(
                 object.end(),
                 Math.toIntExact(object.bytes()),
-                TierPlan.ageFromMs(object.maxTimestampMs(), object.uploadedMs()));
+                TierPlan.ageFromMs(object.maxTimestampMs(), object.uploadedMs(), clock.millis()));
     }
 
     private Page firstPage() throws IOException {
@@ -230,7 +234,8 @@ public final class ManifestDraft {
                         List.copyOf(aborting.values()));
         RemoteLog.Oldest oldest = oldest();
         store.put(id, name, ObjectStore.Content.of(RemoteFormat.encode(manifest)));
-        long uploadedMs = objects.isEmpty() ? clock.millis() : objects.getLast().uploadedMs();
+        long uploadedMs =
+                objects.isEmpty() ? clock.millis() : Math.max(newestMs(pages), uploadedMs(objects));
         return new RemoteLog(
                 start,
                 end,
@@ -244,5 +249,19 @@ public final class ManifestDraft {
 
     private static long maxTimestampMs(List<Extent> extents) {
         return extents.stream().mapToLong(Extent::maxTimestampMs).max().orElse(-1);
+    }
+
+    /**
+     * The last upload time, unless a slow clock has put it before the records of earlier objects.
+     */
+    private static long uploadedMs(List<Extent> extents) {
+        return Math.max(extents.getLast().uploadedMs(), newestMs(extents));
+    }
+
+    private static long newestMs(List<Extent> extents) {
+        return extents.stream()
+                .mapToLong(each -> TierPlan.ageFromMs(each.maxTimestampMs(), each.uploadedMs()))
+                .max()
+                .orElse(0);
     }
 }

@@ -1,5 +1,6 @@
 package io.mlog.tiering.write;
 
+import java.util.List;
 import io.mlog.core.metadata.image.RemoteLog;
 import io.mlog.core.tiering.Rewrite;
 import io.mlog.core.tiering.TierPlan;
@@ -19,6 +20,9 @@ final class Tenure {
      */
     private static final long SLACK_MS = 5000;
 
+    /** Lets a follower report a segment that it dropped just before tiering was disabled. */
+    private static final long SETTLE_MS = 2000;
+
     final Partition partition;
     final int leaderEpoch;
     private boolean looked;
@@ -34,6 +38,13 @@ final class Tenure {
     private boolean busy;
     private String problem = "";
     private @Nullable Rewrite rewrite;
+
+    /** The remote end when the oldest object was first seen to be dated in the future. */
+    private long aheadEnd;
+
+    private long aheadSinceMs;
+    private List<Long> localStarts = List.of();
+    private long localStartsSinceMs;
 
     Tenure(Partition partition, int leaderEpoch, long nowMs) {
         this.partition = partition;
@@ -79,6 +90,29 @@ final class Tenure {
                 log.sizeBytes(),
                 Math.max(0, log.estimateBytesFrom(first) - uncommitted),
                 waits ? waitingMs + inheritedMs : 0);
+    }
+
+    /**
+     * The offset below which records have outlived the retention time on the monotonic clock, or 0.
+     * This expires records that a fast clock has dated in the future, as on the local disk.
+     */
+    long outlivedEnd(TierPolicy policy, RemoteLog remote, long nowMs, long wallMs) {
+        if (remote.isEmpty() || remote.oldest().ageFromMs() <= wallMs) {
+            aheadEnd = 0;
+        } else if (aheadEnd <= remote.start()) {
+            aheadEnd = remote.end();
+            aheadSinceMs = nowMs;
+        }
+        return policy.isOverAge(aheadSinceMs, nowMs) ? aheadEnd : 0;
+    }
+
+    /** Whether the replicas' local start offsets are known, and have not changed for a while. */
+    boolean hasSettled(List<Long> starts, long nowMs) {
+        if (!starts.equals(localStarts)) {
+            localStarts = starts;
+            localStartsSinceMs = nowMs;
+        }
+        return !starts.isEmpty() && nowMs - localStartsSinceMs >= SETTLE_MS;
     }
 
     long waitingMs(long nowMs) {

@@ -41,6 +41,9 @@ final class Upload {
     private final Partition partition;
     private final Task task;
     private long mergedBytes;
+    private long mergedAgeFromMs;
+    private boolean expiredByAge;
+    private boolean expiredBySize;
 
     /**
      * What the plan has seen and decided.
@@ -98,8 +101,27 @@ final class Upload {
         long localBytes = task.policy.topic().retentionBytes() < 0 ? 0 : bytesFrom(draft.end());
         long nowMs = context.clock().millis();
         draft.expire((oldest, start, remoteBytes) ->
-                TierPlan.isExpired(task.policy, oldest, start, remoteBytes + localBytes, nowMs));
-        return draft.isChanged() || !continues() ? Optional.of(draft.write()) : Optional.empty();
+                expires(oldest, start, remoteBytes + localBytes, nowMs));
+        boolean changed =
+                draft.isChanged() || !continues() || !draft.oldest().equals(task.remote.oldest());
+        return changed ? Optional.of(draft.write()) : Optional.empty();
+    }
+
+    private boolean expires(RemoteLog.Oldest oldest, long start, long totalBytes, long nowMs) {
+        boolean expired = TierPlan.isExpired(task.policy, oldest, start, totalBytes, nowMs);
+        if (expired && oldest.end() > start) {
+            boolean overAge = task.policy.isOverAge(oldest.ageFromMs(), nowMs);
+            expiredByAge |= overAge;
+            expiredBySize |= !overAge;
+        }
+        return expired;
+    }
+
+    /** Why {@link #run} has raised the start of the remote log, if it has. */
+    String deletionReason() {
+        return expiredByAge || expiredBySize
+                ? task.policy.retentionReason(!expiredBySize)
+                : "the local log no longer has them";
     }
 
     /** What {@link #run} has uploaded again, in addition to {@link Task#bytes}. */
@@ -149,6 +171,10 @@ final class Upload {
             firstUploadMs = last.firstUploadMs();
             bytes += last.bytes();
             mergedBytes += last.bytes();
+            mergedAgeFromMs =
+                    Math.max(
+                            mergedAgeFromMs,
+                            TierPlan.ageFromMs(last.maxTimestampMs(), last.uploadedMs()));
         }
         upload(draft, from, firstUploadMs);
     }
@@ -187,7 +213,9 @@ final class Upload {
                 add(object, read, offset);
                 offset = object.end();
             }
-            draft.add(object, firstUploadMs);
+            // A slow clock must not make the records older than they are on the local disk.
+            long appendedMs = Math.max(mergedAgeFromMs, partition.log().lastAppendMs(from, offset));
+            draft.add(object, firstUploadMs, Math.max(context.clock().millis(), appendedMs));
         } finally {
             held.forEach(RecordsSlice::release);
         }
@@ -198,7 +226,7 @@ final class Upload {
     }
 
     /** A gap batch of a compacted log may begin below {@code offset}, and is then shortened. */
-    private void add(DataObject object, StableReader.Read read, long offset) throws IOException {
+    static void add(DataObject object, StableReader.Read read, long offset) throws IOException {
         RecordsSlice batches = read.records();
         if (batches.sizeBytes() == 0) {
             throw new MlogException(

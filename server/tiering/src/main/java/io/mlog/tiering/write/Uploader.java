@@ -1,5 +1,8 @@
 package io.mlog.tiering.write;
 
+import io.mlog.core.metadata.image.MetadataLevel;
+import io.mlog.partitions.TieredLog;
+import java.util.Collections;
 import io.mlog.core.metadata.command.MetadataCommand.RemoteChange;
 import io.mlog.core.metadata.image.RemoteLog;
 import io.mlog.core.tiering.Rewrite;
@@ -113,20 +116,31 @@ public final class Uploader {
             return null;
         }
         Rewrite rewrite = tenure.rewrite(policy, remote, local.start());
+        long outlivedEnd = tenure.outlivedEnd(policy, remote, nowMs, wallMs);
+        if (outlivedEnd > remote.start()) {
+            delete(tenure, remote, outlivedEnd, policy.retentionReason(true));
+            return null;
+        }
+        if (!remote.isEmpty()
+                && policy.isDisabled()
+                && context.pointers.image().level() >= MetadataLevel.SAFEGUARDS
+                && release(tenure, remote)) {
+            return null;
+        }
         Step step = TierPlan.next(policy, remote, local, rewrite, wallMs);
+        if (step != Step.DELETE_ALL && tenure.partition.tiered().needsRewrite()) {
+            step = TierPlan.nextOfRepair(remote, local, rewrite);
+        }
         if (step == Step.WAIT) {
             tenure.idle();
             return null;
         }
         if (step == Step.DELETE_ALL) {
-            tenure.started(nowMs);
-            long start = TierPlan.firstWaiting(remote, local.start());
-            commit(
+            delete(
                     tenure,
-                    new RemoteChange.Deleted(
-                            tenure.partition.tiered().id(), tenure.leaderEpoch, start),
-                    now -> now.start() >= start,
-                    () -> {});
+                    remote,
+                    TierPlan.firstWaiting(remote, local.start()),
+                    policy.retentionReason(TierPlan.isAllOverAge(policy, remote, wallMs)));
             return null;
         }
         int sequence = remote.version().sequence() + 1;
@@ -141,6 +155,61 @@ public final class Uploader {
                 local,
                 new RemoteLog.Version(sequence, tenure.leaderEpoch, context.random.nextLong()),
                 step == Step.UPLOAD ? null : rewrite);
+    }
+
+    /**
+     * Deletes the remote log of a topic whose tiering is disabled: first the records that no
+     * replica has, and the rest once every replica has them. Until then, any leader can serve them.
+     *
+     * @return whether a change was started
+     */
+    private boolean release(Tenure tenure, RemoteLog remote) {
+        TieredLog tiered = tenure.partition.tiered();
+        List<Long> starts = tiered.localStarts();
+        if (!tenure.hasSettled(starts, context.timer.nowMs())) {
+            return false;
+        }
+        long lowest = Collections.min(starts);
+        if (lowest > remote.start()) {
+            delete(tenure, remote, lowest, "tiering is disabled, and no replica has them");
+            return true;
+        }
+        if (Collections.max(starts) > remote.start()) {
+            return false;
+        }
+        tenure.started(context.timer.nowMs());
+        commit(
+                tenure,
+                new RemoteChange.Released(tiered.id(), tenure.leaderEpoch),
+                RemoteLog::isEmpty,
+                () ->
+                        logDeletion(
+                                tenure,
+                                remote,
+                                remote.end(),
+                                "tiering is disabled, and every replica has them"));
+        return true;
+    }
+
+    /** Deletes the records below {@code start} through the metadata alone. */
+    private void delete(Tenure tenure, RemoteLog remote, long start, String reason) {
+        tenure.started(context.timer.nowMs());
+        commit(
+                tenure,
+                new RemoteChange.Deleted(tenure.partition.tiered().id(), tenure.leaderEpoch, start),
+                now -> now.start() >= start,
+                () -> logDeletion(tenure, remote, start, reason));
+    }
+
+    private static void logDeletion(Tenure tenure, RemoteLog before, long start, String reason) {
+        if (!before.isEmpty() && start > before.start()) {
+            LOG.info(
+                    "deleting offsets {} to {} of {} from the remote store: {}",
+                    before.start(),
+                    Math.min(start, before.end()) - 1,
+                    tenure.partition.name(),
+                    reason);
+        }
     }
 
     private void startDue() {
@@ -185,7 +254,12 @@ public final class Uploader {
                         0,
                         () -> {
                             pace.count(upload.mergedBytes(), context.timer.nowMs());
-                            written(tenure, task, written.orElse(null), startedMs);
+                            written(
+                                    tenure,
+                                    task,
+                                    written.orElse(null),
+                                    startedMs,
+                                    upload.deletionReason());
                         });
             } catch (IOException | RuntimeException failure) {
                 context.timer.after(0, () -> failed(tenure, failure));
@@ -193,7 +267,12 @@ public final class Uploader {
         });
     }
 
-    private void written(Tenure tenure, Upload.Task task, @Nullable RemoteLog log, long startedMs) {
+    private void written(
+            Tenure tenure,
+            Upload.Task task,
+            @Nullable RemoteLog log,
+            long startedMs,
+            String deletionReason) {
         pace.ended(false, context.timer.nowMs());
         if (log == null) {
             tenure.retry("", pace, context.timer.nowMs());
@@ -207,8 +286,10 @@ public final class Uploader {
                     now -> now.version().equals(log.version()),
                     () -> {
                         reportHole(tenure, task);
+                        logDeletion(tenure, task.remote(), log.start(), deletionReason);
                         if (task.step() == Step.REPLACE) {
                             tenure.rewriting(null);
+                            tenure.partition.tiered().missing(null);
                         }
                         if (log.end() >= task.local().stableEnd()) {
                             tenure.uploadedAll(startedMs);

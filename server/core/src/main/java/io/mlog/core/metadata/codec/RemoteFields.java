@@ -17,6 +17,7 @@ final class RemoteFields {
     private static final int DELETED = 0;
     private static final int UPLOADED = 1;
     private static final int REBUILT = 2;
+    private static final int RELEASED = 3;
     private static final int LEAST_TOPIC_BYTES = 2 * Long.BYTES + Integer.BYTES;
     private static final Comparator<TopicId> BY_BITS =
             Comparator.comparingLong(TopicId::mostSignificantBits)
@@ -68,6 +69,10 @@ final class RemoteFields {
                             out.putInt(deleted.leaderEpoch());
                             out.putLong(deleted.start());
                         }
+                        case RemoteChange.Released released -> {
+                            out.putByte(RELEASED);
+                            out.putInt(released.leaderEpoch());
+                        }
                         case RemoteChange.Rebuilt rebuilt -> {
                             out.putByte(REBUILT);
                             out.putInt(rebuilt.leaderEpoch());
@@ -86,6 +91,7 @@ final class RemoteFields {
         return switch (kind) {
             case DELETED -> new RemoteChange.Deleted(partition, in.takeInt(), in.takeLong());
             case UPLOADED -> new RemoteChange.Uploaded(partition, takeLog(in));
+            case RELEASED -> new RemoteChange.Released(partition, in.takeInt());
             case REBUILT -> new RemoteChange.Rebuilt(partition, in.takeInt());
             default -> throw in.damaged("an unknown change of a remote log " + kind);
         };

@@ -322,6 +322,11 @@ public sealed interface MetadataCommand {
          * leader epoch on, which also makes coordinators load the log.
          */
         record Rebuilt(TopicIdPartition partition, int leaderEpoch) implements RemoteChange {}
+
+        /**
+         * Tiering is disabled, and every replica has the remote records. From metadata version 11.
+         */
+        record Released(TopicIdPartition partition, int leaderEpoch) implements RemoteChange {}
     }
 
     /**

@@ -1,0 +1,138 @@
+package io.mlog.partitions;
+
+import io.mlog.core.metadata.image.RemoteLog;
+import io.mlog.core.metadata.image.TopicSettings;
+import io.mlog.model.MlogException;
+import io.mlog.storage.log.RetentionLimits;
+import java.io.IOException;
+import java.util.concurrent.atomic.AtomicBoolean;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Applies {@code local.retention.*} to one replica. A segment is dropped only directly after this
+ * broker has found its records in the remote store, because the metadata does not prove that they
+ * are there. At most one check runs at a time, in the background and without the partition's lock.
+ */
+final class LocalRetention {
+    private static final Logger LOG = LoggerFactory.getLogger(Partition.class);
+    private static final long RETRY_MS = 1000;
+
+    private final ReplicaState replica;
+    private final PartitionMaintenance maintenance;
+    private final AtomicBoolean checking = new AtomicBoolean();
+    private volatile long expiredEnd;
+    private volatile long notBeforeMs = Long.MIN_VALUE;
+    private volatile boolean failing;
+
+    LocalRetention(ReplicaState replica, PartitionMaintenance maintenance) {
+        this.replica = replica;
+        this.maintenance = maintenance;
+    }
+
+    /**
+     * Finds the expired segments for {@link #checkStore}. The partition's lock is held.
+     *
+     * @return how many segments were dropped because their records are deleted
+     */
+    int apply(long nowMs) {
+        if (replica.leads()) {
+            replica.log()
+                    .advanceLogStart(
+                            Math.min(
+                                    replica.tiered().remote().start(),
+                                    replica.highWatermark().value()));
+        }
+        if (!applies()) {
+            expiredEnd = 0;
+            return 0;
+        }
+        int dropped = replica.log().deleteExpired(limits(0), nowMs, uptimeMs());
+        expiredEnd = replica.log().expiredEnd(limits(Long.MAX_VALUE), nowMs, uptimeMs());
+        return dropped;
+    }
+
+    /** Starts to look for the expired segments' records in the store. Called without the lock. */
+    void checkStore() {
+        if (expiredEnd > replica.log().logStartOffset()
+                && uptimeMs() >= notBeforeMs
+                && checking.compareAndSet(false, true)) {
+            replica.tiered().tier().background().execute(this::check);
+        }
+    }
+
+    private void check() {
+        TieredLog tiered = replica.tiered();
+        long wanted = expiredEnd;
+        try {
+            long stored =
+                    tiered.tier()
+                            .storedEnd(
+                                    tiered,
+                                    tiered.remote(),
+                                    replica.log().logStartOffset(),
+                                    wanted);
+            dropBelow(stored);
+            if (stored < wanted) {
+                failed("the remote store lacks offset " + stored);
+            } else {
+                failing = false;
+            }
+        } catch (IOException | MlogException failure) {
+            failed(String.valueOf(failure.getMessage()));
+        } finally {
+            checking.set(false);
+        }
+    }
+
+    private void dropBelow(long storedEnd) {
+        int[] dropped = {0};
+        replica.locked(() -> {
+            if (maintenance.mayChangeLog() && applies()) {
+                dropped[0] =
+                        replica.log().deleteExpired(limits(storedEnd), replica.nowMs(), uptimeMs());
+                if (!replica.leads()) {
+                    // The leader learns only a durable start, and needs it when tiering ends.
+                    replica.saveLogStartSoon();
+                }
+            }
+        });
+        if (dropped[0] > 0) {
+            maintenance.free(dropped[0]);
+        }
+    }
+
+    private void failed(String problem) {
+        if (!failing && replica.stopped() == null && applies()) {
+            LOG.warn(
+                    "{} keeps its segments beyond local retention (will retry): {}",
+                    replica.name(),
+                    problem);
+        }
+        failing = true;
+        notBeforeMs = uptimeMs() + RETRY_MS;
+    }
+
+    /** A rewrite of the remote log needs the whole local log. */
+    private boolean applies() {
+        TieredLog tiered = replica.tiered();
+        return tiered.isReadable(tiered.remote())
+                && replica.settings().topic().remote().enabled()
+                && !tiered.needsRewrite();
+    }
+
+    private RetentionLimits limits(long storedEnd) {
+        TopicSettings.Remote configs = replica.settings().topic().remote();
+        RemoteLog remote = replica.tiered().remote();
+        return new RetentionLimits(
+                configs.localRetentionMs(),
+                configs.localRetentionBytes(),
+                Math.min(replica.highWatermark().value(), remote.end()),
+                Math.min(storedEnd, replica.log().producerBase().offset()),
+                true);
+    }
+
+    private long uptimeMs() {
+        return replica.context().timer().nowMs();
+    }
+}

@@ -1,0 +1,171 @@
+package io.mlog.tiering.write;
+
+import io.mlog.core.metadata.image.RemoteLog;
+import io.mlog.partitions.TieredLog;
+import io.mlog.partitions.TieredLog.Missing;
+import io.mlog.records.RecordsSlice;
+import io.mlog.storage.log.StableReader;
+import io.mlog.storage.remote.Extent;
+import io.mlog.storage.remote.Manifest;
+import io.mlog.tiering.objects.DataObject;
+import io.mlog.tiering.objects.Keys;
+import io.mlog.tiering.objects.RemoteObjects;
+import java.io.IOException;
+import java.nio.file.NoSuchFileException;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.function.BooleanSupplier;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Checks that the store has the objects of a remote log, by reading its manifest, pages and
+ * footers. Any replica that has the batches of a missing data object uploads it again under the
+ * same key, which needs no change of the metadata. Other losses are noted in the replica's {@link
+ * TieredLog}. Any thread; blocks.
+ */
+public final class StoredRecords {
+    private static final Logger LOG = LoggerFactory.getLogger(StoredRecords.class);
+
+    /** One step checks at most this many data objects, and uploads at most one. */
+    private static final int STEP_OBJECTS = 8;
+
+    private final RemoteObjects objects;
+    private final BooleanSupplier hasIdentity;
+
+    /** The offset at which a check continues, and the object before it if that is missing. */
+    record Checked(long end, @Nullable Missing missing) {}
+
+    /** Without {@code hasIdentity}, a store that lacks a manifest may be the wrong store. */
+    public StoredRecords(RemoteObjects objects, BooleanSupplier hasIdentity) {
+        this.objects = objects;
+        this.hasIdentity = hasIdentity;
+    }
+
+    /** See {@link io.mlog.partitions.RemoteTier#storedEnd}. */
+    public long storedEnd(TieredLog replica, RemoteLog remote, long from, long to)
+            throws IOException {
+        long offset = Math.max(from, remote.start());
+        while (offset < Math.min(to, remote.end())) {
+            Checked checked = step(replica, remote, offset, to);
+            if (checked.missing != null) {
+                return Math.max(offset, checked.missing.from());
+            }
+            offset = checked.end;
+        }
+        return Math.min(offset, to);
+    }
+
+    /** Checks the next few objects. {@code from} is in the remote log, and below {@code to}. */
+    Checked step(TieredLog replica, RemoteLog remote, long from, long to) throws IOException {
+        Checked checked = check(replica, remote, from, to);
+        Missing found = checked.missing;
+        Missing known = replica.missing().orElse(null);
+        long knownFrom = known == null ? Long.MAX_VALUE : Math.max(known.from(), remote.start());
+        if (found == null) {
+            if (knownFrom >= from && knownFrom < checked.end) {
+                replica.missing(null);
+            }
+        } else if (from <= knownFrom && replica.remote().version().equals(remote.version())) {
+            // The objects of an earlier version may have been collected, which is no loss.
+            if (!found.equals(known)) {
+                LOG.warn(
+                        "the object {} with offsets {} to {} of {} is missing from the remote store",
+                        found.key(),
+                        found.from(),
+                        found.to() - 1,
+                        replica.name());
+            }
+            replica.missing(found);
+        }
+        return checked;
+    }
+
+    private Checked check(TieredLog replica, RemoteLog remote, long from, long to)
+            throws IOException {
+        Manifest manifest;
+        try {
+            manifest = objects.manifest(replica.id(), remote.version());
+        } catch (IOException failure) {
+            requireMissing(failure);
+            String key =
+                    Keys.directory(objects.cluster(), replica.id())
+                            + Keys.manifest(remote.version());
+            return new Checked(
+                    remote.end(),
+                    new Missing(key, remote.start(), remote.end(), hasIdentity.getAsBoolean()));
+        }
+        int index = Extent.firstAfter(manifest.pages(), from);
+        List<Extent> listed = manifest.objects();
+        if (index < manifest.pages().size()) {
+            Extent page = manifest.pages().get(index);
+            try {
+                listed = objects.page(replica.id(), page).objects();
+            } catch (IOException failure) {
+                requireMissing(failure);
+                return missing(replica, page);
+            }
+        }
+        List<Extent> next =
+                listed.stream()
+                        .filter(each -> each.end() > from && each.base() < to)
+                        .limit(STEP_OBJECTS)
+                        .toList();
+        if (next.isEmpty()) {
+            throw new IOException(
+                    "the manifest " + manifest.name() + " does not list offset " + from);
+        }
+        for (Extent object : next) {
+            try {
+                var _ = objects.footer(replica.id(), object);
+            } catch (IOException failure) {
+                requireMissing(failure);
+                return uploadAgain(replica, remote, object)
+                        ? new Checked(object.end(), null)
+                        : missing(replica, object);
+            }
+        }
+        return new Checked(next.getLast().end(), null);
+    }
+
+    private static void requireMissing(IOException failure) throws IOException {
+        if (!(failure.getCause() instanceof NoSuchFileException)) {
+            throw failure;
+        }
+    }
+
+    private static Checked missing(TieredLog replica, Extent extent) {
+        return new Checked(
+                extent.end(),
+                new Missing(Keys.of(replica.id(), extent), extent.base(), extent.end(), true));
+    }
+
+    private boolean uploadAgain(TieredLog replica, RemoteLog remote, Extent lost)
+            throws IOException {
+        if (!lost.owner().equals(objects.cluster())
+                || !replica.hasUploaded(remote, lost.base(), lost.end())) {
+            return false;
+        }
+        DataObject object = new DataObject(objects, head -> {});
+        List<RecordsSlice> held = new ArrayList<>();
+        try {
+            for (long offset = lost.base(); offset < lost.end(); offset = object.end()) {
+                StableReader.Read read =
+                        replica.readLocal(offset, Math.toIntExact(lost.bytes()), lost.end());
+                held.add(read.records());
+                Upload.add(object, read, offset);
+            }
+            if (!object.uploadAs(replica.name(), replica.id(), lost)) {
+                return false;
+            }
+        } finally {
+            held.forEach(RecordsSlice::release);
+        }
+        LOG.warn(
+                "the object {} of {} was missing from the remote store, and was uploaded again; check that no lifecycle rule deletes objects",
+                Keys.of(replica.id(), lost),
+                replica.name());
+        return true;
+    }
+}

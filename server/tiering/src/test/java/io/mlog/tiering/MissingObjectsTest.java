@@ -1,0 +1,124 @@
+package io.mlog.tiering;
+
+import static io.mlog.tiering.TieredPartition.DELETE_DELAY_MS;
+import static io.mlog.tiering.TieredPartition.UPLOAD_MS;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.mlog.core.metadata.image.RemoteLog;
+import io.mlog.core.replication.PartitionView;
+import java.io.ByteArrayOutputStream;
+import java.io.IOException;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.Map;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
+
+class MissingObjectsTest {
+    private final ByteArrayOutputStream produced = new ByteArrayOutputStream();
+
+    @ParameterizedTest
+    @ValueSource(strings = {".manifest", ".data"})
+    void aSegmentStaysWhileItsObjectsCannotBeRead(String kind) throws IOException {
+        TieredPartition log = uploaded(3);
+        log.denied = key -> key.endsWith(kind);
+        log.uploadAndDropLocally();
+        assertThat(log.partition.log().logStartOffset()).isZero();
+
+        log.denied = key -> false;
+        log.uploadAndDropLocally();
+        assertThat(log.partition.log().logStartOffset()).isEqualTo(3);
+    }
+
+    @Test
+    void aFollowerKeepsItsSegmentsWhileTheManifestIsMissing() throws IOException {
+        TieredPartition log = uploaded(3);
+        follow(log);
+        lose(log, ".manifest");
+
+        log.uploadAndDropLocally();
+
+        assertThat(log.partition.log().logStartOffset()).isZero();
+    }
+
+    @Test
+    void aFollowerUploadsMissingObjectsAgain() throws IOException {
+        TieredPartition log = uploaded(3);
+        RemoteLog before = log.remote();
+        List<Path> objects = log.objects(".data");
+        follow(log);
+        lose(log, ".data");
+
+        log.pass(3 * DELETE_DELAY_MS);
+
+        assertThat(log.objects(".data")).hasSize(3).isEqualTo(objects);
+        assertThat(log.remote()).isEqualTo(before);
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {".data", ".page"})
+    void whatTheStoreLosesIsUploadedAgainBeforeItLeavesTheDisk(String kind) throws IOException {
+        TieredPartition log = uploaded(300);
+        lose(log, kind);
+
+        for (int round = 0; round < 60; round++) {
+            log.uploadAndDropLocally();
+        }
+
+        assertThat(log.partition.log().sizeBytes()).isZero();
+        assertThat(log.readAll()).isEqualTo(produced.toByteArray());
+        assertThat(log.partition.tiered().missing()).isEmpty();
+    }
+
+    @Test
+    void aLossIsReportedAndTheOtherRemoteRecordsAreKept() throws IOException {
+        TieredPartition log = uploaded(3);
+        log.uploadAndDropLocally();
+        log.files.delete(log.objects("01.data").getFirst());
+        log.produce(100);
+
+        log.pass(3 * DELETE_DELAY_MS);
+
+        assertThat(log.partition.tiered().missing().orElseThrow())
+                .extracting("from", "to")
+                .containsExactly(1L, 2L);
+        assertThat(log.read(0, 1)).isNotEmpty();
+    }
+
+    @Test
+    void theAuditChecksEveryObjectAtABoundedRate() throws IOException {
+        TieredPartition log = uploaded(100);
+        log.gets.clear();
+
+        log.pass(30_000);
+
+        List<String> checked = log.gets.stream().filter(key -> key.endsWith(".data")).toList();
+        assertThat(checked).hasSizeLessThanOrEqualTo(30 * 8);
+        assertThat(checked.stream().distinct()).hasSize(100);
+    }
+
+    /** Each record is in an object of its own, and still on the local disk. */
+    private TieredPartition uploaded(int records) throws IOException {
+        TieredPartition log = new TieredPartition(Map.of(), 1L << 40, 100, 0);
+        for (int i = 0; i < records; i++) {
+            produced.writeBytes(log.produce(100));
+        }
+        log.pass(UPLOAD_MS + records * 200L);
+        assertThat(log.remote().end()).isEqualTo(records);
+        return log;
+    }
+
+    private static void follow(TieredPartition log) {
+        log.partition.apply(
+                new PartitionView(
+                        2, 1, 1, List.of(1, 2), List.of(1, 2), 1, Map.of(1, 10L, 2, 20L)));
+    }
+
+    private static void lose(TieredPartition log, String kind) throws IOException {
+        assertThat(log.objects(kind)).isNotEmpty();
+        for (Path object : log.objects(kind)) {
+            log.files.delete(object);
+        }
+    }
+}
