@@ -90,6 +90,14 @@ groups:
           summary: "{{ $labels.instance }} cannot read records from the remote store"
           description: "Consumers of older records are retrying. Run 'mlog why cluster' for the partitions and the last error."
           runbook: "docs/operations/alerts.md#mlogremotereadsfail"
+      - alert: MlogBackupOld
+        expr: mlog_remote_backup_age_seconds > 2 * mlog_remote_upload_interval_seconds + 300
+        for: 1m
+        labels: {severity: warning}
+        annotations:
+          summary: "Data on {{ $labels.instance }} has waited {{ $value | humanizeDuration }} for its backup"
+          description: "A restore would lack it. Run 'mlog cluster backup', which names the partition that it waits for."
+          runbook: "docs/operations/alerts.md#mlogbackupold"
       - alert: MlogBackupOverdue
         expr: mlog_remote_backup_lag_seconds > 300
         for: 1m

@@ -1,5 +1,9 @@
 package io.mlog.client;
 
+import io.mlog.model.MlogException;
+import io.mlog.model.ErrorCode;
+import io.mlog.protocol.DescribeBackup;
+import io.mlog.protocol.BackUpCluster;
 import io.mlog.client.why.GroupOverview;
 import io.mlog.model.Acks;
 import io.mlog.model.Acl;
@@ -268,6 +272,30 @@ public final class AdminClient implements AutoCloseable {
      */
     public RestoreCluster.Response restore(RestoreCluster.Request request) {
         return read(request);
+    }
+
+    /**
+     * Uploads everything that was acknowledged before the first call. Call it at least every second
+     * until the backup is done.
+     *
+     * @param run 0 at first, then the value of the previous response
+     */
+    public BackUpCluster.Response backUp(long run) {
+        return read(new BackUpCluster.Request(run));
+    }
+
+    /**
+     * Returns the age of the backup. The age is empty if the broker's version does not report it.
+     */
+    public DescribeBackup.Response describeBackup() {
+        try {
+            return read(new DescribeBackup.Request());
+        } catch (MlogException failure) {
+            if (failure.code() != ErrorCode.UNKNOWN_TYPE) {
+                throw failure;
+            }
+            return new DescribeBackup.Response(OptionalLong.empty(), 0);
+        }
     }
 
     /** Lists the consumer groups of the brokers that respond, sorted by name. */

@@ -1,5 +1,6 @@
 package io.mlog.broker;
 
+import io.mlog.broker.tiering.ClusterBackup;
 import io.mlog.broker.balance.Balancing;
 import io.mlog.broker.config.BrokerConfig;
 import io.mlog.broker.config.BrokerConfigs;
@@ -171,6 +172,7 @@ final class BrokerStart {
             ProducerIds producerIds,
             Balancing balancing,
             Tiering tiering,
+            ClusterBackup backup,
             ClusterRestore restore) {}
 
     private BrokerStart(Surroundings given) {
@@ -247,8 +249,9 @@ final class BrokerStart {
         Balancing balancing = features.add(new Balancing(broker));
         Tiering tiering = features.add(BrokerTiering.of(broker));
         features.add(new TieringNotices(tiering.status().configured()));
+        ClusterBackup backup = features.add(new ClusterBackup(broker, tiering));
         ClusterRestore restore =
-                features.add(new ClusterRestore(broker, tiering, RestoredSchemaIds::new));
+                features.add(new ClusterRestore(broker, tiering, backup, RestoredSchemaIds::new));
         return new Providers(
                 replication,
                 shares,
@@ -257,6 +260,7 @@ final class BrokerStart {
                 producerIds,
                 balancing,
                 tiering,
+                backup,
                 restore);
     }
 
@@ -461,8 +465,10 @@ final class BrokerStart {
         BrokerRegistration registration = member.registration();
         ExecutorService previews = BrokerThreads.onDemand("mlog-preview-", 1, MAX_WAITING_PREVIEWS);
         closing.onEnd(previews::shutdownNow);
+        closing.onEnd(providers.backup()::afterLastRequest);
         closing.onEnd(given.retire()::run);
         closing.onEnd(member.participation()::depart);
+        closing.onEnd(providers.backup()::beforeHandOver);
         PeerCalls peers = new PeerCalls(given.peers());
         MetadataPropagation others = new MetadataPropagation(self, log, peers);
         StoredAccess access =

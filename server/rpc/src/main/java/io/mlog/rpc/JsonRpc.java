@@ -50,6 +50,7 @@ public final class JsonRpc implements JsonService, MetricSource {
         new InspectionHandler(inspections).addTo(handlers);
         new BalanceHandler(services, inspections).addTo(handlers);
         new RestoreHandler(services).addTo(handlers);
+        new BackupHandler(services).addTo(handlers);
         new SchemaHandler(services.schemas()).addTo(handlers);
         new TopicHandler(services).addTo(handlers);
         new ClusterHandler(services).addTo(handlers);

@@ -12,6 +12,9 @@ import static io.mlog.model.ResourceType.GROUP;
 import static io.mlog.model.ResourceType.TOPIC;
 import static io.mlog.model.ResourceType.TRANSACTIONAL_ID;
 
+import io.mlog.protocol.SyncUploads;
+import io.mlog.protocol.DescribeBackup;
+import io.mlog.protocol.BackUpCluster;
 import io.mlog.core.metadata.image.ConfigOwner;
 import io.mlog.model.ErrorCode;
 import io.mlog.model.MlogException;
@@ -199,6 +202,7 @@ final class RpcAccess {
                     AwaitMetadata.Request _,
                     DescribeBalance.Request _,
                     CountServed.Request _,
+                    DescribeBackup.Request _,
                     DescribeDisk.Request _ ->
                     caller.requireCluster(DESCRIBE);
             case ListReassignments.Request r ->
@@ -211,6 +215,8 @@ final class RpcAccess {
                     ElectLeaders.Request _,
                     LeaveCluster.Request _,
                     CancelLeave.Request _,
+                    BackUpCluster.Request _,
+                    SyncUploads.Request _,
                     StartBalance.Request _,
                     ReleaseClaim.Request _,
                     RestoreCluster.Request _,

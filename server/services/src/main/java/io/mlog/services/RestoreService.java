@@ -24,6 +24,9 @@ public interface RestoreService {
     /** The partitions that this broker leads and has rebuilt. */
     Served served();
 
+    /** The backup of this cluster, from which another one can be restored. */
+    BackupService backup();
+
     /**
      * What an operator asks for.
      *

@@ -2,6 +2,8 @@ package io.mlog.tiering;
 
 import io.mlog.tiering.write.ObjectAudit;
 import io.mlog.tiering.write.StoredRecords;
+import java.util.concurrent.atomic.AtomicBoolean;
+import io.mlog.tiering.write.UploadSchedule;
 import io.mlog.core.metadata.command.MetadataLog;
 import io.mlog.core.metadata.image.MetadataLevel;
 import io.mlog.core.tiering.TierPolicy;
@@ -37,6 +39,7 @@ final class RunningTier {
     private final ChunkCache cache;
     private final Uploader uploader;
     final Collector collector;
+    private final AtomicBoolean hurried = new AtomicBoolean();
     private volatile boolean closed;
 
     RunningTier(
@@ -152,6 +155,27 @@ final class RunningTier {
                                 repeat(periodMs, periodMs, task);
                             }
                         });
+    }
+
+    void scheduleBy(UploadSchedule schedule) {
+        uploader.scheduleBy(schedule);
+    }
+
+    /** Runs periodic work early. A call is dropped while an earlier one waits for the thread. */
+    void hurry(boolean withMetadata) {
+        if (!closed && hurried.compareAndSet(false, true)) {
+            context.threads()
+                    .timer()
+                    .after(
+                            0,
+                            () -> {
+                                hurried.set(false);
+                                uploader.tick();
+                                if (withMetadata) {
+                                    backUp();
+                                }
+                            });
+        }
     }
 
     void collect(Samples samples) {

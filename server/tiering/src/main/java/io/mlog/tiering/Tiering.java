@@ -1,6 +1,7 @@
 package io.mlog.tiering;
 
 import io.mlog.partitions.TieredLog;
+import io.mlog.tiering.write.UploadSchedule;
 import io.mlog.core.metadata.command.MetadataCommand.RemoteChange;
 import io.mlog.core.metadata.command.MetadataLog;
 import io.mlog.core.metadata.image.MetadataImage;
@@ -40,6 +41,7 @@ public final class Tiering implements Feature, RemoteTier {
     private final RemotePointers pointers;
     private final Supplier<TieringContext> context;
     private volatile @Nullable RunningTier running;
+    private volatile UploadSchedule schedule = UploadSchedule.BY_POLICY;
     private boolean closed; // guarded by this
 
     /**
@@ -79,6 +81,35 @@ public final class Tiering implements Feature, RemoteTier {
         return Optional.ofNullable(running).map(tier -> tier.collector);
     }
 
+    /** Sets the schedule of uploads. Call it before the first image is published. */
+    public void scheduleBy(UploadSchedule uploads) {
+        schedule = uploads;
+    }
+
+    /** Starts the uploads that the schedule has made due, without waiting for the next tick. */
+    public void uploadNow() {
+        RunningTier present = running;
+        if (present != null) {
+            present.hurry(false);
+        }
+    }
+
+    /**
+     * Returns the index of this broker's last backup of the metadata, or -1. If it is below {@code
+     * index}, the controller starts another one.
+     */
+    public long backUpTo(long index) {
+        RunningTier present = running;
+        if (present == null) {
+            return -1;
+        }
+        long saved = present.backups.savedIndex();
+        if (index > Math.max(0, saved)) {
+            present.hurry(true);
+        }
+        return saved;
+    }
+
     private RunningTier running() {
         RunningTier present = running;
         return present != null ? present : start();
@@ -91,6 +122,7 @@ public final class Tiering implements Feature, RemoteTier {
             if (closed) {
                 running.close();
             } else {
+                running.scheduleBy(schedule);
                 running.start();
             }
         }

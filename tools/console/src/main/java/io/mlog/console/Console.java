@@ -43,6 +43,7 @@ public final class Console implements Pages {
                     route("visitor", Kind.READ, ClusterViews::visitor),
                     route("overview", Kind.READ, (visit, _) -> visit.overview()),
                     route("brokers", Kind.READ, BrokerViews::brokers),
+                    route("backup", Kind.READ, (visit, _) -> visit.admin().describeBackup()),
                     route("balance", Kind.READ, (visit, _) -> BrokerViews.balance(visit)),
                     route("settings", Kind.READ, BrokerViews::settings),
                     route("topics", Kind.READ, TopicViews::list),

@@ -49,6 +49,8 @@ public final class FencingRecordService implements RecordService {
     public enum From {
         METADATA,
         DISK,
+        /** The broker uploads its last records before it stops. */
+        STOP,
         /** The cluster is being restored from a backup. */
         RESTORE
     }

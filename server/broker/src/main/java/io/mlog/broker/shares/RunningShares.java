@@ -34,7 +34,7 @@ record RunningShares(Shares shares, PeerExchanges peers) {
                         topics,
                         () -> broker.log().barrier().thenApply(_ -> broker.log().image()),
                         broker.records(),
-                        new HostedStateLogs(broker.hosted()),
+                        new HostedStateLogs(broker.hosted(), new BackedUpPruning()),
                         stateTopic::topic,
                         peers,
                         () -> deadLetterRules(broker.config()),
@@ -55,7 +55,8 @@ record RunningShares(Shares shares, PeerExchanges peers) {
         peers.close();
     }
 
-    private record HostedStateLogs(HostedPartitions hosted) implements StateLogs {
+    private record HostedStateLogs(HostedPartitions hosted, BackedUpPruning pruning)
+            implements StateLogs {
         @Override
         public Optional<CoordinatorLog> log(int partition) {
             return Optional.ofNullable(hosted.find(name(partition))).map(Partition::writer);
@@ -68,7 +69,22 @@ record RunningShares(Shares shares, PeerExchanges peers) {
                     ? CompletableFuture.failedFuture(hosted.refusal(name(partition)))
                     : CompletableFuture.completedFuture(found.writer())
                             .thenCompose(writer ->
-                                    writer.deleteBefore(offset, RecordService.DELETE_TIMEOUT_MS));
+                                    writer.deleteBefore(
+                                            deletable(found, offset),
+                                            RecordService.DELETE_TIMEOUT_MS));
+        }
+
+        private long deletable(Partition partition, long offset) {
+            if (!partition.tiered().policy().uploads()) {
+                return offset;
+            }
+            return pruning.deletable(
+                    partition.name().partition(),
+                    new BackedUpPruning.Request(
+                            partition.writer().leaderEpoch(),
+                            offset,
+                            partition.log().logEndOffset()),
+                    partition.tiered().remote().end());
         }
 
         private static TopicPartition name(int partition) {

@@ -1,5 +1,6 @@
 package io.mlog.broker.tiering;
 
+import io.mlog.services.BackupService;
 import io.mlog.broker.config.RemoteSettings;
 import io.mlog.broker.config.StoreUrl;
 import io.mlog.broker.feature.FeatureContext;
@@ -38,6 +39,7 @@ public final class ClusterRestore implements Feature, RestoreService {
 
     private final FeatureContext broker;
     private final Tiering tiering;
+    private final BackupService backup;
     private final Supplier<RestoreContext.SchemaIds> schemaIds;
     private @Nullable Started started; // guarded by this
 
@@ -48,9 +50,13 @@ public final class ClusterRestore implements Feature, RestoreService {
     }
 
     public ClusterRestore(
-            FeatureContext broker, Tiering tiering, Supplier<RestoreContext.SchemaIds> schemaIds) {
+            FeatureContext broker,
+            Tiering tiering,
+            BackupService backup,
+            Supplier<RestoreContext.SchemaIds> schemaIds) {
         this.broker = broker;
         this.tiering = tiering;
+        this.backup = backup;
         this.schemaIds = schemaIds;
     }
 
@@ -190,6 +196,11 @@ public final class ClusterRestore implements Feature, RestoreService {
             }
         }
         return new Served(count, problems);
+    }
+
+    @Override
+    public BackupService backup() {
+        return backup;
     }
 
     @Override

@@ -207,6 +207,8 @@ final class Needs {
                             "AlterUser AlterAcls ElectLeaders ReassignPartitions LeaveCluster CancelLeave StartBalance ReleaseClaim RestoreCluster AbortInPartition",
                             "ALTER CLUSTER"),
                     row("DescribeConfigs ListQuotas", "DESCRIBE_CONFIGS CLUSTER"),
+                    row("DescribeBackup", "DESCRIBE CLUSTER"),
+                    row("BackUpCluster SyncUploads", "ALTER CLUSTER"),
                     row("AlterConfigs AlterQuota", "ALTER_CONFIGS CLUSTER"));
 
     private Needs() {}

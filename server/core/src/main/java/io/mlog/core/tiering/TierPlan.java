@@ -214,7 +214,8 @@ public final class TierPlan {
         return isDelayed(policy) ? policy.topic().remote().lagMs() : policy.uploadMs() / 5 * 4;
     }
 
-    private static boolean isDelayed(TierPolicy policy) {
+    /** Whether the topic postpones its uploads with {@code remote.copy.lag.*}. */
+    public static boolean isDelayed(TierPolicy policy) {
         TopicSettings.Remote remote = policy.topic().remote();
         return !policy.keptLocally() && remote.lagMs() != 0 && remote.lagBytes() != 0;
     }

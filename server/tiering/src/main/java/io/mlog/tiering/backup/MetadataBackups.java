@@ -79,6 +79,11 @@ public final class MetadataBackups {
         return since == 0 ? 0 : Math.max(0, clock.millis() - since);
     }
 
+    /** The index of the last image that this broker has stored; -1 if there is none. */
+    public long savedIndex() {
+        return savedIndex;
+    }
+
     /** Why the last backup failed; empty if it did not. */
     public String problem() {
         return problem;

@@ -42,6 +42,7 @@ final class RestoreJob {
     private final RestoreContext context;
     private final RestorePlan plan;
     private final AtomicInteger completed = new AtomicInteger();
+    private final PartialTransactions partial = new PartialTransactions();
 
     RestoreJob(RestoreContext context, RestorePlan plan) {
         this.context = context;
@@ -50,6 +51,11 @@ final class RestoreJob {
 
     RestorePlan plan() {
         return plan;
+    }
+
+    /** What the logs that this job has written show about transactions. Any thread. */
+    List<String> warnings() {
+        return partial.warnings();
     }
 
     /** The number of partitions whose remote log is written. Any thread. */
@@ -91,6 +97,7 @@ final class RestoreJob {
         // The last topic has the groups, which must not be usable before the end.
         List<RestoreStep> last = new ArrayList<>(creations(group));
         last.add(new RestoreStep.Finish());
+        warnings().forEach(warning -> LOG.warn("{}", warning));
         submit(plan.command(last));
         LOG.info("all topics of cluster {} are restored", plan.backup().cluster());
     }
@@ -160,7 +167,7 @@ final class RestoreJob {
                         plan.logOf(topic, index));
         for (int attempt = 1; ; attempt++) {
             try {
-                return log.write(leaderEpoch, plan.isSchemas(topic));
+                return log.write(leaderEpoch, plan.isSchemas(topic), partial);
             } catch (IOException failure) {
                 if (attempt == ATTEMPTS) {
                     throw new MlogException(

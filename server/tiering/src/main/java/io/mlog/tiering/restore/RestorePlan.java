@@ -1,5 +1,7 @@
 package io.mlog.tiering.restore;
 
+import io.mlog.core.metadata.image.MetadataLevel;
+import io.mlog.core.tiering.Coverage;
 import io.mlog.core.access.AccessImage;
 import io.mlog.core.metadata.command.MetadataCommand.Restore;
 import io.mlog.core.metadata.command.RestoreStep;
@@ -200,7 +202,39 @@ final class RestorePlan {
         if (configs().keySet().stream().anyMatch(owner -> !isRestored(owner))) {
             warnings.add("settings that were changed for a single broker are not restored");
         }
+        warnings.addAll(groupStateWarnings());
         return warnings;
+    }
+
+    /** Where the group state may be newer than the records. Empty topics are reported as such. */
+    private List<String> groupStateWarnings() {
+        if (topics.stream().noneMatch(topic -> Coverage.isGroupState(topic.name()))) {
+            return List.of();
+        }
+        String text =
+                "committed offsets and share state may be newer than the records of %s: reset the groups that produce those records, or they skip work";
+        if (source.level() < MetadataLevel.SAFEGUARDS) {
+            return List.of(
+                    text.formatted(
+                            "any topic, because the backup has metadata version "
+                                    + source.level()));
+        }
+        List<String> late =
+                topics.stream().filter(this::isUploadedLate).map(TopicImage::name).toList();
+        return late.isEmpty()
+                ? List.of()
+                : List.of(
+                        text.formatted(
+                                String.join(", ", late)
+                                        + ", whose uploads were delayed or paused"));
+    }
+
+    private boolean isUploadedLate(TopicImage topic) {
+        return switch (Coverage.of(topic, schemasTopic)) {
+            case RECORDS, GROUP_STATE -> false;
+            case DELAYED -> true;
+            case NONE -> isBackedUp(topic);
+        };
     }
 
     /** The broker IDs of the source mean nothing in the new cluster. */

@@ -72,7 +72,8 @@ final class RestoredLog {
      *
      * @param schemas whether the log is the schema registry's
      */
-    RemoteLog write(int leaderEpoch, boolean schemas) throws IOException {
+    RemoteLog write(int leaderEpoch, boolean schemas, PartialTransactions partial)
+            throws IOException {
         Manifest before =
                 remote.isEmpty()
                         ? Manifest.empty(name, remote.end())
@@ -92,6 +93,11 @@ final class RestoredLog {
                 before.aborting().stream()
                         .map(AbortedTransaction::producerId)
                         .collect(Collectors.toSet());
+        if (before.producers().hasRemaining()) {
+            for (SavedProducer producer : SavedProducer.read(before.producers())) {
+                partial.note(name, producer, aborted.contains(producer.producerId()));
+            }
+        }
         for (SavedProducer open : draft.producers().inTransaction(Integer.MAX_VALUE)) {
             addMarker(closing, open, !aborted.contains(open.producerId()), offset++, epoch);
         }

@@ -104,7 +104,9 @@ public final class Restorer {
         }
         Optional<RestoreState> state = state(order);
         if (state.isPresent() && state.get().finished()) {
-            return loading(order.takeOver() ? takeOver(state.get()) : state.get(), List.of());
+            return loading(
+                    order.takeOver() ? takeOver(state.get()) : state.get(),
+                    present == null ? List.of() : present.job.warnings());
         }
         if (running == null) {
             unfinishedCheck = null;

@@ -60,10 +60,10 @@ final class Tenure {
      * Reads the local log, whose start is read first: the end must include what replaced deleted
      * records.
      */
-    TierPlan.Local look(TierPolicy policy, RemoteLog remote, long nowMs, long wallMs) {
+    TierPlan.Local look(TierPolicy policy, RemoteLog remote, long limit, long nowMs, long wallMs) {
         PartitionLog log = partition.log();
         long start = log.logStartOffset();
-        long stableEnd = partition.lastStableOffset();
+        long stableEnd = Math.min(partition.lastStableOffset(), Math.max(start, limit));
         long first = TierPlan.firstWaiting(remote, start);
         boolean waits = policy.uploads() && stableEnd > first;
         if (waits && !waiting) {
@@ -113,6 +113,10 @@ final class Tenure {
             localStartsSinceMs = nowMs;
         }
         return !starts.isEmpty() && nowMs - localStartsSinceMs >= SETTLE_MS;
+    }
+
+    boolean hasWaitingRecords() {
+        return waiting;
     }
 
     long waitingMs(long nowMs) {

@@ -54,6 +54,7 @@ public final class Uploader {
     private final Map<TopicIdPartition, Tenure> tenures = new HashMap<>();
     private final ArrayDeque<Tenure> due = new ArrayDeque<>();
     private final LongAdder failedUploads = new LongAdder();
+    private volatile UploadSchedule schedule = UploadSchedule.BY_POLICY;
     private boolean timed;
     private boolean warned;
     private long warnedMs;
@@ -78,6 +79,10 @@ public final class Uploader {
     public Uploader(Context context) {
         this.context = context;
         this.pace = new UploadPace(context.bytesPerSecond, context.random, context.timer.nowMs());
+    }
+
+    public void scheduleBy(UploadSchedule uploads) {
+        schedule = uploads;
     }
 
     /** Looks at every partition, and starts what is due. On the timer's thread. */
@@ -111,8 +116,9 @@ public final class Uploader {
         long wallMs = context.clock.millis();
         TierPolicy policy = tenure.partition.tiered().policy();
         RemoteLog remote = tenure.partition.tiered().remote();
-        TierPlan.Local local = tenure.look(policy, remote, nowMs, wallMs);
-        if (!tenure.mayStart(nowMs) || !tenure.isPresent()) {
+        long limit = schedule.limit(tenure.partition, tenure.leaderEpoch);
+        TierPlan.Local local = tenure.look(policy, remote, limit, nowMs, wallMs);
+        if (limit == UploadSchedule.HELD || !tenure.mayStart(nowMs) || !tenure.isPresent()) {
             return null;
         }
         Rewrite rewrite = tenure.rewrite(policy, remote, local.start());
@@ -130,6 +136,10 @@ public final class Uploader {
         Step step = TierPlan.next(policy, remote, local, rewrite, wallMs);
         if (step != Step.DELETE_ALL && tenure.partition.tiered().needsRewrite()) {
             step = TierPlan.nextOfRepair(remote, local, rewrite);
+        } else if (step == Step.WAIT
+                && tenure.hasWaitingRecords()
+                && schedule.isUrgent(tenure.partition)) {
+            step = Step.UPLOAD;
         }
         if (step == Step.WAIT) {
             tenure.idle();

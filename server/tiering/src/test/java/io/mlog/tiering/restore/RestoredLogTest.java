@@ -48,7 +48,7 @@ class RestoredLogTest {
                         cluster.timer,
                         new Random(1));
         return new RestoredLog(context, "source", StoredCluster.NAME, StoredCluster.ID, remote)
-                .write(1000, false);
+                .write(1000, false, new PartialTransactions());
     }
 
     private Manifest manifestOf(RemoteLog log) throws IOException {

@@ -1,5 +1,6 @@
 package io.mlog.systemtests.mistakes;
 
+import org.junit.jupiter.api.Nested;
 import org.junit.jupiter.api.Timeout;
 
 /**
@@ -8,4 +9,7 @@ import org.junit.jupiter.api.Timeout;
  * inherits the cases of one subject.
  */
 @Timeout(240)
-class OperatorMistakesTest {}
+class OperatorMistakesTest {
+    @Nested
+    class Backups extends BackupMistakes {}
+}

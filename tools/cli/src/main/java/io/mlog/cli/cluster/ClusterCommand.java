@@ -1,5 +1,8 @@
 package io.mlog.cli.cluster;
 
+import io.mlog.model.MlogException;
+import java.util.Optional;
+import io.mlog.protocol.DescribeBackup;
 import io.mlog.cli.terminal.CommandTree;
 import io.mlog.cli.terminal.ConnectOptions;
 import io.mlog.cli.terminal.Output;
@@ -38,6 +41,7 @@ public final class ClusterCommand implements Callable<Integer> {
     public static CommandTree tree() {
         return CommandTree.of(
                 ClusterCommand.class,
+                CommandTree.of(BackupCommand.class),
                 CommandTree.of(BalanceCommand.class),
                 CommandTree.of(LeaveCommand.class),
                 CommandTree.of(RestoreCommand.class),
@@ -47,15 +51,29 @@ public final class ClusterCommand implements Callable<Integer> {
     @Override
     public Integer call() {
         DescribeCluster.Response cluster;
+        Optional<DescribeBackup.Response> backup;
         try (AdminClient admin = AdminClient.connect(connect.connection())) {
             cluster = admin.describeClusterByAll();
+            backup = backupOf(admin);
         }
         PrintWriter out = spec.commandLine().getOut();
         switch (output) {
-            case PLAIN -> out.print(ClusterText.describe(cluster));
-            case JSON -> out.println(ClusterJson.of(cluster));
+            case PLAIN ->
+                    out.print(
+                            ClusterText.describe(cluster)
+                                    + backup.map(BackupCommand::ageLine).orElse(""));
+            case JSON -> out.println(ClusterJson.of(cluster, backup));
         }
         out.flush();
         return 0;
+    }
+
+    /** Empty without a store. A user who may not see the backup still gets the brokers. */
+    private static Optional<DescribeBackup.Response> backupOf(AdminClient admin) {
+        try {
+            return Optional.of(admin.describeBackup()).filter(backup -> backup.ageMs().isPresent());
+        } catch (MlogException deniedOrUnavailable) {
+            return Optional.empty();
+        }
     }
 }

@@ -1,5 +1,7 @@
 package io.mlog.cli.cluster;
 
+import java.util.Optional;
+import io.mlog.protocol.DescribeBackup;
 import io.mlog.protocol.DescribeCluster;
 import io.mlog.services.text.JsonText;
 import java.util.LinkedHashMap;
@@ -10,6 +12,10 @@ final class ClusterJson {
     private ClusterJson() {}
 
     static String of(DescribeCluster.Response cluster) {
+        return of(cluster, Optional.empty());
+    }
+
+    static String of(DescribeCluster.Response cluster, Optional<DescribeBackup.Response> backup) {
         Map<String, Object> raft = new LinkedHashMap<>();
         raft.put("leader", cluster.raft().leader());
         raft.put("term", cluster.raft().term());
@@ -18,6 +24,10 @@ final class ClusterJson {
         object.put("clusterId", cluster.clusterId());
         object.put("nodes", cluster.nodes().stream().map(ClusterJson::node).toList());
         object.put("raft", raft);
+        backup.ifPresent(known -> {
+            object.put("backupAgeMs", known.ageMs());
+            object.put("backupUnknown", known.unknown());
+        });
         return JsonText.of(object);
     }
 

@@ -201,7 +201,7 @@ final class RestoreText {
         return fields;
     }
 
-    private static String age(long ms) {
+    static String age(long ms) {
         Duration age = Duration.ofMillis(ms);
         if (age.toDays() > 0) {
             return age.toDays() + " d " + age.toHoursPart() + " h";

@@ -6,7 +6,7 @@ import { Balance } from './balance.js';
 import { BrokerSettings } from './configs.js';
 import { Decommission, KeepBroker } from './decommission.js';
 import { Action } from './dialog.js';
-import { number, plural } from './format.js';
+import { duration, number, plural } from './format.js';
 import { History } from './history.js';
 import { Answered, Title } from './parts.js';
 import { Reassignments } from './reassignments.js';
@@ -29,12 +29,20 @@ const COLUMNS = [
   ['Safe to stop', mayStop],
 ];
 
+function BackupAge() {
+  const { data } = useAnswer('backup', {}, { everyMs: 10_000 });
+  if (typeof data?.ageMs !== 'number') return null;
+  const unknown = data.unknown ? `; unknown for ${plural(data.unknown, 'partition')}` : '';
+  return html`<p>Backup age: ${data.ageMs ? duration(data.ageMs) : 'no records are waiting'}${unknown}</p>`;
+}
+
 export const Brokers = () => html`
   <${Title} text="Brokers" />
   <${Answered} answer=${useAnswer('brokers')}>${brokers => html`
     <${Table} label="Brokers" columns=${COLUMNS} rows=${brokers} id=${({ node }) => node.id} />
     <p class="quiet">“Safe to stop” assumes that you stop only one broker at a time.</p>`}
   <//>
+  <${BackupAge} />
   <${Reassignments} />
   <${Balance} />`;
 

@@ -1,0 +1,46 @@
+package io.mlog.protocol;
+
+import java.util.List;
+import java.util.Optional;
+
+/**
+ * Uploads everything that was acknowledged before the first request. Repeat the request until the
+ * response is done. A broker that is not the controller responds with NOT_CONTROLLER and the
+ * controller's address.
+ */
+public final class BackUpCluster {
+    private BackUpCluster() {}
+
+    /**
+     * The request.
+     *
+     * @param run from the previous response; 0 or an unknown value starts a new run
+     */
+    public record Request(@OmitDefault long run) implements RpcRequest<Response> {
+        @Override
+        public Class<Response> responseType() {
+            return Response.class;
+        }
+    }
+
+    /**
+     * The progress.
+     *
+     * @param done whether the records and the metadata can be restored
+     * @param completed the number of partitions whose records are uploaded
+     * @param waitingFor what the run needs next; empty when it is done
+     * @param notCovered the topics whose new records are not uploaded; only when the run is done
+     */
+    public record Response(
+            long run,
+            boolean done,
+            int partitions,
+            int completed,
+            Optional<String> waitingFor,
+            @OmitDefault List<String> notCovered)
+            implements RpcResponse {
+        public Response {
+            notCovered = List.copyOf(notCovered);
+        }
+    }
+}

@@ -1,0 +1,54 @@
+package io.mlog.protocol;
+
+import java.util.List;
+import java.util.Optional;
+import io.mlog.model.TopicId;
+
+/**
+ * Asks a broker what it has yet to upload, and starts uploads early. Brokers send it to each other.
+ */
+public final class SyncUploads {
+    private SyncUploads() {}
+
+    /**
+     * The request.
+     *
+     * @param wanted the offsets below which records are to be uploaded now
+     * @param backupIndex the controller backs up the metadata now if its backup is below this index
+     */
+    public record Request(@OmitDefault List<End> wanted, @OmitDefault long backupIndex)
+            implements RpcRequest<Response> {
+        public Request {
+            wanted = List.copyOf(wanted);
+        }
+
+        @Override
+        public Class<Response> responseType() {
+            return Response.class;
+        }
+    }
+
+    /**
+     * The state of the broker's uploads.
+     *
+     * @param ends the log end offset of each backed-up partition that it leads; 0 if the local log
+     *     is empty
+     * @param backupIndex of the last backup of the metadata that it wrote; -1 if there is none
+     * @param busy whether wanted records are being uploaded
+     * @param problem the last error of an upload
+     */
+    public record Response(
+            List<End> ends,
+            long ageMs,
+            long backupIndex,
+            @OmitDefault boolean busy,
+            Optional<String> problem)
+            implements RpcResponse {
+        public Response {
+            ends = List.copyOf(ends);
+        }
+    }
+
+    /** An offset of a partition in a leader epoch. */
+    public record End(TopicId topicId, int partition, int leaderEpoch, long offset) {}
+}

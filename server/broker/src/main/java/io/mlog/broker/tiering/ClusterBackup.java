@@ -1,0 +1,170 @@
+package io.mlog.broker.tiering;
+
+import io.mlog.services.BackupService;
+import java.util.concurrent.CompletableFuture;
+import io.mlog.core.tiering.Coverage;
+import io.mlog.model.ErrorCode;
+import io.mlog.services.Feature;
+import io.mlog.broker.feature.FeatureContext;
+import io.mlog.broker.life.FencingRecordService.From;
+import java.util.LinkedHashMap;
+import java.util.List;
+import io.mlog.core.metadata.image.MetadataImage;
+import io.mlog.model.MlogException;
+import java.util.Optional;
+import java.util.OptionalLong;
+import io.mlog.services.RemoteStoreStatus;
+import io.mlog.metrics.Samples;
+import java.util.SequencedMap;
+import java.util.concurrent.ThreadLocalRandom;
+import io.mlog.tiering.Tiering;
+import io.mlog.tiering.TieringSettings;
+
+/**
+ * The cluster's backup as one broker sees it: its age, the order of its uploads, and the runs that
+ * complete it on request and at a stop. Any thread.
+ */
+public final class ClusterBackup implements Feature, BackupService {
+    /** A further run replaces the oldest one, whose client then starts again. */
+    private static final int MOST_RUNS = 8;
+
+    /** Every JSON parser reads such a number exactly. */
+    private static final long RUN_IDS = 1L << 53;
+
+    private static final long LEAST_TICK_MS = 50;
+    private static final long MOST_TICK_MS = 1000;
+
+    private final FeatureContext broker;
+    private final TieringSettings settings;
+    private final LocalUploads local;
+    private final UploadSurvey survey;
+    private final GroupStateOrder order;
+    private final SequencedMap<Long, BackupRun> runs = new LinkedHashMap<>(); // guarded by this
+    private volatile boolean ranAtStop;
+
+    public ClusterBackup(FeatureContext broker, Tiering tiering) {
+        this.broker = broker;
+        this.settings = BrokerTiering.settings(broker);
+        this.local = new LocalUploads(broker, tiering);
+        this.survey = new UploadSurvey(broker, this);
+        this.order = new GroupStateOrder(broker, settings, local, survey);
+        if (settings.hasStore()) {
+            tiering.scheduleBy(local);
+            broker.timer().every(MOST_TICK_MS, local::tick);
+            broker.timer()
+                    .every(
+                            Math.clamp(settings.uploadMs() / 10, LEAST_TICK_MS, MOST_TICK_MS),
+                            order::tick);
+        }
+    }
+
+    @Override
+    public synchronized CompletableFuture<Progress> backUp(long run) {
+        Optional<String> inactive = whyInactive();
+        if (inactive.isPresent()) {
+            return CompletableFuture.failedFuture(
+                    new MlogException(ErrorCode.INVALID_REQUEST, inactive.get()));
+        }
+        BackupRun known = runs.get(run);
+        return known != null ? known.advance() : start().thenCompose(BackupRun::advance);
+    }
+
+    private CompletableFuture<BackupRun> start() {
+        return broker.log().barrier().thenApply(_ -> newRun());
+    }
+
+    private synchronized BackupRun newRun() {
+        long id = ThreadLocalRandom.current().nextLong(1, RUN_IDS);
+        BackupRun run = new BackupRun(id, broker.log(), survey, settings.schemasTopic());
+        if (runs.size() == MOST_RUNS) {
+            runs.pollFirstEntry();
+        }
+        runs.put(id, run);
+        return run;
+    }
+
+    @Override
+    public CompletableFuture<Age> age() {
+        if (whyInactive().isPresent()) {
+            return CompletableFuture.completedFuture(new Age(OptionalLong.empty(), 0));
+        }
+        BackupPoint point =
+                new BackupPoint(
+                        broker.log().image(),
+                        topic -> Coverage.of(topic, settings.schemasTopic()) != Coverage.NONE);
+        return survey.ask(List.of(), 0)
+                .thenApply(uploads -> {
+                    point.learn(uploads.ends());
+                    return new Age(OptionalLong.of(uploads.ageMs()), point.unknown().size());
+                });
+    }
+
+    @Override
+    public Uploads sync(List<End> wanted, long backupIndex) {
+        Uploads uploads = local.sync(wanted, backupIndex);
+        // A round wants only records, so rounds cannot keep starting each other.
+        if (settings.hasStore() && wanted.stream().anyMatch(this::isGroupState)) {
+            broker.timer().after(0, order::tick);
+        }
+        return uploads;
+    }
+
+    private boolean isGroupState(End end) {
+        return broker.log()
+                .image()
+                .topic(end.partition().topicId())
+                .filter(topic -> Coverage.isGroupState(topic.name()))
+                .isPresent();
+    }
+
+    /**
+     * Completes the backup of the whole cluster while this broker still votes: the other brokers
+     * may be stopping too, or may lose their quorum with this one. Blocks.
+     */
+    public void beforeHandOver() {
+        MetadataImage image = broker.log().image();
+        int self = broker.self().brokerId();
+        if (whyInactive().isEmpty()
+                && image.brokers().values().stream()
+                        .anyMatch(other -> other.id() != self && !other.fenced())) {
+            ranAtStop = true;
+            broker.records()
+                    .cutOff(
+                            From.STOP,
+                            name ->
+                                    image.partition(name)
+                                            .filter(each ->
+                                                    each.leader() == self
+                                                            && each.replicas().size() == 1)
+                                            .isPresent(),
+                            "the broker is stopping; retry in a moment");
+            new FinalBackup(broker.timer()).await(start());
+        }
+    }
+
+    /** Completes the backup of the only running broker, which no longer accepts writes. Blocks. */
+    public void afterLastRequest() {
+        if (!ranAtStop && whyInactive().isEmpty()) {
+            new FinalBackup(broker.timer()).await(start());
+        }
+    }
+
+    private Optional<String> whyInactive() {
+        return RemoteStoreStatus.whyInactive(
+                settings.hasStore(), broker.log().image().level(), broker.config().node().nodeId());
+    }
+
+    @Override
+    public void collect(Samples samples) {
+        if (settings.hasStore()) {
+            samples.gauge(
+                    "mlog_remote_backup_age_seconds",
+                    "How long the oldest data that this broker has to upload has waited.",
+                    local.ageMs() / 1e3);
+            samples.gauge(
+                    "mlog_remote_upload_interval_seconds",
+                    "The setting remote-upload-ms.",
+                    settings.uploadMs() / 1e3);
+        }
+    }
+}

@@ -1,0 +1,77 @@
+package io.mlog.broker.tiering;
+
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ExecutionException;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+import io.mlog.services.BackupService.Progress;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.TimeoutException;
+import io.mlog.services.Timer;
+
+/**
+ * Waits for the backup run of a clean stop, within time limits. A failure is only logged. Blocks.
+ */
+final class FinalBackup {
+    private static final Logger LOG = LoggerFactory.getLogger(FinalBackup.class);
+    private static final long QUORUM_MS = 2000;
+    private static final long RECORDS_MS = 6000;
+    private static final long METADATA_MS = 2000;
+
+    /**
+     * Without any upload for this long, the rest waits for a transaction, a leader or the store.
+     */
+    private static final long IDLE_MS = 2000;
+
+    private static final long POLL_MS = 50;
+
+    private final Timer timer;
+    private String waitingFor = "the metadata quorum";
+
+    FinalBackup(Timer timer) {
+        this.timer = timer;
+    }
+
+    void await(CompletableFuture<BackupRun> starting) {
+        try {
+            if (complete(starting.get(QUORUM_MS, TimeUnit.MILLISECONDS))) {
+                LOG.info("the backup in the remote store is up to date");
+                return;
+            }
+        } catch (ExecutionException | TimeoutException failure) {
+            LOG.debug("the backup before the stop failed", failure);
+        } catch (InterruptedException interrupted) {
+            Thread.currentThread().interrupt();
+        }
+        LOG.warn(
+                "the backup in the remote store may lack the newest data, because this broker stops without waiting longer for {}: keep its data directory",
+                waitingFor);
+    }
+
+    private boolean complete(BackupRun run)
+            throws ExecutionException, InterruptedException, TimeoutException {
+        long startMs = timer.nowMs();
+        long busyMs = startMs;
+        long deadlineMs = startMs + RECORDS_MS + METADATA_MS;
+        boolean skipped = false;
+        while (timer.nowMs() < deadlineMs) {
+            Progress progress =
+                    run.advance().get(deadlineMs - timer.nowMs(), TimeUnit.MILLISECONDS);
+            if (progress.waitingFor().isEmpty()) {
+                return !skipped;
+            }
+            long nowMs = timer.nowMs();
+            busyMs = run.isBusy() ? nowMs : busyMs;
+            if (!skipped) {
+                waitingFor = progress.waitingFor().get();
+                if (nowMs - startMs >= RECORDS_MS || nowMs - busyMs >= IDLE_MS) {
+                    skipped = true;
+                    run.skipRecords();
+                    deadlineMs = Math.min(deadlineMs, nowMs + METADATA_MS);
+                }
+            }
+            TimeUnit.MILLISECONDS.sleep(POLL_MS); // Other brokers report only when they are asked.
+        }
+        return false;
+    }
+}

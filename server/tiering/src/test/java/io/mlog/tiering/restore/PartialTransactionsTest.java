@@ -1,0 +1,50 @@
+package io.mlog.tiering.restore;
+
+import java.util.List;
+import java.util.Optional;
+import io.mlog.core.producer.SavedProducer;
+import org.junit.jupiter.api.Test;
+import io.mlog.model.TopicPartition;
+import static org.assertj.core.api.Assertions.assertThat;
+
+class PartialTransactionsTest {
+    private final PartialTransactions found = new PartialTransactions();
+
+    private void note(String topic, long producer, int epoch, boolean open, boolean aborted) {
+        found.note(
+                new TopicPartition(topic, 0),
+                new SavedProducer(
+                        producer,
+                        (short) epoch,
+                        0,
+                        0,
+                        List.of(),
+                        0,
+                        open
+                                ? Optional.of(new SavedProducer.OpenTransaction(5, 0))
+                                : Optional.empty()),
+                aborted);
+    }
+
+    @Test
+    void aProducerThatEndsInDifferentEpochsIsNamed() {
+        note("a", 7, 3, false, false);
+        note("b", 7, 5, false, false);
+        note("a", 8, 4, false, false);
+        note("b", 8, 4, false, false);
+
+        assertThat(found.warnings())
+                .singleElement()
+                .asString()
+                .contains("ID 7", "b-0 has them up to producer epoch 5, but a-0 only up to 3");
+    }
+
+    @Test
+    void aLogThatEndsInsideATransactionIsNamedUnlessItWasAborted() {
+        note("a", 7, 3, false, false);
+        note("b", 7, 3, true, false);
+        note("b", 8, 3, true, true);
+
+        assertThat(found.warnings()).singleElement().asString().contains("ID 7", "b-0 ends");
+    }
+}

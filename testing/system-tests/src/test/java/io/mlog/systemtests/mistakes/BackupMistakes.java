@@ -1,0 +1,244 @@
+package io.mlog.systemtests.mistakes;
+
+import io.mlog.fixtures.Await;
+import org.apache.kafka.clients.producer.KafkaProducer;
+import org.junit.jupiter.api.AfterEach;
+import java.util.ArrayList;
+import io.mlog.systemtests.restore.BackupStore;
+import org.junit.jupiter.api.BeforeEach;
+import io.mlog.systemtests.harness.BrokerProcess;
+import java.util.concurrent.Callable;
+import io.mlog.systemtests.harness.ClusterProcesses;
+import java.time.Duration;
+import java.util.concurrent.Executors;
+import java.nio.file.Files;
+import java.io.IOException;
+import io.mlog.systemtests.harness.KafkaClients;
+import io.mlog.systemtests.harness.Launch;
+import java.util.List;
+import java.util.Map;
+import org.apache.kafka.clients.consumer.ConsumerGroupMetadata;
+import org.apache.kafka.clients.consumer.OffsetAndMetadata;
+import java.nio.file.Path;
+import io.mlog.systemtests.harness.Ran;
+import java.util.Set;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.api.Test;
+import static org.assertj.core.api.Assertions.assertThat;
+import org.apache.kafka.common.TopicPartition;
+import org.apache.kafka.clients.admin.NewTopic;
+import org.apache.kafka.clients.admin.Admin;
+import org.apache.kafka.clients.producer.ProducerRecord;
+import io.mlog.systemtests.harness.Commands;
+
+/** An operator gives up a cluster's disks, and relies on its backup. */
+abstract class BackupMistakes {
+    private static final Duration LIMIT = Duration.ofSeconds(60);
+    private static final String RARELY = "600000";
+    private static final String GROUP = "job";
+    private static final TopicPartition ORDERS = new TopicPartition("orders", 0);
+    private static final Map<String, String> TIERED = Map.of("remote.storage.enable", "true");
+
+    @TempDir Path directory;
+    private final List<BrokerProcess> brokers = new ArrayList<>();
+    private BackupStore store;
+    private String warnings = "";
+
+    @BeforeEach
+    void createTheStore() throws IOException {
+        store = BackupStore.in(directory);
+    }
+
+    @AfterEach
+    void stop() {
+        brokers.forEach(BrokerProcess::close);
+    }
+
+    @Test
+    void aTopicCreatedJustBeforeACleanStopIsRestored() throws Exception {
+        BrokerProcess source = start("source", RARELY);
+        fill(source.address(), 1);
+
+        source.stop();
+
+        assertRestored();
+    }
+
+    @Test
+    void brokersThatStopTogetherLeaveACompleteBackup() throws Exception {
+        try (ClusterProcesses cluster =
+                        ClusterProcesses.in(Files.createDirectory(directory.resolve("source")), 3);
+                var threads = Executors.newVirtualThreadPerTaskExecutor()) {
+            List<Callable<Integer>> stops = new ArrayList<>();
+            for (int node = 1; node <= 3; node++) {
+                stops.add(cluster.node(node).flag("--remote-store", store.url())::stop);
+            }
+            cluster.start();
+            fill(cluster.addresses(), 3);
+
+            for (var stopped : threads.invokeAll(stops)) {
+                stopped.get();
+            }
+        }
+
+        assertRestored();
+    }
+
+    @Test
+    void anUnreachableStoreFailsTheCommandButNotTheStop() throws Exception {
+        BrokerProcess source = start("source", RARELY);
+        mlog(source, "cluster", "backup").ok();
+        Path away = Files.move(store.root(), directory.resolve("away"));
+        Files.createFile(store.root());
+        fill(source.address(), 1);
+
+        assertThat(mlog(source, "cluster", "backup", "--timeout", "1").exit()).isOne();
+        assertThat(source.stop()).isIn(0, 143);
+
+        Files.delete(store.root());
+        Files.move(away, store.root());
+        source.start();
+        source.stop();
+        assertRestored();
+    }
+
+    @Test
+    void theCommandSavesWhatWasAcknowledgedAndNamesTheRest() throws Exception {
+        BrokerProcess source = start("source", RARELY);
+        fill(source.address(), 1);
+        create(source.address(), "scratch", 1, Map.of());
+        create(
+                source.address(),
+                "late",
+                1,
+                Map.of("remote.storage.enable", "true", "remote.copy.lag.ms", "3600000"));
+        produce(source.address(), "late");
+        assertThat(mlog(source, "cluster").ok().out()).contains("backup age: ");
+        assertThat(ageSeconds(source)).isPositive();
+
+        assertThat(mlog(source, "cluster", "backup").ok().out())
+                .containsPattern("not covered.*: scratch\n");
+
+        assertThat(ageSeconds(source)).isZero();
+        source.kill9();
+        assertRestored();
+        assertThat(KafkaClients.readAll(brokers.getLast().address(), "late")).hasSize(10);
+        assertThat(warnings).contains("may be newer than the records of late,");
+    }
+
+    @Test
+    void restoredOffsetsAreNotAheadOfRestoredOutput() throws Exception {
+        BrokerProcess source = start("source", "200");
+        String address = source.address();
+        fill(address, 1);
+        create(address, "output", 1, TIERED);
+        create(address, "idle", 1, TIERED);
+        try (var slow = KafkaClients.producer(address, Map.of("transactional.id", "slow"));
+                var job = KafkaClients.producer(address, Map.of("transactional.id", GROUP))) {
+            job.initTransactions();
+            process(job, 6);
+            Await.until(LIMIT, "the offset is committed", () -> committed(address) == 6);
+            store.awaitBackup(address, Set.of());
+            // Uploads of the output stop at this open transaction.
+            slow.initTransactions();
+            slow.beginTransaction();
+            slow.send(new ProducerRecord<>("output", new byte[1])).get();
+            process(job, 10);
+            // Offsets that did not wait for the output would be in one of these backups.
+            for (int i = 0; i < 3; i++) {
+                produce(address, ORDERS.topic());
+                store.awaitBackup(address, Set.of("__consumer_offsets"));
+            }
+            source.kill9();
+            slow.close(Duration.ZERO);
+        }
+
+        assertThat(committed(restored())).isEqualTo(6);
+        assertThat(warnings).contains("may have come back in part: orders-0 has them");
+    }
+
+    @SuppressWarnings("removal") // The job has no consumer that could supply the group's metadata.
+    private static void process(KafkaProducer<byte[], byte[]> job, long offset) throws Exception {
+        job.beginTransaction();
+        job.send(new ProducerRecord<>("output", new byte[1])).get();
+        job.send(new ProducerRecord<>(ORDERS.topic(), new byte[1])).get();
+        job.sendOffsetsToTransaction(
+                Map.of(ORDERS, new OffsetAndMetadata(offset)), new ConsumerGroupMetadata(GROUP));
+        job.commitTransaction();
+    }
+
+    private void assertRestored() throws Exception {
+        String address = restored();
+        assertThat(KafkaClients.readAll(address, ORDERS.topic())).hasSize(10);
+        assertThat(committed(address)).isEqualTo(5);
+    }
+
+    private String restored() throws Exception {
+        String address = start("restored", RARELY).address();
+        warnings = BackupStore.restore(address, store.url(), "--yes").ok().err();
+        return address;
+    }
+
+    private BrokerProcess start(String name, String uploadMs) throws Exception {
+        BrokerProcess broker = BrokerProcess.in(directory.resolve(name));
+        brokers.add(broker);
+        broker.flag("--remote-store", store.url(), "--remote-upload-ms", uploadMs).start();
+        return broker;
+    }
+
+    private static void fill(String address, int replicas) throws Exception {
+        create(address, ORDERS.topic(), replicas, TIERED);
+        produce(address, ORDERS.topic());
+        commit(address, 5);
+    }
+
+    private static void create(
+            String address, String topic, int replicas, Map<String, String> configs)
+            throws Exception {
+        try (Admin admin = KafkaClients.admin(address)) {
+            admin.createTopics(List.of(new NewTopic(topic, 1, (short) replicas).configs(configs)))
+                    .all()
+                    .get();
+        }
+    }
+
+    private static void produce(String address, String topic) throws Exception {
+        try (var producer = KafkaClients.producer(address, Map.of())) {
+            for (int i = 0; i < 10; i++) {
+                producer.send(new ProducerRecord<>(topic, new byte[10])).get();
+            }
+        }
+    }
+
+    private static void commit(String address, long offset) throws Exception {
+        try (Admin admin = KafkaClients.admin(address)) {
+            admin.alterConsumerGroupOffsets(GROUP, Map.of(ORDERS, new OffsetAndMetadata(offset)))
+                    .all()
+                    .get();
+        }
+    }
+
+    private static long committed(String address) throws Exception {
+        try (Admin admin = KafkaClients.admin(address)) {
+            return admin.listConsumerGroupOffsets(GROUP)
+                    .partitionsToOffsetAndMetadata()
+                    .get()
+                    .getOrDefault(ORDERS, new OffsetAndMetadata(0))
+                    .offset();
+        }
+    }
+
+    private static double ageSeconds(BrokerProcess broker) throws Exception {
+        return broker.http("/metrics")
+                .body()
+                .lines()
+                .filter(line -> line.startsWith("mlog_remote_backup_age_seconds "))
+                .mapToDouble(line -> Double.parseDouble(line.substring(line.indexOf(' '))))
+                .findFirst()
+                .orElseThrow();
+    }
+
+    private static Ran mlog(BrokerProcess broker, String... arguments) throws Exception {
+        return Commands.run(LIMIT, Launch.bin("mlog", arguments).with("-b", broker.address()));
+    }
+}

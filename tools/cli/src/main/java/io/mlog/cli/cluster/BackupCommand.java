@@ -1,0 +1,105 @@
+package io.mlog.cli.cluster;
+
+import io.mlog.protocol.DescribeBackup;
+import io.mlog.client.AdminClient;
+import io.mlog.protocol.BackUpCluster;
+import io.mlog.cli.terminal.BrokerOptions;
+import java.util.concurrent.Callable;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Model.CommandSpec;
+import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Option;
+import io.mlog.cli.terminal.OutputOption;
+import io.mlog.model.Plural;
+import java.io.PrintWriter;
+import picocli.CommandLine.Spec;
+import java.util.concurrent.TimeUnit;
+
+/** Brings the backup in the remote store up to date. */
+@Command(
+        name = "backup",
+        description = {
+            "Bring the backup in the remote store up to date.",
+            "The command returns when everything that was acknowledged before it can be restored."
+                    + " It names the topics whose records the backup does not cover."
+        },
+        mixinStandardHelpOptions = true,
+        footerHeading = "%nExamples:%n",
+        footer = {"  mlog cluster backup", "  mlog cluster backup --timeout 60 --output json"})
+final class BackupCommand implements Callable<Integer> {
+    private static final long POLL_MS = 200;
+
+    @Spec private CommandSpec spec = CommandSpec.create();
+    @Mixin private BrokerOptions connect = new BrokerOptions();
+    @Mixin private OutputOption output = new OutputOption();
+
+    @Option(
+            names = "--timeout",
+            paramLabel = "SECONDS",
+            defaultValue = "3600",
+            description = "How long to wait for the uploads (default: ${DEFAULT-VALUE}).")
+    private int timeoutSeconds;
+
+    @Override
+    public Integer call() throws InterruptedException {
+        try (AdminClient admin = AdminClient.connect(connect.connection())) {
+            long deadline = System.nanoTime() + TimeUnit.SECONDS.toNanos(timeoutSeconds);
+            BackUpCluster.Response progress = admin.backUp(0);
+            tell(progress);
+            while (!progress.done()) {
+                if (System.nanoTime() - deadline > 0) {
+                    PrintWriter err = spec.commandLine().getErr();
+                    err.println(
+                            "mlog: the backup is incomplete after "
+                                    + timeoutSeconds
+                                    + " s: run 'mlog why cluster', and check for open transactions");
+                    err.flush();
+                    return 1;
+                }
+                TimeUnit.MILLISECONDS.sleep(POLL_MS);
+                BackUpCluster.Response next = admin.backUp(progress.run());
+                if (!next.equals(progress)) {
+                    tell(next);
+                }
+                progress = next;
+            }
+            return 0;
+        }
+    }
+
+    /** The line of {@code mlog cluster} for a cluster that has a remote store. */
+    static String ageLine(DescribeBackup.Response backup) {
+        long ageMs = backup.ageMs().orElseThrow();
+        return "backup age: "
+                + (ageMs == 0 ? "no records are waiting" : RestoreText.age(ageMs))
+                + (backup.unknown() == 0
+                        ? ""
+                        : "; unknown for " + Plural.of(backup.unknown(), "partition"))
+                + "\n";
+    }
+
+    private void tell(BackUpCluster.Response now) {
+        String count = now.completed() + " of " + Plural.of(now.partitions(), "partition");
+        String text =
+                now.waitingFor()
+                        .map(what -> "uploaded " + count + "; waiting for " + what)
+                        .orElse("backed up: " + count + " and the metadata");
+        if (!now.notCovered().isEmpty()) {
+            text +=
+                    "\nnot covered, because tiering is off or paused: "
+                            + String.join(", ", now.notCovered());
+        }
+        output.tell(
+                text,
+                "done",
+                now.done(),
+                "partitions",
+                now.partitions(),
+                "completed",
+                now.completed(),
+                "waitingFor",
+                now.waitingFor(),
+                "notCovered",
+                now.notCovered());
+    }
+}
