@@ -13,6 +13,7 @@ import io.mlog.model.QuotaKey;
 import io.mlog.model.ScramMechanism;
 import io.mlog.model.TopicPartition;
 import io.mlog.protocol.AbortTransaction;
+import io.mlog.protocol.AdoptStore;
 import io.mlog.protocol.AlterAcls;
 import io.mlog.protocol.AlterConfigs;
 import io.mlog.protocol.AlterQuota;
@@ -251,6 +252,14 @@ public final class AdminClient implements AutoCloseable {
     /** Returns the balancer's plan, its progress and what blocks it. */
     public DescribeBalance.Response describeBalance() {
         return read(new DescribeBalance.Request());
+    }
+
+    /**
+     * Makes the controller's remote store the cluster's store. The backups that another copy of the
+     * cluster has written there are permanently deleted.
+     */
+    public void adoptStore() {
+        read(new AdoptStore.Request());
     }
 
     /** Makes the controller carry out the balancer's plan now, and returns when it has begun. */

@@ -34,6 +34,8 @@ final class ClusterFindings {
                     "LEADER_REBUILDING",
                     "FOLLOWER_NEEDS_STORE",
                     "BACKUP_OVERDUE",
+                    "WRONG_STORE",
+                    "FOREIGN_HISTORY",
                     "TIERING_INACTIVE");
 
     private ClusterFindings() {}

@@ -11,6 +11,7 @@ import java.io.IOException;
 public sealed interface RpcResponse extends Message
         permits AbortInPartition.Response,
                 AbortTransaction.Response,
+                AdoptStore.Response,
                 AlterAcls.Response,
                 AlterConfigs.Response,
                 AlterQuota.Response,

@@ -527,7 +527,7 @@ final class BrokerStart {
                                 broker.directory().diskSpace(),
                                 selfCheck,
                                 features,
-                                providers.tiering()::status),
+                                () -> BrokerTiering.status(providers.tiering(), config.settings())),
                         new StoredConfigs(
                                 self,
                                 log,

@@ -58,6 +58,9 @@ final class RemoteFindings {
      * @param withBackup whether to include the backup of the metadata, which concerns no topic
      */
     List<Finding> all(boolean withBackup) {
+        if (withBackup || !enabled.isEmpty()) {
+            notice();
+        }
         rebuilding(those(each -> each.remote.rebuilding()));
         reads(those(each -> !each.remote.readProblem().isEmpty()));
         uploads(those(each -> each.leads && isLate(each.remote)));
@@ -67,6 +70,38 @@ final class RemoteFindings {
             backup();
         }
         return findings;
+    }
+
+    private void notice() {
+        switch (store.notice()) {
+            case NONE -> {}
+            case WRONG_STORE ->
+                    add(
+                            Finding.WARNING,
+                            "WRONG_STORE",
+                            0,
+                            "%s uploads nothing and applies no local retention, because %s. Mount the store, finish copying it, or correct remote-store; every broker must see the same store. Only if the cluster's store is lost for good, and the controller sees its replacement, run mlog remote adopt --yes."
+                                    .formatted(node, store.detail()));
+            case FOREIGN_HISTORY ->
+                    findings.add(
+                            new Finding(
+                                    Finding.WARNING,
+                                    "FOREIGN_HISTORY",
+                                    "cluster",
+                                    "",
+                                    0,
+                                    "Another copy of this cluster has written to the remote store, so uploads, backups, deletions and local retention have stopped. Either a clone was started, or this cluster runs on old metadata. To keep the other copy's records, stop this cluster, and use that copy or restore its backup into a new cluster. To keep this cluster and permanently delete what only the other copy has stored, stop that copy and run mlog remote adopt --yes."));
+            case BACKUP_AVAILABLE ->
+                    findings.add(
+                            new Finding(
+                                    Finding.NOTE,
+                                    "BACKUP_AVAILABLE",
+                                    "cluster",
+                                    "",
+                                    0,
+                                    "This cluster is empty, and its remote store has a backup of another cluster. To restore it, create no topics and run mlog cluster restore --from %s."
+                                            .formatted(store.detail())));
+        }
     }
 
     private static boolean isLate(PartitionStatus.Remote remote) {

@@ -2,6 +2,7 @@ package io.mlog.rpc;
 
 import io.mlog.model.ResourceType;
 import io.mlog.model.TopicPartition;
+import io.mlog.protocol.AdoptStore;
 import io.mlog.protocol.CountServed;
 import io.mlog.protocol.ReleaseClaim;
 import io.mlog.protocol.RestoreCluster;
@@ -17,7 +18,8 @@ record RestoreHandler(Services services) {
     void addTo(RequestHandlers requests) {
         requests.on(RestoreCluster.Request.class, this::restore)
                 .on(ReleaseClaim.Request.class, this::release)
-                .on(CountServed.Request.class, (_, call) -> count(call));
+                .on(CountServed.Request.class, (_, call) -> count(call))
+                .on(AdoptStore.Request.class, (_, call) -> adopt(call));
     }
 
     private void restore(RestoreCluster.Request request, Call call) {
@@ -92,6 +94,19 @@ record RestoreHandler(Services services) {
                                             ResourceType.CLUSTER, ResourceType.CLUSTER_NAME),
                                     services.restore().release(request.cluster())),
                     _ -> new ReleaseClaim.Response());
+}}
+    private void adopt(Call call) {
+        if (!ControllerRedirect.sent(services, call, "the adoption of a store")) {
+            call.answerWhenDone(
+                    call.caller()
+                            .audited(
+                                    "adopt the remote store",
+                                    Caller.resource(
+                                            ResourceType.CLUSTER, ResourceType.CLUSTER_NAME),
+                                    services.restore()
+                                            .adoptStore()
+                                            .thenApply(done -> new AdoptStore.Response())),
+                    response -> response);
         }
     }
 

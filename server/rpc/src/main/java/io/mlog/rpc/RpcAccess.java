@@ -20,6 +20,7 @@ import io.mlog.model.ErrorCode;
 import io.mlog.model.MlogException;
 import io.mlog.protocol.AbortInPartition;
 import io.mlog.protocol.AbortTransaction;
+import io.mlog.protocol.AdoptStore;
 import io.mlog.protocol.AlterAcls;
 import io.mlog.protocol.AlterConfigs;
 import io.mlog.protocol.AlterQuota;
@@ -212,6 +213,7 @@ final class RpcAccess {
                                     topic -> caller.require(DESCRIBE, TOPIC, topic),
                                     () -> caller.requireCluster(DESCRIBE));
             case AbortInPartition.Request _,
+                    AdoptStore.Request _,
                     ElectLeaders.Request _,
                     LeaveCluster.Request _,
                     CancelLeave.Request _,

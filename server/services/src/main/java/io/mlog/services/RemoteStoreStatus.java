@@ -10,10 +10,33 @@ import java.util.Optional;
  * @param backupLagMs how long the backup of the metadata has been overdue; 0 except on the
  *     controller
  * @param backupProblem why the last backup failed; empty if it did not
+ * @param notice what the last check of the store has found
+ * @param detail described at each notice
  */
-public record RemoteStoreStatus(boolean configured, long backupLagMs, String backupProblem) {
+public record RemoteStoreStatus(
+        boolean configured, long backupLagMs, String backupProblem, Notice notice, String detail) {
     /** Of a broker without a remote store. */
     public static final RemoteStoreStatus NONE = new RemoteStoreStatus(false, 0, "");
+
+    /** What an operator should know about the contents of the store. */
+    public enum Notice {
+        NONE,
+        /** The store is not this cluster's. The detail says what it lacks. */
+        WRONG_STORE,
+        /** Another copy of this cluster has written to the store. */
+        FOREIGN_HISTORY,
+        /** This cluster is empty, and another one has a backup. The detail is the store's URL. */
+        BACKUP_AVAILABLE
+    }
+
+    /** Without a notice. */
+    public RemoteStoreStatus(boolean configured, long backupLagMs, String backupProblem) {
+        this(configured, backupLagMs, backupProblem, Notice.NONE, "");
+    }
+
+    public RemoteStoreStatus with(Notice found, String itsDetail) {
+        return new RemoteStoreStatus(configured, backupLagMs, backupProblem, found, itsDetail);
+    }
 
     /**
      * Why a broker uploads nothing, with the remedy; empty if it does upload.

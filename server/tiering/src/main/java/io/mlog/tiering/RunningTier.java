@@ -1,16 +1,19 @@
 package io.mlog.tiering;
 
-import io.mlog.tiering.write.ObjectAudit;
-import io.mlog.tiering.write.StoredRecords;
 import java.util.concurrent.atomic.AtomicBoolean;
 import io.mlog.tiering.write.UploadSchedule;
+import io.mlog.tiering.write.ObjectAudit;
+import io.mlog.tiering.write.StoredRecords;
 import io.mlog.core.metadata.command.MetadataLog;
 import io.mlog.core.metadata.image.MetadataLevel;
 import io.mlog.core.tiering.TierPolicy;
 import io.mlog.metrics.Samples;
 import io.mlog.services.MemoryKind;
+import io.mlog.storage.remote.ObjectStore;
 import io.mlog.tiering.backup.Collector;
 import io.mlog.tiering.backup.MetadataBackups;
+import io.mlog.tiering.identity.StoreChecks;
+import io.mlog.tiering.identity.StoreGuard;
 import io.mlog.tiering.objects.RemoteObjects;
 import io.mlog.tiering.objects.RemotePointers;
 import io.mlog.tiering.read.ChunkCache;
@@ -28,6 +31,7 @@ final class RunningTier {
     private static final long MOST_TICK_MS = 1000;
 
     final TieringContext context;
+    final StoreGuard guard;
     final RemoteObjects objects;
     final RemoteIndex index;
     final StoredRecords stored;
@@ -35,6 +39,7 @@ final class RunningTier {
     final MetadataBackups backups;
     final StallGuard restarts;
     private final TieringSettings settings;
+    private final StoreChecks checks;
     private final RemotePointers pointers;
     private final ChunkCache cache;
     private final Uploader uploader;
@@ -53,8 +58,24 @@ final class RunningTier {
         this.context = context;
         this.pointers = pointers;
         this.restarts = new StallGuard(threads.timer());
+        this.guard =
+                new StoreGuard(
+                        new StoreGuard.Context(
+                                this::ungatedStore,
+                                log,
+                                context.isController(),
+                                threads.downloads(),
+                                context.clock(),
+                                context.random(),
+                                context.cipher()));
+        // A cluster must notice its clone well before the clone may delete anything.
+        long checkMs = Math.min(settings.uploadMs(), settings.deleteDelayMs() / 4);
+        this.checks =
+                new StoreChecks(
+                        guard, threads.timer(), Math.min(checkMs, TierPolicy.STATE_UPLOAD_MS));
         this.objects =
-                new RemoteObjects(context.store(), pointers.image().clusterId(), context.buffers());
+                new RemoteObjects(
+                        context.store(), guard, pointers.image().clusterId(), context.buffers());
         this.index = new RemoteIndex(objects, heapBytes);
         this.stored = new StoredRecords(objects, () -> false);
         this.cache = new ChunkCache(context.cache(), heapBytes, threads.timer());
@@ -93,7 +114,7 @@ final class RunningTier {
         context.threads().downloads().execute(this::prepareCache);
         long stateMs = Math.min(settings.uploadMs(), TierPolicy.STATE_UPLOAD_MS);
         long tickMs = Math.clamp(stateMs / 10, LEAST_TICK_MS, MOST_TICK_MS);
-        repeat(tickMs, tickMs, uploader::tick);
+        repeat(0, tickMs, () -> checks.tick(uploader::tick));
         repeat(MOST_TICK_MS, MOST_TICK_MS, cache::shrink);
         ObjectAudit audit =
                 new ObjectAudit(
@@ -103,13 +124,13 @@ final class RunningTier {
                         context.threads().rebuilds(),
                         settings.deleteDelayMs());
         repeat(ObjectAudit.TICK_MS, ObjectAudit.TICK_MS, audit::tick);
-        repeat(tickMs, stateMs, this::backUp);
+        repeat(tickMs, stateMs, () -> checks.thenRun(this::backUp));
         repeat(
                 Math.min(stateMs, settings.deleteDelayMs()),
                 settings.deleteDelayMs() / 2,
                 () -> {
                     if (leadsTheCluster()) {
-                        collector.start();
+                        checks.ifConfirmed(collector::start);
                     }
                 });
         repeat(
@@ -136,6 +157,10 @@ final class RunningTier {
         } else {
             backups.resign();
         }
+    }
+
+    private ObjectStore ungatedStore() throws IOException {
+        return objects.ungatedStore();
     }
 
     private boolean leadsTheCluster() {

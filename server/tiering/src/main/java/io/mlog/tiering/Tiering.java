@@ -1,7 +1,7 @@
 package io.mlog.tiering;
 
-import io.mlog.partitions.TieredLog;
 import io.mlog.tiering.write.UploadSchedule;
+import io.mlog.partitions.TieredLog;
 import io.mlog.core.metadata.command.MetadataCommand.RemoteChange;
 import io.mlog.core.metadata.command.MetadataLog;
 import io.mlog.core.metadata.image.MetadataImage;
@@ -19,6 +19,7 @@ import io.mlog.services.Timer;
 import io.mlog.storage.remote.Extent;
 import io.mlog.storage.remote.Footer;
 import io.mlog.tiering.backup.Collector;
+import io.mlog.tiering.identity.StoreGuard;
 import io.mlog.tiering.objects.RemoteObjects;
 import io.mlog.tiering.objects.RemotePointers;
 import io.mlog.tiering.read.WholeLog;
@@ -79,8 +80,7 @@ public final class Tiering implements Feature, RemoteTier {
     /** Empty while this broker uses no remote store. */
     public Optional<Collector> collector() {
         return Optional.ofNullable(running).map(tier -> tier.collector);
-    }
-
+}
     /** Sets the schedule of uploads. Call it before the first image is published. */
     public void scheduleBy(UploadSchedule uploads) {
         schedule = uploads;
@@ -156,6 +156,11 @@ public final class Tiering implements Feature, RemoteTier {
     @Override
     public CompletableFuture<Void> catchUp() {
         return log.barrier().thenRun(() -> pointers.follow(log.image()));
+    }
+
+    /** Empty while this broker uses no remote store. */
+    public Optional<StoreGuard> guard() {
+        return Optional.ofNullable(running).map(tier -> tier.guard);
     }
 
     @Override

@@ -464,7 +464,9 @@ final class TieredPartition implements MetadataLog {
 
         @Override
         public ReadableByteChannel get(String key, long position, long length) throws IOException {
-            gets.add(key);
+            if (!key.contains("/identity/")) {
+                gets.add(key);
+            }
             return reached(key).get(key, position, length);
         }
 

@@ -4,9 +4,12 @@ import io.mlog.broker.config.BrokerConfig;
 import io.mlog.broker.config.RemoteSettings;
 import io.mlog.broker.config.SchemaSettings;
 import io.mlog.broker.config.SettingValues;
+import io.mlog.broker.config.StoreUrl;
 import io.mlog.broker.feature.FeatureContext;
 import io.mlog.broker.threads.BrokerThreads;
 import io.mlog.broker.threads.ScheduledTimer;
+import io.mlog.services.RemoteStoreStatus.Notice;
+import io.mlog.services.RemoteStoreStatus;
 import io.mlog.storage.DataDirectory;
 import io.mlog.storage.file.DiskSpace;
 import io.mlog.storage.file.RealFileStore;
@@ -14,6 +17,7 @@ import io.mlog.tiering.Tiering;
 import io.mlog.tiering.TieringContext;
 import io.mlog.tiering.TieringSettings;
 import io.mlog.tiering.backup.Collector;
+import io.mlog.tiering.identity.StoreGuard;
 import io.mlog.tiering.objects.TransferBuffers;
 import io.mlog.tiering.read.ChunkCache;
 import io.mlog.tiering.read.RemoteReader;
@@ -43,6 +47,25 @@ public final class BrokerTiering {
     public static Tiering of(FeatureContext broker) {
         ObjectStores.requireUsable(broker.config().settings());
         return new Tiering(settings(broker), broker.log(), broker.timer(), () -> context(broker));
+    }
+
+    /** The state of the store, with the result of its last check. */
+    public static RemoteStoreStatus status(Tiering tiering, SettingValues settings) {
+        RemoteStoreStatus status = tiering.status();
+        StoreGuard guard = tiering.guard().orElse(null);
+        StoreUrl url = settings.find(RemoteSettings.STORE).orElse(null);
+        if (guard == null || url == null) {
+            return status;
+        }
+        StoreGuard.Verdict verdict = guard.verdict();
+        return switch (verdict.state()) {
+            case WRONG_STORE -> status.with(Notice.WRONG_STORE, verdict.problem());
+            case FOREIGN_HISTORY -> status.with(Notice.FOREIGN_HISTORY, "");
+            case UNKNOWN, CONFIRMED ->
+                    guard.isRestorable()
+                            ? status.with(Notice.BACKUP_AVAILABLE, url.toString())
+                            : status;
+        };
     }
 
     static TieringSettings settings(FeatureContext broker) {

@@ -16,6 +16,7 @@ import io.mlog.services.Feature;
 import io.mlog.services.PartitionStatus;
 import io.mlog.services.RestoreService;
 import io.mlog.tiering.Tiering;
+import io.mlog.tiering.identity.StoreGuard;
 import io.mlog.tiering.restore.RestoreContext;
 import io.mlog.tiering.restore.Restorer;
 import java.io.IOException;
@@ -81,7 +82,13 @@ public final class ClusterRestore implements Feature, RestoreService {
 
     @Override
     public CompletableFuture<Status> advance(Order order) {
-        return run(restorer -> restorer.advance(normalized(order)));
+        return run(restorer -> {
+            // A new cluster may not have adopted its store yet.
+            tiering.guard()
+                    .filter(guard -> !guard.isConfirmed())
+                    .ifPresent(guard -> guard.check().join());
+            return restorer.advance(normalized(order));
+        });
     }
 
     @Override
@@ -177,6 +184,17 @@ public final class ClusterRestore implements Feature, RestoreService {
                             workers);
         }
         return started;
+    }
+
+    @Override
+    public CompletableFuture<Void> adoptStore() {
+        return tiering.guard()
+                .map(StoreGuard::adopt)
+                .orElseGet(() ->
+                        CompletableFuture.failedFuture(
+                                new MlogException(
+                                        ErrorCode.INVALID_REQUEST,
+                                        "remote-store is not set on the controller: set it on every broker")));
     }
 
     @Override

@@ -204,7 +204,7 @@ final class Needs {
                             "ListUsers ListAcls CheckAccess DescribeSecurity DescribeQuorum AwaitMetadata DescribeBalance CountServed DescribeDisk",
                             "DESCRIBE CLUSTER"),
                     row(
-                            "AlterUser AlterAcls ElectLeaders ReassignPartitions LeaveCluster CancelLeave StartBalance ReleaseClaim RestoreCluster AbortInPartition",
+                            "AdoptStore AlterUser AlterAcls ElectLeaders ReassignPartitions LeaveCluster CancelLeave StartBalance ReleaseClaim RestoreCluster AbortInPartition",
                             "ALTER CLUSTER"),
                     row("DescribeConfigs ListQuotas", "DESCRIBE_CONFIGS CLUSTER"),
                     row("DescribeBackup", "DESCRIBE CLUSTER"),

@@ -2,6 +2,7 @@ package io.mlog.core.metadata;
 
 import io.mlog.core.metadata.command.MetadataCommand.CommitRemote;
 import io.mlog.core.metadata.command.MetadataCommand.RemoteChange;
+import io.mlog.core.metadata.command.MetadataCommand.SetStoreIdentity;
 import io.mlog.core.metadata.image.MetadataImage;
 import io.mlog.core.metadata.image.MetadataLevel;
 import io.mlog.core.metadata.image.MetadataRecord;
@@ -29,6 +30,14 @@ import java.util.TreeMap;
  */
 final class RemoteDecider {
     private RemoteDecider() {}
+
+    static Decision identify(MetadataImage image, SetStoreIdentity command) {
+        LevelDecider.require(image, MetadataLevel.SAFEGUARDS);
+        return Decision.accept(
+                image.remote().identity().equals(command.expected())
+                        ? List.of(new MetadataRecord.StoreIdentityChanged(command.next()))
+                        : List.of());
+    }
 
     static Decision commit(MetadataImage image, CommitRemote command) {
         LevelDecider.require(image, MetadataLevel.TIERED_STORAGE);

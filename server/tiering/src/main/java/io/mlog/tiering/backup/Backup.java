@@ -74,6 +74,15 @@ public record Backup(String cluster, long index, long timeMs) {
                         CheckedFile.encode(FileKind.CLUSTER_BACKUP, contents.encode())));
     }
 
+    /** Stores {@code image} as a new backup. Blocks. */
+    public static Backup write(
+            ObjectStore store, MetadataImage image, long timeMs, BackupCipher cipher)
+            throws IOException {
+        Backup backup = new Backup(image.clusterId(), image.appliedIndex(), timeMs);
+        backup.write(store, BackupContents.of(image, cipher));
+        return backup;
+    }
+
     /** The image, without its users. Blocks. */
     public MetadataImage read(ObjectStore store) throws IOException {
         return contents(store).image();

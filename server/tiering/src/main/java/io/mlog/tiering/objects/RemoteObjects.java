@@ -34,6 +34,7 @@ public final class RemoteObjects implements AutoCloseable {
     private static final int MOST_INDEX_BYTES = 16 << 20;
 
     private final Opener opener;
+    private final Gate gate;
     private final String cluster;
     private final TransferBuffers buffers;
     private final LongAdder uploadedBytes = new LongAdder();
@@ -46,6 +47,12 @@ public final class RemoteObjects implements AutoCloseable {
         ObjectStore open() throws IOException;
     }
 
+    /** Decides whether this broker may change a store and rely on it. */
+    public interface Gate {
+        /** Fails with the reason if it may not. Blocks. */
+        void confirm(ObjectStore store) throws IOException;
+    }
+
     /** Receives the bytes of a chunk. They are valid only if the download returns normally. */
     public interface ChunkSink {
         /** Position 0 starts the chunk, possibly for the second time. */
@@ -56,7 +63,13 @@ public final class RemoteObjects implements AutoCloseable {
         T run() throws IOException;
     }
 
+    /** With a gate that is always open. */
     public RemoteObjects(Opener opener, String cluster, TransferBuffers buffers) {
+        this(opener, any -> {}, cluster, buffers);
+    }
+
+    public RemoteObjects(Opener opener, Gate gate, String cluster, TransferBuffers buffers) {
+        this.gate = gate;
         this.opener = opener;
         this.cluster = cluster;
         this.buffers = buffers;
@@ -71,7 +84,18 @@ public final class RemoteObjects implements AutoCloseable {
         return buffers;
     }
 
+    /** The store. Each write and deletion fails unless {@link #confirm} succeeds. */
     public ObjectStore store() throws IOException {
+        return new GatedStore(ungatedStore(), gate);
+    }
+
+    /** Fails unless the store is this cluster's, and no other copy of the cluster uses it. */
+    public void confirm() throws IOException {
+        gate.confirm(ungatedStore());
+    }
+
+    /** Only for the gate itself. */
+    public ObjectStore ungatedStore() throws IOException {
         ObjectStore open = store;
         return open != null ? open : open();
     }

@@ -12,4 +12,5 @@ import org.junit.jupiter.api.Timeout;
 class OperatorMistakesTest {
     @Nested
     class Backups extends BackupMistakes {}
+    class WrongStore extends WrongStoreMistakes {}
 }

@@ -16,6 +16,7 @@ public final class RemoteCommand {
         return CommandTree.of(
                 RemoteCommand.class,
                 CommandTree.of(CheckRemoteCommand.class),
-                CommandTree.of(ReleaseCommand.class));
+                CommandTree.of(ReleaseCommand.class),
+                CommandTree.of(AdoptCommand.class));
     }
 }

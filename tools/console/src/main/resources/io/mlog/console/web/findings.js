@@ -2,7 +2,7 @@
 import { html } from './ui.js';
 import { brokerUrl, groupUrl, topicUrl, transactionsUrl, url } from './address.js';
 
-const OF_STORE = ['UPLOADS_BEHIND', 'REMOTE_READ_FAILED', 'LEADER_REBUILDING', 'FOLLOWER_NEEDS_STORE', 'BACKUP_OVERDUE'];
+const OF_STORE = ['WRONG_STORE', 'UPLOADS_BEHIND', 'REMOTE_READ_FAILED', 'LEADER_REBUILDING', 'FOLLOWER_NEEDS_STORE', 'BACKUP_OVERDUE'];
 
 function remedy({ cause, about, name }) {
   if (OF_STORE.includes(cause)) return [url('/brokers', { name, like: 'remote-' }), 'View store settings'];

@@ -84,6 +84,7 @@ public final class CommandCodec {
     private static final int SET_BALANCE_PROGRESS = 28;
     private static final int COMMIT_REMOTE = 29;
     private static final int RESTORE = 30;
+    private static final int SET_STORE_IDENTITY = 40;
 
     private static final int PUT = 0;
     private static final int RESET = 1;
@@ -202,6 +203,11 @@ public final class CommandCodec {
                 out.putByte(UNPIN_PARTITIONS);
                 out.putList(c.partitions(), out::putPartition);
             }
+            case MetadataCommand.SetStoreIdentity c -> {
+                out.putByte(SET_STORE_IDENTITY);
+                RemoteFields.put(c.expected(), out);
+                RemoteFields.put(c.next(), out);
+            }
             case MetadataCommand.CommitRemote c -> {
                 out.putByte(COMMIT_REMOTE);
                 RemoteFields.put(c, out);
@@ -286,6 +292,9 @@ public final class CommandCodec {
                     case MOVE_PARTITIONS -> BalanceFields.takeMoves(in);
                     case UNPIN_PARTITIONS ->
                             new UnpinPartitions(ClusterCommandFields.takePartitions(in));
+                    case SET_STORE_IDENTITY ->
+                            new MetadataCommand.SetStoreIdentity(
+                                    RemoteFields.takeIdentity(in), RemoteFields.takeIdentity(in));
                     case COMMIT_REMOTE -> RemoteFields.takeCommit(in);
                     case RESTORE -> RestoreFields.takeCommand(in);
                     case MARK_LEAVING -> new MarkLeaving(in.takeInt(), in.takeFlag());

@@ -149,7 +149,7 @@ public final class ImageCodec {
             BalanceFields.put(image.balance().progress(), out);
         }
         if (image.level() >= MetadataLevel.TIERED_STORAGE) {
-            RemoteFields.put(image.remote(), out);
+            RemoteFields.put(image.remote(), image.level(), out);
         }
         return out.bytes();
     }
@@ -181,7 +181,7 @@ public final class ImageCodec {
                         : BalanceImage.EMPTY;
         RemoteImage remote =
                 level >= MetadataLevel.TIERED_STORAGE
-                        ? RemoteFields.takeImage(in)
+                        ? RemoteFields.takeImage(in, level)
                         : RemoteImage.EMPTY;
         in.end();
         return new MetadataImage(

@@ -2,8 +2,10 @@ package io.mlog.core.metadata.codec;
 
 import io.mlog.core.metadata.command.MetadataCommand.CommitRemote;
 import io.mlog.core.metadata.command.MetadataCommand.RemoteChange;
+import io.mlog.core.metadata.image.MetadataLevel;
 import io.mlog.core.metadata.image.RemoteImage;
 import io.mlog.core.metadata.image.RemoteLog;
+import io.mlog.core.metadata.image.StoreIdentity;
 import io.mlog.model.TopicId;
 import io.mlog.model.TopicIdPartition;
 import java.util.Comparator;
@@ -25,7 +27,7 @@ final class RemoteFields {
 
     private RemoteFields() {}
 
-    static void put(RemoteImage remote, FieldWriter out) {
+    static void put(RemoteImage remote, int level, FieldWriter out) {
         out.putList(
                 remote.logs().keySet().stream().sorted(BY_BITS).toList(),
                 topic -> {
@@ -38,9 +40,12 @@ final class RemoteFields {
                             });
                 });
         out.putOptional(remote.restore().orElse(null), state -> RestoreFields.put(state, out));
+        if (level >= MetadataLevel.SAFEGUARDS) {
+            put(remote.identity(), out);
+        }
     }
 
-    static RemoteImage takeImage(FieldReader in) {
+    static RemoteImage takeImage(FieldReader in, int level) {
         return new RemoteImage(
                 in.takeMap(
                         LEAST_TOPIC_BYTES,
@@ -51,7 +56,19 @@ final class RemoteFields {
                                                 Integer.BYTES + LOG_BYTES,
                                                 in::takeInt,
                                                 () -> takeLog(in)))),
-                Optional.ofNullable(in.takeOptional(() -> RestoreFields.takeState(in))));
+                Optional.ofNullable(in.takeOptional(() -> RestoreFields.takeState(in))),
+                level >= MetadataLevel.SAFEGUARDS ? takeIdentity(in) : StoreIdentity.NONE);
+    }
+
+    static void put(StoreIdentity identity, FieldWriter out) {
+        out.putLong(identity.id());
+        out.putLong(identity.sequence());
+        out.putLong(identity.nonce());
+        out.putByte(identity.contested() ? 1 : 0);
+    }
+
+    static StoreIdentity takeIdentity(FieldReader in) {
+        return new StoreIdentity(in.takeLong(), in.takeLong(), in.takeLong(), in.takeFlag());
     }
 
     static void put(CommitRemote command, FieldWriter out) {

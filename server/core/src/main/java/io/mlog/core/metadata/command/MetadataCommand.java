@@ -8,6 +8,7 @@ import io.mlog.core.metadata.image.ConfigOwner;
 import io.mlog.core.metadata.image.MetadataLevel;
 import io.mlog.core.metadata.image.RemoteLog;
 import io.mlog.core.metadata.image.ReplicaLog;
+import io.mlog.core.metadata.image.StoreIdentity;
 import io.mlog.core.replication.IsrProposal;
 import io.mlog.model.HostPort;
 import io.mlog.model.TopicId;
@@ -298,6 +299,13 @@ public sealed interface MetadataCommand {
             changes = List.copyOf(changes);
         }
     }
+
+    /**
+     * Replaces the identity of the remote store; ignored unless it is {@code expected}. From {@link
+     * MetadataLevel} 11 on.
+     */
+    record SetStoreIdentity(StoreIdentity expected, StoreIdentity next)
+            implements MetadataCommand {}
 
     /** One change of a {@link CommitRemote}. It applies only in the present leader epoch. */
     sealed interface RemoteChange {

@@ -109,6 +109,7 @@ public final class ImageReplay {
                 topicNames.remove(deleted.id());
                 remote.remove(deleted.id());
             }
+            case MetadataRecord.StoreIdentityChanged changed -> remote.put(changed.identity());
             case MetadataRecord.RemoteLogChanged changed ->
                     remote.put(changed.partition(), changed.log());
             case MetadataRecord.RestoreChanged changed -> remote.put(changed.state());

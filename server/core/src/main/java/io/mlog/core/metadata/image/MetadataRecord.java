@@ -48,6 +48,9 @@ public sealed interface MetadataRecord {
     /** A partition's part in the remote store changed. */
     record RemoteLogChanged(TopicIdPartition partition, RemoteLog log) implements MetadataRecord {}
 
+    /** The remote store was adopted, marked or contested. */
+    record StoreIdentityChanged(StoreIdentity identity) implements MetadataRecord {}
+
     /** A restore began or finished, or its source was taken over. */
     record RestoreChanged(RestoreState state) implements MetadataRecord {}
 

@@ -11,10 +11,16 @@ final class RemoteDraft {
     private final RemoteImage before;
     private final Map<TopicId, Map<Integer, RemoteLog>> changed = new HashMap<>();
     private Optional<RestoreState> restore;
+    private StoreIdentity identity;
 
     RemoteDraft(RemoteImage before) {
         this.before = before;
         this.restore = before.restore();
+        this.identity = before.identity();
+    }
+
+    void put(StoreIdentity next) {
+        identity = next;
     }
 
     void put(RestoreState state) {
@@ -33,13 +39,15 @@ final class RemoteDraft {
     }
 
     RemoteImage image() {
-        if (changed.isEmpty() && restore.equals(before.restore())) {
+        if (changed.isEmpty()
+                && restore.equals(before.restore())
+                && identity.equals(before.identity())) {
             return before;
         }
         Map<TopicId, Map<Integer, RemoteLog>> logs = new HashMap<>(before.logs());
         changed.forEach((topic, partitions) ->
                 logs.compute(
                         topic, (id, old) -> partitions.isEmpty() ? null : Map.copyOf(partitions)));
-        return new RemoteImage(logs, restore);
+        return new RemoteImage(logs, restore, identity);
     }
 }

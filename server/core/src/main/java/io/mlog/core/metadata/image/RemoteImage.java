@@ -13,7 +13,9 @@ import java.util.Optional;
  * @param restore empty unless the cluster was, or is being, restored from a backup
  */
 public record RemoteImage(
-        Map<TopicId, Map<Integer, RemoteLog>> logs, Optional<RestoreState> restore) {
+        Map<TopicId, Map<Integer, RemoteLog>> logs,
+        Optional<RestoreState> restore,
+        StoreIdentity identity) {
     public static final RemoteImage EMPTY = new RemoteImage(Map.of());
 
     public RemoteImage {
@@ -22,7 +24,7 @@ public record RemoteImage(
 
     /** Of a cluster that was not restored. */
     public RemoteImage(Map<TopicId, Map<Integer, RemoteLog>> logs) {
-        this(logs, Optional.empty());
+        this(logs, Optional.empty(), StoreIdentity.NONE);
     }
 
     /** Whether a restore has begun and not finished. */
