@@ -3,10 +3,12 @@ package io.mlog.tiering;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.mlog.core.access.AccessImage;
 import io.mlog.core.metadata.codec.ImageCodec;
 import io.mlog.core.metadata.command.MetadataCommand;
 import io.mlog.core.metadata.command.MetadataCommand.RemoteChange;
 import io.mlog.core.metadata.image.MetadataImage;
+import io.mlog.core.metadata.image.MetadataLevel;
 import io.mlog.core.metadata.image.RemoteLog;
 import io.mlog.storage.remote.ObjectStore;
 import io.mlog.tiering.backup.Backup;
@@ -189,6 +191,33 @@ final class StoreGuardTest {
 
         assertThat(cluster.appliedIndex()).isEqualTo(index);
         assertThat(cluster.keys("c/identity/")).filteredOn(key -> key.endsWith(".mark")).hasSize(2);
+    }
+
+    @Test
+    void aHeldVersionWritesNoIdentityAndStillStopsAtAForeignBackup() throws IOException {
+        cluster.goBackTo(
+                new MetadataImage(
+                        5,
+                        5,
+                        MetadataLevel.TIERED_STORAGE,
+                        "c",
+                        Map.of(),
+                        Map.of(),
+                        Map.of(),
+                        1,
+                        0,
+                        Map.of(),
+                        AccessImage.EMPTY));
+        controller.expect(State.CONFIRMED);
+        backUp(cluster.image().stepped(10));
+        controller.expect(State.FOREIGN_HISTORY);
+        cluster.goBackTo(cluster.image().stepped(20));
+        controller.expect(State.FOREIGN_HISTORY).cannotChange();
+
+        controller.guard.adopt().join();
+
+        controller.expect(State.CONFIRMED);
+        assertThat(cluster.keys("c/identity/")).isEmpty();
     }
 
     private void work(int rounds) throws IOException {

@@ -67,6 +67,7 @@ final class TierScenarios {
 
     private static void deposedLeader() {
         TierScene tier = new TierScene();
+        tier.awaitAdoption();
         tier.stopStore();
         tier.scene.appendSettled(2);
         tier.scene.quorum().deafen(1, true);
@@ -79,6 +80,7 @@ final class TierScenarios {
 
     private static void repeatedUpload() {
         TierScene tier = new TierScene();
+        tier.awaitAdoption();
         tier.scene.quorum().deafen(1, true);
         tier.upload(1);
         tier.scene.until("broker 1 uploads again", () -> manifests(tier) > 1);
@@ -225,6 +227,7 @@ final class TierScenarios {
         tier.scene.run(1100); // A checkpoint saves the new start of each log.
         tier.scene.crashAll(Crash.POWER);
         tier.scene.settle();
+        tier.scene.until("all know the ISR", tier.scene.cluster()::allKnowFullIsr);
         checkRecognized(tier);
     }
 

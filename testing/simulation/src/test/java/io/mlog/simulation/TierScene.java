@@ -57,6 +57,14 @@ final class TierScene {
         }
     }
 
+    /** Runs until the brokers have confirmed the store, for which they need the metadata log. */
+    void awaitAdoption() {
+        scene.until(
+                "the store is adopted",
+                () -> scene.quorum().image().remote().identity().isRecorded());
+        scene.run(500);
+    }
+
     void awaitUpload() {
         scene.until(
                 "all is uploaded", () -> remote().end() == cluster.invariants().records(0).end());
