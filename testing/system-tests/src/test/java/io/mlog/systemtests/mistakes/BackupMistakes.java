@@ -61,11 +61,20 @@ abstract class BackupMistakes {
 
         source.stop();
 
-        assertRestored();
+        assertRestored(10);
     }
 
     @Test
     void brokersThatStopTogetherLeaveACompleteBackup() throws Exception {
+        stopCluster(0);
+    }
+
+    @Test
+    void brokersThatStopOneAfterAnotherLeaveACompleteBackup() throws Exception {
+        stopCluster(2);
+    }
+
+    private void stopCluster(int oneByOne) throws Exception {
         try (ClusterProcesses cluster =
                         ClusterProcesses.in(Files.createDirectory(directory.resolve("source")), 3);
                 var threads = Executors.newVirtualThreadPerTaskExecutor()) {
@@ -76,12 +85,18 @@ abstract class BackupMistakes {
             cluster.start();
             fill(cluster.addresses(), 3);
 
+            for (int i = 0; i < oneByOne; i++) {
+                stops.removeFirst().call();
+                if (i == 0) {
+                    produce(cluster.addresses(), ORDERS.topic());
+                }
+            }
             for (var stopped : threads.invokeAll(stops)) {
                 stopped.get();
             }
         }
 
-        assertRestored();
+        assertRestored(oneByOne == 0 ? 10 : 20);
     }
 
     @Test
@@ -93,13 +108,13 @@ abstract class BackupMistakes {
         fill(source.address(), 1);
 
         assertThat(mlog(source, "cluster", "backup", "--timeout", "1").exit()).isOne();
-        assertThat(source.stop()).isIn(0, 143);
+        assertThat(source.stop()).isZero();
 
         Files.delete(store.root());
         Files.move(away, store.root());
         source.start();
         source.stop();
-        assertRestored();
+        assertRestored(10);
     }
 
     @Test
@@ -121,7 +136,7 @@ abstract class BackupMistakes {
 
         assertThat(ageSeconds(source)).isZero();
         source.kill9();
-        assertRestored();
+        assertRestored(10);
         assertThat(KafkaClients.readAll(brokers.getLast().address(), "late")).hasSize(10);
         assertThat(warnings).contains("may be newer than the records of late,");
     }
@@ -167,9 +182,9 @@ abstract class BackupMistakes {
         job.commitTransaction();
     }
 
-    private void assertRestored() throws Exception {
+    private void assertRestored(int records) throws Exception {
         String address = restored();
-        assertThat(KafkaClients.readAll(address, ORDERS.topic())).hasSize(10);
+        assertThat(KafkaClients.readAll(address, ORDERS.topic())).hasSize(records);
         assertThat(committed(address)).isEqualTo(5);
     }
 

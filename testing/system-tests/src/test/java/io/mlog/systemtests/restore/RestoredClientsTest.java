@@ -40,8 +40,7 @@ class RestoredClientsTest {
         BackupStore store = BackupStore.in(directory);
         try (ClusterProcesses lost = store.startCluster(directory.resolve("lost"), 3);
                 Shop shop = new Shop(lost.addresses())) {
-            shop.fill((short) 3);
-            assertThat(work(lost.addresses(), 8)).hasSize(8);
+            shop.fill((short) 3, () -> assertThat(work(lost.addresses(), 8)).hasSize(8));
             shop.send("prices", "salt", "1");
             shop.send("prices", "salt", null);
             shop.send("prices", "tea", null);

@@ -63,6 +63,11 @@ final class Shop implements AutoCloseable {
 
     /** Creates everything. The last transaction stays open until the close. */
     void fill(short replicas) throws Exception {
+        fill(replicas, () -> {});
+    }
+
+    /** Runs {@code consumers} before the open transaction, which holds back later group state. */
+    void fill(short replicas, Runnable consumers) throws Exception {
         createAccess();
         set(ALL_BROKERS, "log.segment.bytes", "33554432");
         set(WORKERS, "share.auto.offset.reset", "earliest");
@@ -99,6 +104,9 @@ final class Shop implements AutoCloseable {
                 .all()
                 .get();
         assertThat(register("orders-value", "string")).contains("\"id\":1");
+        consumers.run();
+        long run = mlog.backUp(0).run();
+        Await.until(BackupStore.LIMIT, "the groups are backed up", () -> mlog.backUp(run).done());
         cutTransactions();
     }
 
