@@ -1,5 +1,7 @@
 package io.mlog.model;
 
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
 import java.util.Set;
 
 /**
@@ -17,7 +19,10 @@ public final class InternalTopics {
     public static final String SHARE_GROUP_STATE = "__share_group_state";
 
     private static final Set<String> NAMES =
-            Set.of(CONSUMER_OFFSETS, TRANSACTION_STATE, SHARE_GROUP_STATE);
+            Stream.of(InternalTopic.values())
+                    .filter(InternalTopic::isReserved)
+                    .map(InternalTopic::defaultName)
+                    .collect(Collectors.toUnmodifiableSet());
 
     private InternalTopics() {}
 

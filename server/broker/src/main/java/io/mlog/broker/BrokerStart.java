@@ -1,6 +1,7 @@
 package io.mlog.broker;
 
 import io.mlog.broker.tiering.ClusterBackup;
+import io.mlog.broker.config.SchemaSettings;
 import io.mlog.broker.balance.Balancing;
 import io.mlog.broker.config.BrokerConfig;
 import io.mlog.broker.config.BrokerConfigs;
@@ -319,6 +320,7 @@ final class BrokerStart {
                         registration,
                         config.replication().electionWaitMs(),
                         config.groups().offsetsReplicas(),
+                        config.settings().of(SchemaSettings.SCHEMAS_TOPIC),
                         () -> live.now().balance(),
                         fatal,
                         given.whenLeft(),
@@ -489,7 +491,10 @@ final class BrokerStart {
                         previews,
                         others::actedOn);
         ClientTopics clientTopics =
-                new ClientTopics(topics, () -> live.now().topics().keepUnknownConfigs());
+                new ClientTopics(
+                        topics,
+                        () -> live.now().topics().keepUnknownConfigs(),
+                        () -> SchemaSettings.topicInUse(live.now().settings()));
         new InitialTopics(clientTopics, broker.timer())
                 .create(config.settings().find(Settings.CREATE_TOPICS).orElse(List.of()))
                 .join();
@@ -500,6 +505,7 @@ final class BrokerStart {
         LazyRegistry registry =
                 closing.begun(new LazyRegistry(broker, topics, groupService, given.security()));
         validation.complete(registry);
+        registry.reserveExistingIds();
         Services services =
                 new Services(
                         broker.records(),

@@ -72,6 +72,7 @@ final class ClusterParticipation implements Feature {
             BrokerRegistration registration,
             long electionWaitMs,
             int ownTopicReplicas,
+            String schemasTopic,
             Supplier<BalancePolicy> balance,
             Consumer<Throwable> fatal,
             Runnable whenLeft,
@@ -84,6 +85,7 @@ final class ClusterParticipation implements Feature {
                                 new SocketProbe(),
                                 WatchTimes.DEFAULTS.withElectionWait(electionWaitMs),
                                 ownTopicReplicas,
+                                schemasTopic,
                                 ClusterParticipation::monotonicMs,
                                 closing.begun(new ScheduledTimer("mlog-controller", fatal))));
         VoterReconciler voters =

@@ -1,5 +1,6 @@
 package io.mlog.groups;
 
+import io.mlog.model.InternalTopic;
 import java.util.Map;
 
 /**
@@ -14,10 +15,7 @@ public final class OffsetsTopic {
      * Kafka has 50. A coordinator keeps half a MiB for each of its partitions, and 8 spread the
      * groups over as many brokers as a cluster of ours has.
      */
-    public static final int PARTITIONS = 8;
-
-    /** Small, since the active segment is never compacted. */
-    private static final int SEGMENT_BYTES = 16 << 20;
+    public static final int PARTITIONS = InternalTopic.CONSUMER_OFFSETS.partitions();
 
     private OffsetsTopic() {}
 
@@ -29,9 +27,6 @@ public final class OffsetsTopic {
 
     /** The topic's configuration. */
     public static Map<String, String> configs() {
-        return Map.of(
-                "cleanup.policy", "compact",
-                "compression.type", "producer",
-                "segment.bytes", Integer.toString(SEGMENT_BYTES));
+        return InternalTopic.CONSUMER_OFFSETS.configs();
     }
 }

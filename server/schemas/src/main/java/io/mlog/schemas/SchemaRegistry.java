@@ -81,7 +81,7 @@ public final class SchemaRegistry {
                         memory.shareBytes(MemoryKind.SCHEMAS),
                         this::stateChanged);
         changes = new ChangeQueue(log, follower, worker);
-        routes = new Routes(state, parsed, memory, worker::nowMs);
+        routes = new Routes(state, changes::highestReserved, parsed, memory, worker::nowMs);
         catalog = new Catalog(worker, follower, state, parsed);
         validator = new Validator(catalog, memory);
         memory.measure(MemoryKind.SCHEMAS, () -> heapBytes + parsed.heapBytes());
@@ -95,6 +95,11 @@ public final class SchemaRegistry {
 
     private void forgetParsed() {
         validator.forget();
+    }
+
+    /** Reads the topic, which is followed from then on. */
+    public CompletableFuture<Void> load() {
+        return worker.submit(follower::catchUp);
     }
 
     public ValueValidation validation() {

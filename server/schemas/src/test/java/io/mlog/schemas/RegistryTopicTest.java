@@ -305,4 +305,31 @@ class RegistryTopicTest extends RegistryFixture {
 
         assertThat(cluster.nowMs()).isEqualTo(700);
     }
+
+    @Test
+    void noContextReusesAnIdAfterTheTopicIsLost() {
+        register("a", V1);
+        register("a", V2);
+        register(":.staging:a", V1);
+
+        cluster.deleteTopic();
+        cluster.restart(0);
+        cluster.restart(1);
+
+        assertThat(register("b", WITH_EMAIL)).isEqualTo(3);
+        assertThat(register(":.staging:b", WITH_EMAIL)).isEqualTo(2);
+        assertThat(register(":.new:b", WITH_EMAIL)).isEqualTo(1);
+    }
+
+    @Test
+    void anIdOfAnotherWriterIsNotReusedButCanBeImportedAgain() {
+        writeSchema("a", 1, 5, V1, "");
+        ok("GET /subjects");
+
+        cluster.deleteTopic();
+
+        assertThat(register("b", WITH_EMAIL)).isEqualTo(6);
+        setMode("a", "IMPORT");
+        assertThat(register("a", V1, "'id':5")).isEqualTo(5);
+    }
 }

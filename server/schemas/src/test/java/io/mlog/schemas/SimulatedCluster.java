@@ -60,6 +60,7 @@ final class SimulatedCluster {
                     Comparator.comparingLong(Event::atMs).thenComparingLong(Event::order));
     private final List<Broker> brokers = new ArrayList<>();
     private final List<Waiter> waiters = new ArrayList<>();
+    private final Map<String, Integer> reservedIds = new HashMap<>();
     private TopicId topicId = TopicId.ZERO;
     private long startOffset;
     private long endOffset;
@@ -315,6 +316,22 @@ final class SimulatedCluster {
         public CompletableFuture<Void> prepareChange() {
             createTopic();
             return CompletableFuture.completedFuture(null);
+        }
+
+        @Override
+        public int highestReserved(String context) {
+            return reservedIds.getOrDefault(context, 0);
+        }
+
+        @Override
+        public CompletableFuture<Void> reserve(Map<String, Integer> highestIds) {
+            return remote(
+                    1000,
+                    () -> {
+                        highestIds.forEach((context, highest) ->
+                                reservedIds.merge(context, highest, Math::max));
+                        return CompletableFuture.completedFuture(null);
+                    });
         }
 
         @Override

@@ -202,6 +202,7 @@ final class BrokerLife {
                         this::probe,
                         settings.watchTimes(),
                         3,
+                        "_schemas",
                         machines.scheduler()::nowMs,
                         lifetime);
         this.balancer =

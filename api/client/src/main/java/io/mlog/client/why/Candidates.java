@@ -1,5 +1,6 @@
 package io.mlog.client.why;
 
+import io.mlog.protocol.DescribeCluster;
 import io.mlog.model.Plural;
 import io.mlog.protocol.DescribeTopic.Candidate;
 import io.mlog.protocol.DescribeTopic.Extent;
@@ -43,15 +44,30 @@ public final class Candidates {
                                 .formatted(candidate.nodeId(), was));
     }
 
-    /** The cost of an unclean election now; empty when no replica could lead. */
+    /** The cost of an unclean election if every replica that has reported its log is online. */
     public static Optional<String> costOfUncleanElection(Partition partition) {
-        return partition.candidates().stream()
-                .filter(each -> each.log().isPresent())
-                .max(Comparator.comparing(each -> each.log().orElseThrow(), LENGTH))
-                .map(longest -> cost(partition, longest));
+        return cost(partition, List.of());
     }
 
-    private static String cost(Partition partition, Candidate longest) {
+    /** The cost of an unclean election now; empty when no replica could lead. */
+    public static Optional<String> costOfUncleanElection(
+            Partition partition, DescribeCluster.Response cluster) {
+        return cost(
+                partition,
+                cluster.nodes().stream()
+                        .filter(node -> !node.state().equals("up"))
+                        .map(DescribeCluster.Node::id)
+                        .toList());
+    }
+
+    private static Optional<String> cost(Partition partition, List<String> offline) {
+        return partition.candidates().stream()
+                .filter(each -> each.log().isPresent() && !offline.contains(each.nodeId()))
+                .max(Comparator.comparing(each -> each.log().orElseThrow(), LENGTH))
+                .map(longest -> cost(partition, longest, offline));
+    }
+
+    private static String cost(Partition partition, Candidate longest, List<String> offline) {
         long end = longest.log().orElseThrow().endOffset();
         long readable =
                 partition.candidates().stream()
@@ -67,11 +83,20 @@ public final class Candidates {
         }
         List<String> silent =
                 partition.candidates().stream()
-                        .filter(each -> each.wasInSync() && each.log().isEmpty())
+                        .filter(each ->
+                                each.wasInSync()
+                                        && (each.log().isEmpty()
+                                                || offline.contains(each.nodeId())))
                         .map(Candidate::nodeId)
                         .toList();
         if (!silent.isEmpty()) {
             losses.add("any records stored only on %s".formatted(Phrases.list(silent)));
+        }
+        // The ISR then names a broker that has returned with another data directory.
+        if (partition.candidates().stream().noneMatch(Candidate::wasInSync)) {
+            losses.add(
+                    "all acknowledged records from offset %d on that only the previous data directory of %s has (their number is unknown)"
+                            .formatted(end, Phrases.list(partition.isr())));
         }
         return "An unclean election would make %s the leader and lose %s."
                 .formatted(

@@ -28,6 +28,7 @@ final class PartitionWhy {
 
     private final String name;
     private final DescribeTopic.Partition partition;
+    private final DescribeCluster.Response cluster;
     private final Map<String, String> configs;
     private final Map<String, DescribeCluster.Node> nodes;
     private final long nowMs;
@@ -40,6 +41,7 @@ final class PartitionWhy {
             long nowMs) {
         this.name = topic.topic() + "-" + partition.partition();
         this.partition = partition;
+        this.cluster = cluster;
         this.configs =
                 topic.configs().stream()
                         .filter(config -> config.value().isPresent())
@@ -211,7 +213,7 @@ final class PartitionWhy {
                     "What to do: restart %s with the existing data directory."
                             .formatted(Phrases.list(missing)));
         }
-        Candidates.costOfUncleanElection(partition).ifPresent(this::say);
+        Candidates.costOfUncleanElection(partition, cluster).ifPresent(this::say);
     }
 
     private void replicas() {

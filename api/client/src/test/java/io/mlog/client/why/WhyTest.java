@@ -207,6 +207,9 @@ class WhyTest {
                         "n4 was not in sync, but its replica is unusable.",
                         "What to do: restart n3 (failed) with the existing data directory.",
                         "An unclean election would make n1 the leader and lose 10 records that consumers could already read (from offset 40) and any records stored only on n3.");
+        assertThat(partition(partition, cluster("n1", "failed")))
+                .contains(
+                        "An unclean election would make n2 the leader and lose 15 records that consumers could already read (from offset 35) and any records stored only on n1 and n3.");
     }
 
     private static DescribeTopic.Candidate has(String node, DescribeTopic.Extent log) {

@@ -1,5 +1,6 @@
 package io.mlog.broker.config;
 
+import io.mlog.model.InternalTopic;
 import static io.mlog.broker.config.SettingForms.choice;
 
 import java.util.List;
@@ -30,10 +31,17 @@ public final class SchemaSettings {
                                     "(?!\\.\\.?$|__consumer_offsets$|__transaction_state$|__share_group_state$)[\\w.-]{1,249}"),
                             "a topic name",
                             "TOPIC"),
-                    Optional.of("_schemas"),
+                    Optional.of(InternalTopic.SCHEMAS.defaultName()),
                     "Topic in which the schema registry is stored. Use the same on every broker.");
 
     static final List<Setting<?>> ALL = List.of(SCHEMA_REGISTRY, SCHEMAS_TOPIC);
 
     private SchemaSettings() {}
+
+    /** The registry's topic; empty if the registry is off. */
+    public static Optional<String> topicInUse(SettingValues values) {
+        return values.of(SCHEMA_REGISTRY) == Mode.OFF
+                ? Optional.empty()
+                : Optional.of(values.of(SCHEMAS_TOPIC));
+    }
 }

@@ -42,6 +42,7 @@ public final class Controller implements QuorumListener, AutoCloseable {
     private final Probe probe;
     private final WatchTimes times;
     private final int ownTopicReplicas;
+    private final String schemasTopic;
     private final LongSupplier monotonicMs;
     private final Timer timer;
 
@@ -66,6 +67,7 @@ public final class Controller implements QuorumListener, AutoCloseable {
             Probe probe,
             WatchTimes times,
             int ownTopicReplicas,
+            String schemasTopic,
             LongSupplier monotonicMs,
             Timer timer) {
         this.log = log;
@@ -73,6 +75,7 @@ public final class Controller implements QuorumListener, AutoCloseable {
         this.probe = probe;
         this.times = times;
         this.ownTopicReplicas = ownTopicReplicas;
+        this.schemasTopic = schemasTopic;
         this.monotonicMs = monotonicMs;
         this.timer = timer;
     }
@@ -113,6 +116,7 @@ public final class Controller implements QuorumListener, AutoCloseable {
                         log,
                         times.electionWaitMs(),
                         ownTopicReplicas,
+                        schemasTopic,
                         this::execute,
                         monotonicMs.getAsLong());
         LOG.info("this broker is the controller in term {}", term);

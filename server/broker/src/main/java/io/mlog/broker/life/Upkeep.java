@@ -1,5 +1,7 @@
 package io.mlog.broker.life;
 
+import io.mlog.core.metadata.image.TopicImage;
+import io.mlog.core.metadata.image.LoweredMinIsr;
 import io.mlog.core.controller.ElectionWait;
 import io.mlog.core.controller.MissingCopies;
 import io.mlog.core.metadata.command.CommandResult;
@@ -33,6 +35,7 @@ import org.slf4j.LoggerFactory;
  *   <li>a leaderless partition that has waited long enough for the rest of its last in-sync set
  *       gets the longest available log as leader,
  *   <li>the brokers' internal topics get missing replicas when the cluster has grown,
+ *   <li>a {@code min.insync.replicas} that mlog has lowered is restored,
  *   <li>preferred leaders return.
  * </ul>
  *
@@ -52,6 +55,8 @@ final class Upkeep {
     private final FromImage<List<TopicPartition>> awaiting =
             new FromImage<>(MetadataImage::awaitingTheRest);
     private final FromImage<Boolean> canReturn = new FromImage<>(PreferredLeaders::anyCanReturn);
+    private final FromImage<List<TopicImage>> restorable =
+            new FromImage<>(LoweredMinIsr::restorable);
     private long lookedMs;
     private long preferredMs;
 
@@ -59,6 +64,7 @@ final class Upkeep {
         LEVEL,
         LONGEST_LOG,
         COPIES,
+        MIN_ISR,
         PREFERRED
     }
 
@@ -72,12 +78,13 @@ final class Upkeep {
             MetadataLog log,
             long electionWaitMs,
             int ownTopicReplicas,
+            String schemasTopic,
             Executor thread,
             long nowMs) {
         this.log = log;
         this.thread = thread;
         this.wait = new ElectionWait(electionWaitMs);
-        this.copies = new MissingCopies(ownTopicReplicas);
+        this.copies = new MissingCopies(ownTopicReplicas, schemasTopic);
         this.lookedMs = nowMs - LOOK_MS;
         this.preferredMs = nowMs;
     }
@@ -89,6 +96,7 @@ final class Upkeep {
             raiseLevel(image);
             electLongestLogs(image, nowMs);
             addCopies(image, nowMs);
+            restoreMinIsr(image);
         }
         if (nowMs - preferredMs >= PREFERRED_MS) {
             preferredMs = nowMs;
@@ -135,6 +143,17 @@ final class Upkeep {
                     image.level() < MetadataLevel.BALANCING
                             ? new ReassignPartitions(missing)
                             : new MetadataCommand.ResizePartitions(missing));
+        }
+    }
+
+    private void restoreMinIsr(MetadataImage image) {
+        List<TopicImage> topics = restorable.of(image);
+        if (!topics.isEmpty() && !underWay.contains(Duty.MIN_ISR)) {
+            LOG.info(
+                    "restoring the lowered min.insync.replicas of {}, because enough replicas are in sync: {}",
+                    Plural.of(topics.size(), "topic"),
+                    topics.stream().limit(10).map(TopicImage::name).toList());
+            submit(Duty.MIN_ISR, new MetadataCommand.RestoreMinIsr());
         }
     }
 

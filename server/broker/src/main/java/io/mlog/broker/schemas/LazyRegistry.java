@@ -1,5 +1,7 @@
 package io.mlog.broker.schemas;
 
+import io.mlog.core.metadata.image.SchemaIds;
+import io.mlog.core.metadata.image.MetadataImage;
 import io.mlog.broker.config.SchemaSettings;
 import io.mlog.broker.feature.FeatureContext;
 import io.mlog.broker.security.Security;
@@ -26,6 +28,7 @@ import org.jspecify.annotations.Nullable;
  * registry is loaded, and no thread runs. Any thread.
  */
 public final class LazyRegistry implements SchemaService, ValueValidation, AutoCloseable {
+    private static final long LOAD_RETRY_MS = 10_000;
     private static final String OFF =
             "the schema registry is off on this broker (schema-registry=off)";
 
@@ -42,6 +45,28 @@ public final class LazyRegistry implements SchemaService, ValueValidation, AutoC
         this.topics = topics;
         this.groups = groups;
         this.security = security;
+    }
+
+    /**
+     * Loads a topic from before metadata version 11, so that its IDs are reserved even if no client
+     * uses the registry before the topic is lost.
+     */
+    public void reserveExistingIds() {
+        MetadataImage image = topics.metadata();
+        if (!image.schemaIds().equals(SchemaIds.NONE)
+                || SchemaSettings.topicInUse(broker.config().settings())
+                        .flatMap(image::topic)
+                        .isEmpty()) {
+            return;
+        }
+        var _ =
+                started()
+                        .thenCompose(SchemaRegistry::load)
+                        .whenComplete((_, failure) -> {
+                            if (failure != null && !running.isCompletedExceptionally()) {
+                                broker.timer().after(LOAD_RETRY_MS, this::reserveExistingIds);
+                            }
+                        });
     }
 
     @Override

@@ -1,5 +1,10 @@
 package io.mlog.broker.schemas;
 
+import io.mlog.core.metadata.image.SchemaIds;
+import io.mlog.core.metadata.command.CommandResult;
+import io.mlog.core.metadata.command.MetadataCommand;
+import io.mlog.core.metadata.image.MetadataLevel;
+import io.mlog.model.InternalTopic;
 import io.mlog.broker.config.SchemaSettings;
 import io.mlog.broker.feature.FeatureContext;
 import io.mlog.broker.life.FencingRecordService;
@@ -52,7 +57,8 @@ final class SchemasTopic implements RegistryLog {
     private static final int READ_TIMEOUT_MS = 2000;
     private static final int COMMIT_TIMEOUT_MS = 5000;
 
-    private static final int MAX_BATCH_BYTES = 4 << 20;
+    private static final int MAX_BATCH_BYTES =
+            Integer.parseInt(InternalTopic.SCHEMAS.configs().get(TopicConfigs.MAX_MESSAGE_BYTES));
     private static final int MAX_RESPONSE_BYTES = 16 << 20;
 
     private final FeatureContext broker;
@@ -74,22 +80,16 @@ final class SchemasTopic implements RegistryLog {
                 new TopicPartition(broker.config().settings().of(SchemaSettings.SCHEMAS_TOPIC), 0);
         peers = new PeerCalls(broker.peers(), MAX_RESPONSE_BYTES);
         local = new LocalPages(broker.records(), partition, reader, broker.memory());
-        Map<String, String> configs =
-                Map.of(
-                        TopicConfigs.CLEANUP_POLICY, "compact",
-                        TopicConfigs.MAX_MESSAGE_BYTES, String.valueOf(MAX_BATCH_BYTES),
-                        TopicConfigs.SEGMENT_BYTES, String.valueOf(4 * MAX_BATCH_BYTES),
-                        TopicConfigs.FLUSH, "group",
-                        TopicConfigs.UNCLEAN_LEADER_ELECTION, "false");
+
         creation =
                 new InternalTopicCreation(
                         topics,
                         new NewTopic(
                                 topic(),
-                                1,
+                                InternalTopic.SCHEMAS.partitions(),
                                 broker.config().groups().offsetsReplicas(),
                                 List.of(),
-                                configs));
+                                InternalTopic.SCHEMAS.configs()));
     }
 
     @Override
@@ -185,6 +185,27 @@ final class SchemasTopic implements RegistryLog {
                         throw notPermitted(
                                 "the topic %s must have one partition and cleanup.policy=compact to store schemas: correct it, or name another in the setting schemas-topic"
                                         .formatted(topic()));
+                    }
+                });
+    }
+
+    @Override
+    public int highestReserved(String context) {
+        return broker.log().image().schemaIds().highest(context);
+    }
+
+    @Override
+    public CompletableFuture<Void> reserve(Map<String, Integer> highestIds) {
+        if (broker.log().image().level() < MetadataLevel.SAFEGUARDS) {
+            return CompletableFuture.completedFuture(null);
+        }
+        // Merging limits the size of the command.
+        SchemaIds ids = SchemaIds.NONE.with(new SchemaIds(0, highestIds));
+        return broker.log()
+                .submit(new MetadataCommand.RaiseSchemaIds(ids))
+                .thenAccept(result -> {
+                    if (result instanceof CommandResult.Refused refused) {
+                        throw refused.toException();
                     }
                 });
     }

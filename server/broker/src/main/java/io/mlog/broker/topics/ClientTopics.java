@@ -1,5 +1,7 @@
 package io.mlog.broker.topics;
 
+import io.mlog.model.InternalTopic;
+import io.mlog.core.metadata.image.TopicSettings;
 import io.mlog.core.metadata.image.MetadataImage;
 import io.mlog.core.metadata.image.MetadataLevel;
 import io.mlog.core.metadata.image.TopicConfigs;
@@ -31,16 +33,23 @@ public final class ClientTopics implements TopicService {
     private static final Logger LOG = LoggerFactory.getLogger(ClientTopics.class);
 
     private static final String CLEANUP_POLICY = "cleanup.policy";
+    private static final String COMPACT = "compact";
 
     private final TopicService topics;
     private final BooleanSupplier keepUnknownConfigs;
+    private final Supplier<Optional<String>> schemasTopic;
 
     /**
      * Passes permitted requests on to {@code topics}.
      *
      * @param keepUnknownConfigs whether topics may have configs that mlog does not know
+     * @param schemasTopic the schema registry's topic; empty while the registry is off
      */
-    public ClientTopics(TopicService topics, BooleanSupplier keepUnknownConfigs) {
+    public ClientTopics(
+            TopicService topics,
+            BooleanSupplier keepUnknownConfigs,
+            Supplier<Optional<String>> schemasTopic) {
+        this.schemasTopic = schemasTopic;
         this.topics = topics;
         this.keepUnknownConfigs = keepUnknownConfigs;
     }
@@ -85,6 +94,9 @@ public final class ClientTopics implements TopicService {
 
     @Override
     public CompletableFuture<Void> delete(String topic) {
+        if (storesSchemas(topic)) {
+            return losesSchemas(topic, "deleting it");
+        }
         return unlessInternal(
                 topic,
                 topic.equals(InternalTopics.CONSUMER_OFFSETS)
@@ -96,6 +108,13 @@ public final class ClientTopics implements TopicService {
     @Override
     public CompletableFuture<TopicImage> createPartitions(
             String topic, int total, List<List<Integer>> assignments, boolean validateOnly) {
+        if (storesSchemas(topic)) {
+            return CompletableFuture.failedFuture(
+                    new MlogException(
+                            ErrorCode.POLICY_VIOLATION,
+                            "topic %s stores the schema registry, which needs exactly one partition"
+                                    .formatted(topic)));
+        }
         return unlessInternal(
                 topic,
                 "its partition count cannot be changed, because groups and transactions are mapped to partitions by that count",
@@ -105,6 +124,9 @@ public final class ClientTopics implements TopicService {
     @Override
     public CompletableFuture<TopicImage> alterConfigs(
             String topic, List<ConfigChange> changes, boolean validateOnly) {
+        if (storesSchemas(topic) && changes.stream().anyMatch(ClientTopics::endsCompaction)) {
+            return losesSchemas(topic, "another cleanup.policy than compact");
+        }
         Optional<String> harmful =
                 changes.stream()
                         .map(ConfigChange::name)
@@ -127,17 +149,42 @@ public final class ClientTopics implements TopicService {
                 : unlessInternal(topic, "its " + harmful.get() + " cannot be changed", alter);
     }
 
-    /** The state of share groups is not compacted, so retention applies to it. */
     private static boolean canDeleteState(String topic, String config) {
-        return config.equals(CLEANUP_POLICY)
-                || (topic.equals(InternalTopics.SHARE_GROUP_STATE)
-                        && (config.equals(TopicConfigs.RETENTION_MS)
-                                || config.equals(TopicConfigs.RETENTION_BYTES)));
+        return InternalTopic.reserved(topic).filter(each -> each.dependsOn(config)).isPresent();
+    }
+
+    /** A topic that the registry cannot write, because it was created wrongly, is not protected. */
+    private boolean storesSchemas(String topic) {
+        return schemasTopic
+                .get()
+                .filter(topic::equals)
+                .flatMap(name -> topics.metadata().topic(name))
+                .filter(found ->
+                        found.partitions().size() == InternalTopic.SCHEMAS.partitions()
+                                && !TopicSettings.of(found, Map.of()).delete())
+                .isPresent();
+    }
+
+    private static boolean endsCompaction(ConfigChange change) {
+        return change.name().equals(CLEANUP_POLICY)
+                && !(change.operation() == ConfigChange.Operation.SET
+                        && COMPACT.equals(change.value()));
+    }
+
+    private static <T> CompletableFuture<T> losesSchemas(String topic, String change) {
+        return CompletableFuture.failedFuture(
+                new MlogException(
+                        ErrorCode.POLICY_VIOLATION,
+                        "topic %s stores the schema registry, and %s would lose the schemas that records need: to do it anyway, first run mlog config --set schema-registry=off"
+                                .formatted(topic, change)));
     }
 
     @Override
     public CompletableFuture<TopicImage> replaceConfigs(
             String topic, Map<String, String> configs, boolean validateOnly) {
+        if (storesSchemas(topic) && !COMPACT.equals(configs.get(CLEANUP_POLICY))) {
+            return losesSchemas(topic, "another cleanup.policy than compact");
+        }
         return unlessInternal(
                 topic,
                 "its configs cannot be replaced as a whole; change them individually",

@@ -1,5 +1,6 @@
 package io.mlog.broker.transactions;
 
+import io.mlog.model.InternalTopic;
 import io.mlog.core.metadata.image.MetadataImage;
 import io.mlog.core.metadata.image.PartitionImage;
 import io.mlog.core.metadata.image.TopicImage;
@@ -7,7 +8,6 @@ import io.mlog.model.InternalTopics;
 import io.mlog.model.TopicPartition;
 import io.mlog.services.NewTopic;
 import java.util.List;
-import java.util.Map;
 import java.util.Optional;
 
 /**
@@ -16,10 +16,7 @@ import java.util.Optional;
  */
 public final class StateTopic {
     /** Kafka has 50; 8 spread the work over as many brokers as a cluster of ours has. */
-    static final int PARTITIONS = 8;
-
-    /** Small, since a new coordinator reads the active segment, which is never compacted. */
-    private static final int SEGMENT_BYTES = 16 << 20;
+    static final int PARTITIONS = InternalTopic.TRANSACTION_STATE.partitions();
 
     private StateTopic() {}
 
@@ -30,13 +27,7 @@ public final class StateTopic {
                 PARTITIONS,
                 replicas,
                 List.of(),
-                Map.of(
-                        "cleanup.policy",
-                        "compact",
-                        "compression.type",
-                        "producer",
-                        "segment.bytes",
-                        Integer.toString(SEGMENT_BYTES)));
+                InternalTopic.TRANSACTION_STATE.configs());
     }
 
     /** The partition that keeps the id; empty before the topic exists. */

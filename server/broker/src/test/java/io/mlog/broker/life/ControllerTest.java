@@ -46,6 +46,7 @@ final class ControllerTest {
                     this::probe,
                     new WatchTimes(1000, 5, 200, 300),
                     3,
+                    "_schemas",
                     () -> System.nanoTime() / 1_000_000,
                     timer);
 

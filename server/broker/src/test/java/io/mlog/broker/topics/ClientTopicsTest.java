@@ -1,5 +1,6 @@
 package io.mlog.broker.topics;
 
+import java.util.Optional;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.mlog.core.metadata.MetadataMachine;
@@ -29,7 +30,7 @@ class ClientTopicsTest {
     private static final String INTERNAL = InternalTopics.CONSUMER_OFFSETS;
 
     private final List<String> done = new ArrayList<>();
-    private final ClientTopics topics = new ClientTopics(new Noted(), () -> true);
+    private final ClientTopics topics = new ClientTopics(new Noted(), () -> true, Optional::empty);
     private MetadataImage metadata = MetadataImage.EMPTY;
 
     @Test

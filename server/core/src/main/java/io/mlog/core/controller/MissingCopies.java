@@ -1,11 +1,11 @@
 package io.mlog.core.controller;
 
+import io.mlog.model.InternalTopic;
 import io.mlog.core.metadata.balance.ReplicaMoves;
 import io.mlog.core.metadata.command.MetadataCommand.Reassignment;
 import io.mlog.core.metadata.image.MetadataImage;
 import io.mlog.core.metadata.image.PartitionImage;
 import io.mlog.core.metadata.image.TopicImage;
-import io.mlog.model.InternalTopics;
 import io.mlog.model.TopicPartition;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -30,6 +30,7 @@ public final class MissingCopies {
     static final long PATIENCE_MS = 10_000;
 
     private final int replicas;
+    private final String schemasTopic;
     private Map<TopicPartition, Lack> lacks = Map.of();
 
     /** A partition with too few replicas, as it was when that was first seen. */
@@ -39,7 +40,8 @@ public final class MissingCopies {
      * Plans {@code replicas} replicas of each partition, or as many as there are brokers in
      * service.
      */
-    public MissingCopies(int replicas) {
+    public MissingCopies(int replicas, String schemasTopic) {
+        this.schemasTopic = schemasTopic;
         this.replicas = replicas;
     }
 
@@ -54,7 +56,7 @@ public final class MissingCopies {
         int mostNow = MOST_AT_ONCE;
         Map<TopicPartition, Lack> next = new LinkedHashMap<>();
         for (TopicImage topic : image.topicsByName().values()) {
-            if (!InternalTopics.contains(topic.name())) {
+            if (InternalTopic.of(topic.name(), schemasTopic).isEmpty()) {
                 continue;
             }
             for (PartitionImage partition : topic.partitions()) {

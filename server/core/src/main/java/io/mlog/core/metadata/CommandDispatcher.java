@@ -31,6 +31,8 @@ final class CommandDispatcher {
                     case MetadataCommand.ChangeAccess c -> AccessDecider.change(image, c);
                     case MetadataCommand.AllocateProducerIds c ->
                             ProducerIdDecider.allocate(image, c);
+                    case MetadataCommand.RaiseSchemaIds c -> SchemaIdDecider.raise(image, c);
+                    case MetadataCommand.RestoreMinIsr _ -> MinIsrDecider.restore(image);
                     case MetadataCommand.UnfenceBroker c -> FencingDecider.unfence(image, c);
                     case MetadataCommand.FenceBroker c -> FencingDecider.fence(image, c);
                     case MetadataCommand.BeginShutdown c -> FencingDecider.beginShutdown(image, c);

@@ -1,5 +1,6 @@
 package io.mlog.core.metadata;
 
+import io.mlog.model.InternalTopic;
 import io.mlog.core.metadata.command.MetadataCommand.CreateTopic;
 import io.mlog.core.metadata.command.MetadataCommand.Restore;
 import io.mlog.core.metadata.command.RestoreStep;
@@ -85,7 +86,7 @@ final class RestoreDecider {
         List<MetadataRecord> records = new ArrayList<>();
         for (TopicImage topic : image.topicsInOrder()) {
             // The backup has no transaction state that would replace this topic.
-            if (!topic.name().equals(InternalTopics.TRANSACTION_STATE)) {
+            if (InternalTopic.reserved(topic.name()).map(InternalTopic::isBackedUp).orElse(true)) {
                 records.add(new MetadataRecord.TopicDeleted(topic.name(), topic.id()));
             }
         }
@@ -132,6 +133,7 @@ final class RestoreDecider {
                 Math.max(
                         1,
                         Math.min(topic.replicas(), new ReplicaPlacement(image).stayingBrokers()));
+        Map<String, String> configs = writable(topic.configs(), replicas);
         List<MetadataRecord> records =
                 new ArrayList<>(
                         TopicDecider.creation(
@@ -142,7 +144,8 @@ final class RestoreDecider {
                                         topic.logs().size(),
                                         replicas,
                                         List.of(),
-                                        writable(topic.configs(), replicas))));
+                                        configs)));
+        records.addAll(MinIsrDecider.mark(image, topic.name(), topic.configs(), configs));
         for (MetadataRecord record : List.copyOf(records)) {
             if (record instanceof MetadataRecord.PartitionCreated created) {
                 continueLog(topic, created.partition(), records);

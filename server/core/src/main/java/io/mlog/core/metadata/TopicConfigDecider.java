@@ -1,5 +1,6 @@
 package io.mlog.core.metadata;
 
+import java.util.Objects;
 import io.mlog.core.metadata.command.MetadataCommand.ReplaceTopicConfigs;
 import io.mlog.core.metadata.command.MetadataCommand.SetTopicConfigs;
 import io.mlog.core.metadata.image.LiveBrokers;
@@ -24,12 +25,24 @@ final class TopicConfigDecider {
 
     static Decision edit(MetadataImage image, SetTopicConfigs command) {
         TopicImage topic = TopicDecider.existing(image, command.topic());
+        boolean setsMinIsr =
+                command.edits().stream()
+                        .anyMatch(edit -> edit.name().equals(TopicConfigs.MIN_INSYNC_REPLICAS));
         return change(
-                image, topic, TopicConfigs.edited(topic.configs(), command.edits(), image.level()));
+                image,
+                topic,
+                TopicConfigs.edited(topic.configs(), command.edits(), image.level()),
+                setsMinIsr);
     }
 
     static Decision replace(MetadataImage image, ReplaceTopicConfigs command) {
-        return change(image, TopicDecider.existing(image, command.topic()), command.configs());
+        TopicImage topic = TopicDecider.existing(image, command.topic());
+        // Tools send all configs to change one, so an unchanged value is not the user's choice.
+        boolean setsMinIsr =
+                !Objects.equals(
+                        topic.configs().get(TopicConfigs.MIN_INSYNC_REPLICAS),
+                        command.configs().get(TopicConfigs.MIN_INSYNC_REPLICAS));
+        return change(image, topic, command.configs(), setsMinIsr);
     }
 
     /** The configs in canonical spelling, if they fit each other and the topic. */
@@ -59,7 +72,7 @@ final class TopicConfigDecider {
     }
 
     private static Decision change(
-            MetadataImage image, TopicImage topic, Map<String, String> wished) {
+            MetadataImage image, TopicImage topic, Map<String, String> wished, boolean setsMinIsr) {
         Map<String, String> before = new TreeMap<>(topic.configs());
         Map<String, String> after = checked(image, wished, fewestReplicas(topic));
         List<MetadataRecord> records =
@@ -71,6 +84,9 @@ final class TopicConfigDecider {
             if (value == null || !value.equals(before.get(name))) {
                 records.add(new ConfigChanged(topic.name(), name, value));
             }
+        }
+        if (setsMinIsr) {
+            records.addAll(MinIsrDecider.unmark(image, topic.name()));
         }
         if ("true".equals(after.get(TopicConfigs.UNCLEAN_LEADER_ELECTION))) {
             electWhereNobodyLeads(image, topic, records);

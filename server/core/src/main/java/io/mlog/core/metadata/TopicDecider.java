@@ -48,13 +48,12 @@ final class TopicDecider {
                     "topic id %s is reserved or already in use".formatted(id));
         }
         List<List<Integer>> replicas = replicasOf(image, command);
+        Map<String, String> writable = writable(image, name, command.configs(), replicas);
         Map<String, String> configs =
-                TopicConfigDecider.checked(
-                        image,
-                        writable(image, name, command.configs(), replicas),
-                        replicas.getFirst().size());
+                TopicConfigDecider.checked(image, writable, replicas.getFirst().size());
         List<MetadataRecord> records = new ArrayList<>(replicas.size() + 1);
         records.add(new TopicCreated(name, id, configs));
+        records.addAll(MinIsrDecider.mark(image, name, command.configs(), writable));
         addPartitionRecords(image, name, 0, replicas, !command.assignments().isEmpty(), records);
         return records;
     }

@@ -1,5 +1,7 @@
 package io.mlog.core.tiering;
 
+import io.mlog.model.InternalTopic;
+import java.util.Optional;
 import io.mlog.core.metadata.image.TopicSettings;
 import io.mlog.model.InternalTopics;
 
@@ -32,12 +34,11 @@ public record TierPolicy(
             boolean hasStore,
             String schemasTopic,
             long uploadMs) {
-        // A restore starts with no transactions, so their state is not backed up.
-        boolean isState = InternalTopics.contains(name) || name.equals(schemasTopic);
+        Optional<InternalTopic> internal = InternalTopic.of(name, schemasTopic);
+        boolean isState = internal.isPresent();
         boolean wanted =
-                isState
-                        ? !name.equals(InternalTopics.TRANSACTION_STATE)
-                        : topic.remote().enabled() && !topic.remote().copyDisabled();
+                internal.map(InternalTopic::isBackedUp)
+                        .orElse(topic.remote().enabled() && !topic.remote().copyDisabled());
         return new TierPolicy(
                 topic,
                 hasStore && wanted,

@@ -28,7 +28,7 @@ class MissingCopiesTest {
     private static final long WAIT = MissingCopies.PATIENCE_MS;
 
     private final MetadataMachine cluster = new MetadataMachine(MetadataImage.EMPTY);
-    private final MissingCopies copies = new MissingCopies(3);
+    private final MissingCopies copies = new MissingCopies(3, "registry");
     private long index;
 
     MissingCopiesTest() {
@@ -101,7 +101,7 @@ class MissingCopiesTest {
     void asManyCopiesAsAreAskedForAreMadeInAnyCase() {
         create(OFFSETS, 1);
         join(2);
-        MissingCopies two = new MissingCopies(2);
+        MissingCopies two = new MissingCopies(2, "registry");
 
         two.due(cluster.image(), 0);
 
@@ -118,7 +118,7 @@ class MissingCopiesTest {
         List<Reassignment> due = settled(0);
 
         assertThat(due).singleElement().extracting(each -> each.replicas().size()).isEqualTo(3);
-        assertThat(new MissingCopies(1).due(cluster.image(), 0)).isEmpty();
+        assertThat(new MissingCopies(1, "registry").due(cluster.image(), 0)).isEmpty();
     }
 
     @Test
@@ -177,5 +177,16 @@ class MissingCopiesTest {
         apply(new FenceBroker(3, 1));
 
         assertThat(settled(0)).isEmpty();
+    }
+
+    @Test
+    void theSchemasTopicGrowsUnderItsConfiguredName() {
+        create("registry", 1);
+        join(2);
+        join(3);
+
+        assertThat(settled(0))
+                .singleElement()
+                .satisfies(grown -> assertThat(grown.replicas()).hasSize(3));
     }
 }

@@ -1,5 +1,6 @@
 package io.mlog.schemas.api;
 
+import java.util.Map;
 import com.fasterxml.jackson.databind.JsonNode;
 import io.mlog.protocol.NewRecord;
 import io.mlog.schemas.state.Subject;
@@ -13,9 +14,19 @@ import java.util.List;
  * @param change what the audit log says about the change
  * @param lasting whether later changes, except deletes, leave the response as it is; an outdated
  *     state may then give it
+ * @param ids by context, the ID that must be reserved before the records are written
  */
 public record Outcome(
-        String body, List<NewRecord> records, String change, String resource, boolean lasting) {
+        String body,
+        List<NewRecord> records,
+        String change,
+        String resource,
+        boolean lasting,
+        Map<String, Integer> ids) {
+    Outcome(String body, List<NewRecord> records, String change, String resource, boolean lasting) {
+        this(body, records, change, resource, lasting, Map.of());
+    }
+
     static Outcome of(JsonNode body) {
         return new Outcome(body.toString(), List.of(), "", "", false);
     }
@@ -31,5 +42,9 @@ public record Outcome(
                 change,
                 subject.equals(Subject.GLOBAL) ? "schema registry" : "subject " + subject,
                 false);
+    }
+
+    Outcome using(String context, int id) {
+        return new Outcome(body, records, change, resource, lasting, Map.of(context, id));
     }
 }

@@ -111,7 +111,7 @@ final class Registration {
                 : change(
                         "register",
                         version,
-                        after(state.highestId(subject.context()), "ID"),
+                        after(scope.highestId(subject.context()), "ID"),
                         canonical);
     }
 
@@ -172,10 +172,11 @@ final class Registration {
     private Outcome change(String verb, int version, StoredSchema schema) {
         scope.requireRoom("the new version", RegistryState.entryBytes(subject));
         return Outcome.change(
-                response(schema.id(), version, schema.guid()),
-                List.of(LogRecords.version(new Version(subject, version, schema, false))),
-                "%s version %d with ID %d".formatted(verb, version, schema.id()),
-                subject);
+                        response(schema.id(), version, schema.guid()),
+                        List.of(LogRecords.version(new Version(subject, version, schema, false))),
+                        "%s version %d with ID %d".formatted(verb, version, schema.id()),
+                        subject)
+                .using(schema.context(), schema.id());
     }
 
     private static ObjectNode response(int id, int version, UUID guid) {

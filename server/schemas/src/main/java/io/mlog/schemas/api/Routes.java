@@ -1,5 +1,6 @@
 package io.mlog.schemas.api;
 
+import java.util.function.ToIntFunction;
 import io.mlog.schemas.state.LogKey;
 import io.mlog.schemas.state.ParsedSchemas;
 import io.mlog.schemas.state.RegistryException;
@@ -62,6 +63,7 @@ public final class Routes {
                     route("DELETE /mode/*", scope -> mode(scope).delete()));
 
     private final RegistryState state;
+    private final ToIntFunction<String> highestReserved;
     private final ParsedSchemas parsed;
     private final MemoryBudget memory;
     private final LongSupplier nowMs;
@@ -79,8 +81,13 @@ public final class Routes {
      * @param nowMs a monotonic clock, which only ends work that takes too long
      */
     public Routes(
-            RegistryState state, ParsedSchemas parsed, MemoryBudget memory, LongSupplier nowMs) {
+            RegistryState state,
+            ToIntFunction<String> highestReserved,
+            ParsedSchemas parsed,
+            MemoryBudget memory,
+            LongSupplier nowMs) {
         this.state = state;
+        this.highestReserved = highestReserved;
         this.parsed = parsed;
         this.memory = memory;
         this.nowMs = nowMs;
@@ -116,6 +123,7 @@ public final class Routes {
                     new Scope(
                             request,
                             state,
+                            highestReserved,
                             parsed,
                             new Permissions(state, given.caller()),
                             memory,

@@ -1,5 +1,6 @@
 package io.mlog.schemas.api;
 
+import java.util.function.ToIntFunction;
 import io.mlog.schemas.state.LogKey;
 import io.mlog.schemas.state.ParsedSchemas;
 import io.mlog.schemas.state.RegistryException;
@@ -16,6 +17,7 @@ import java.util.function.LongSupplier;
 record Scope(
         ApiRequest request,
         RegistryState state,
+        ToIntFunction<String> highestReserved,
         ParsedSchemas parsed,
         Permissions permissions,
         MemoryBudget memory,
@@ -32,6 +34,11 @@ record Scope(
                         .asText("");
         Subject target = Subject.parse(alias, named.context());
         return target.isWholeContext() ? named : ApiRequest.checked(target);
+    }
+
+    /** Includes the IDs of schemas that the topic has lost. */
+    int highestId(String context) {
+        return Math.max(state.highestId(context), highestReserved.applyAsInt(context));
     }
 
     EffectiveSettings settingsOf(Subject subject) {

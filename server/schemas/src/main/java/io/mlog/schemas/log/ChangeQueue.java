@@ -1,5 +1,7 @@
 package io.mlog.schemas.log;
 
+import io.mlog.model.TopicId;
+import java.util.Map;
 import io.mlog.model.MlogException;
 import io.mlog.schemas.api.Outcome;
 import io.mlog.schemas.state.RegistryException;
@@ -35,6 +37,9 @@ public final class ChangeQueue {
     private final Worker worker;
     private final Queue<Change> waiting = new ArrayDeque<>();
 
+    /** The ID that this broker has reserved, but has not appended. */
+    private Map<String, Integer> unused = Map.of();
+
     public ChangeQueue(RegistryLog log, LogFollower follower, Worker worker) {
         this.log = log;
         this.follower = follower;
@@ -64,6 +69,20 @@ public final class ChangeQueue {
             change.attempt();
         }
         return change.result;
+    }
+
+    /**
+     * The ID above which a new schema of the context is numbered. An unused reservation is used
+     * again, so that retries skip no IDs.
+     */
+    public int highestReserved(String context) {
+        int highest = log.highestReserved(context);
+        return unused.equals(Map.of(context, highest)) ? highest - 1 : highest;
+    }
+
+    private boolean isReserved(Outcome outcome) {
+        return outcome.ids().entrySet().stream()
+                .allMatch(id -> id.getValue() <= log.highestReserved(id.getKey()));
     }
 
     /** One request, from its place in the queue to its response. */
@@ -97,7 +116,7 @@ public final class ChangeQueue {
                         if (log.leads()) {
                             then(
                                     log.requireNoOtherWriter(),
-                                    _ -> then(follower.catchUp(), _ -> append(decision.get())));
+                                    _ -> then(follower.catchUp(), _ -> reserve(decision.get())));
                         } else if (forwarded) {
                             retry("this broker is not the leader of " + log.topic());
                         } else {
@@ -106,7 +125,24 @@ public final class ChangeQueue {
                     });
         }
 
-        private void append(Outcome outcome) {
+        /** An ID is reserved before any client can read it. */
+        private void reserve(Outcome outcome) {
+            // The follower may advance during the reservation.
+            TopicId topicId = follower.topicId();
+            long endOffset = follower.nextOffset();
+            if (isReserved(outcome)) {
+                append(outcome, topicId, endOffset);
+                return;
+            }
+            then(
+                    log.reserve(outcome.ids()),
+                    _ -> {
+                        unused = isReserved(outcome) ? outcome.ids() : Map.of();
+                        append(outcome, topicId, endOffset);
+                    });
+        }
+
+        private void append(Outcome outcome, TopicId topicId, long endOffset) {
             RegistryApi.Response response = new RegistryApi.Response(200, outcome.body());
             if (outcome.records().isEmpty()) {
                 end(response);
@@ -116,8 +152,8 @@ public final class ChangeQueue {
                 retry("deciding it took too long");
                 return;
             }
-            CompletableFuture<Void> committed =
-                    log.append(follower.topicId(), follower.nextOffset(), outcome.records());
+            CompletableFuture<Void> committed = log.append(topicId, endOffset, outcome.records());
+            unused = Map.of();
             mayBeWritten = true;
             then(
                     committed.whenCompleteAsync(

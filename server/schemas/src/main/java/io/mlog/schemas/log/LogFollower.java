@@ -1,5 +1,7 @@
 package io.mlog.schemas.log;
 
+import java.util.HashMap;
+import java.util.Map;
 import io.mlog.model.ErrorCode;
 import io.mlog.model.MlogException;
 import io.mlog.model.TopicId;
@@ -42,6 +44,7 @@ public final class LogFollower {
     private long readMs;
     private int unreadable;
     private boolean refreshing;
+    private boolean reserving;
     private @Nullable RegistryException lastFailure;
 
     /**
@@ -160,9 +163,27 @@ public final class LogFollower {
                                     .formatted(log.topic(), maxBytes)));
         } else if (page.last()) {
             loaded = true;
+            reserveIds();
             end(null);
         } else {
             read(worker.nowMs() + PATIENCE_MS);
+        }
+    }
+
+    /**
+     * Reserves the IDs that an earlier release, a mirror or another registry has written. After a
+     * failure, the next round tries again.
+     */
+    private void reserveIds() {
+        Map<String, Integer> missing = new HashMap<>();
+        for (String context : state.contexts()) {
+            if (state.highestId(context) > log.highestReserved(context)) {
+                missing.put(context, state.highestId(context));
+            }
+        }
+        if (!reserving && !missing.isEmpty()) {
+            reserving = true;
+            worker.whenDone(log.reserve(missing), (_, _) -> reserving = false);
         }
     }
 

@@ -1,5 +1,6 @@
 package io.mlog.schemas.log;
 
+import java.util.Map;
 import io.mlog.model.TopicId;
 import io.mlog.protocol.FetchedRecord;
 import io.mlog.protocol.NewRecord;
@@ -45,6 +46,14 @@ public interface RegistryLog {
 
     /** Fails with POLICY_VIOLATION while another registry writes the topic. */
     CompletableFuture<Void> requireNoOtherWriter();
+
+    /**
+     * The highest reserved ID of the context, or 0. A reservation survives the loss of the topic.
+     */
+    int highestReserved(String context);
+
+    /** Reserves all IDs up to these, by context. Does nothing below metadata version 11. */
+    CompletableFuture<Void> reserve(Map<String, Integer> highestIds);
 
     /**
      * Appends the records atomically, if this broker leads that topic and its log ends at that

@@ -1,9 +1,9 @@
 package io.mlog.shares.state;
 
+import io.mlog.model.InternalTopic;
 import io.mlog.model.InternalTopics;
 import io.mlog.services.NewTopic;
 import java.util.List;
-import java.util.Map;
 
 /**
  * The topic that stores the state of share groups, in Kafka's format. It is not compacted: the
@@ -11,12 +11,7 @@ import java.util.Map;
  */
 public final class StateTopic {
     /** Kafka has 50. The number decides where a key is stored, so it never changes. */
-    static final int PARTITIONS = 8;
-
-    private static final int SEGMENT_BYTES = 16 << 20;
-
-    /** The coordinator writes the snapshots of all idle keys of a partition as one batch. */
-    private static final int MAX_BATCH_BYTES = 8 << 20;
+    static final int PARTITIONS = InternalTopic.SHARE_GROUP_STATE.partitions();
 
     private StateTopic() {}
 
@@ -27,12 +22,6 @@ public final class StateTopic {
                 PARTITIONS,
                 replicas,
                 List.of(),
-                Map.of(
-                        "cleanup.policy", "delete",
-                        "compression.type", "producer",
-                        "retention.ms", "-1",
-                        "retention.bytes", "-1",
-                        "max.message.bytes", Integer.toString(MAX_BATCH_BYTES),
-                        "segment.bytes", Integer.toString(SEGMENT_BYTES)));
+                InternalTopic.SHARE_GROUP_STATE.configs());
     }
 }

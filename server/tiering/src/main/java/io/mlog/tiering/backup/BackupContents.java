@@ -64,7 +64,9 @@ public record BackupContents(MetadataImage image, int users, ByteBuffer encrypte
                 image.configs(),
                 new AccessImage(Map.of(), image.access().acls(), image.access().quotas()),
                 image.balance(),
-                image.remote());
+                image.remote(),
+                image.schemaIds(),
+                image.loweredMinIsr());
     }
 
     /** Whether the cluster had users, but no key with which to store them. */

@@ -1,5 +1,6 @@
 package io.mlog.tiering.restore;
 
+import io.mlog.core.metadata.image.MetadataLevel;
 import io.mlog.core.metadata.MetadataMachine;
 import io.mlog.core.metadata.codec.CommandCodec;
 import io.mlog.core.metadata.command.CommandResult;
@@ -79,6 +80,9 @@ final class RestoreJob {
         submit(plan.command(List.of(begin(context.log().image()))));
         LOG.info("restoring the cluster from the backup {}", plan.backup().key());
         MetadataImage image = context.log().image();
+        if (image.level() >= MetadataLevel.SAFEGUARDS) {
+            submit(plan.raiseSchemaIds());
+        }
         RestoredSettings.access(plan.access(), image.access()).forEach(this::submit);
         RestoredSettings.configs(plan.configs(), image).forEach(this::submit);
         List<TopicImage> group = new ArrayList<>();

@@ -2,6 +2,8 @@ package io.mlog.tiering.restore;
 
 import io.mlog.core.metadata.image.MetadataLevel;
 import io.mlog.core.tiering.Coverage;
+import io.mlog.core.metadata.command.MetadataCommand;
+import io.mlog.model.InternalTopic;
 import io.mlog.core.access.AccessImage;
 import io.mlog.core.metadata.command.MetadataCommand.Restore;
 import io.mlog.core.metadata.command.RestoreStep;
@@ -14,7 +16,6 @@ import io.mlog.core.metadata.image.TopicImage;
 import io.mlog.core.metadata.image.TopicSettings;
 import io.mlog.core.tiering.TierPolicy;
 import io.mlog.model.ErrorCode;
-import io.mlog.model.InternalTopics;
 import io.mlog.model.MlogException;
 import io.mlog.model.Plural;
 import io.mlog.model.TopicId;
@@ -55,8 +56,8 @@ final class RestorePlan {
                         : found.contents().access(context.cipher()).orElseThrow(this::wrongKey);
         this.topics =
                 source.topicsInOrder().stream()
-                        .filter(topic -> !topic.name().equals(InternalTopics.TRANSACTION_STATE))
-                        .sorted(Comparator.comparingInt(this::rank))
+                        .filter(topic -> phase(topic) != InternalTopic.Restored.NEVER)
+                        .sorted(Comparator.comparing(this::phase))
                         .toList();
     }
 
@@ -77,20 +78,19 @@ final class RestorePlan {
                 "the users in the backup are encrypted with a cluster key that this broker does not have: add the source's key to cluster-key on the new brokers, or use --without-users if that key is lost");
     }
 
-    /**
-     * Records need their schemas. Groups come last, so that no offset can be committed before the
-     * restore has finished.
-     */
-    private int rank(TopicImage topic) {
-        return switch (topic.name()) {
-            case InternalTopics.CONSUMER_OFFSETS -> 3;
-            case InternalTopics.SHARE_GROUP_STATE -> 2;
-            default -> isSchemas(topic) ? 0 : 1;
-        };
+    private InternalTopic.Restored phase(TopicImage topic) {
+        return InternalTopic.of(topic.name(), schemasTopic)
+                .map(InternalTopic::restored)
+                .orElse(InternalTopic.Restored.WITH_RECORDS);
     }
 
     Backup backup() {
         return found.backup();
+    }
+
+    /** The source may have assigned more schema IDs after its backup, in any context. */
+    MetadataCommand raiseSchemaIds() {
+        return new MetadataCommand.RaiseSchemaIds(source.schemaIds().afterLoss());
     }
 
     AccessImage access() {
@@ -151,7 +151,7 @@ final class RestorePlan {
                 topic.name(),
                 topic.id(),
                 topic.replicationFactor(),
-                topic.configs(),
+                source.loweredMinIsr().originalConfigs(topic),
                 leaderEpochOf(topic),
                 logs);
     }

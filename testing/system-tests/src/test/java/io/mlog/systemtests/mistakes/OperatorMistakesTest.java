@@ -13,4 +13,5 @@ class OperatorMistakesTest {
     @Nested
     class Backups extends BackupMistakes {}
     class WrongStore extends WrongStoreMistakes {}
+    class Growth extends GrowthMistakes {}
 }

@@ -25,8 +25,8 @@ import picocli.CommandLine.Spec;
         name = "add-node",
         description = {
             "Generate the certificate and configuration for an additional broker.",
-            "The new broker is also added as a peer to the configuration files of the"
-                    + " other brokers in DIR."
+            "The new broker gets the cluster-wide settings of the other brokers in DIR. Its"
+                    + " address is added to their configuration files and to the client files."
         },
         mixinStandardHelpOptions = true,
         footerHeading = "%nExamples:%n",
@@ -72,18 +72,21 @@ final class AddNodeCommand implements Callable<Integer> {
         PrivateFiles.requireAbsent(node.configFile());
         address.requireApartFrom(peers);
 
+        List<Path> configs =
+                folder.nodeFolders().stream()
+                        .map(each -> each.resolve(SecurityFolder.NODE_CONFIG))
+                        .toList();
+        InheritedSettings inherited = new InheritedSettings(configs);
         PrivateFiles files = new PrivateFiles();
         node.addTo(
                 files,
                 folder.validAuthority(),
                 options.validity(),
                 nodeOptions,
-                sharedBy(present.getFirst(), present.size() + 1));
+                sharedBy(present.getFirst(), present.size() + 1) + inherited.lines());
+        inherited.copyFiles(files, node.folder());
         PrivateFiles updated = new PrivateFiles();
-        List<Path> configs =
-                folder.nodeFolders().stream()
-                        .map(each -> each.resolve(SecurityFolder.NODE_CONFIG))
-                        .toList();
+
         for (int i = 0; i < configs.size(); i++) {
             updated.add(
                     configs.get(i),
@@ -92,6 +95,10 @@ final class AddNodeCommand implements Callable<Integer> {
                             present.get(i).find(Settings.PEER).orElse(List.of()),
                             address.gossip(),
                             present.size() + 1));
+        }
+        List<Path> clients = folder.clientFolders();
+        for (Path client : clients) {
+            ClientFiles.addAddress(updated, client, address);
         }
         files.create();
         updated.replace();
@@ -103,6 +110,12 @@ final class AddNodeCommand implements Callable<Integer> {
                 "These files now list the new broker as a peer. Copy each to its broker; no restart is needed:");
         configs.forEach(config -> out.println("  " + config));
         out.println("A broker without peers bootstraps a second cluster if it loses its disk.");
+        inherited.report().forEach(out::println);
+        if (!clients.isEmpty()) {
+            out.println(
+                    "These client directories now list the new broker. Copy each to its client:");
+            clients.forEach(client -> out.println("  " + client));
+        }
         out.flush();
         return 0;
     }

@@ -1,5 +1,11 @@
 package io.mlog.cli.security;
 
+import java.nio.charset.StandardCharsets;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.util.stream.Stream;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
 import io.mlog.broker.pki.Identity;
 import io.mlog.model.Principals;
 import java.nio.file.Path;
@@ -10,6 +16,9 @@ import picocli.CommandLine.TypeConversionException;
 
 /** The folder of a client: the same connection for mlog, Kafka's Java client and librdkafka. */
 record ClientFiles(Path folder, List<NodeAddress> nodes, String caPem) {
+    private static final Pattern ADDRESSES =
+            Pattern.compile("(?m)^([ \\t]*(?:addrs|bootstrap\\.servers)[ \\t]*=)(.*)$");
+
     Path configFile() {
         return folder.resolve("client.conf");
     }
@@ -96,6 +105,29 @@ record ClientFiles(Path folder, List<NodeAddress> nodes, String caPem) {
                 %s\
                 """
                         .formatted(addresses, ca, librdkafka));
+    }
+
+    /** Adds a broker to the files of an existing client, and keeps all their other bytes. */
+    static void addAddress(PrivateFiles files, Path folder, NodeAddress node) throws IOException {
+        for (String name : List.of("client.conf", "kafka.properties", "librdkafka.conf")) {
+            Path file = folder.resolve(name);
+            if (Files.exists(file)) {
+                String text =
+                        ADDRESSES
+                                .matcher(Files.readString(file, StandardCharsets.ISO_8859_1))
+                                .replaceAll(line ->
+                                        "$1" + Matcher.quoteReplacement(with(line.group(2), node)));
+                files.add(file, text.getBytes(StandardCharsets.ISO_8859_1));
+            }
+        }
+    }
+
+    private static String with(String addresses, NodeAddress node) {
+        return Stream.concat(Stream.of(addresses.split(",")), Stream.of(node.client().toString()))
+                .map(String::strip)
+                .filter(address -> !address.isEmpty())
+                .distinct()
+                .collect(Collectors.joining(","));
     }
 
     /** Java reads properties as ISO 8859-1, with escapes. */

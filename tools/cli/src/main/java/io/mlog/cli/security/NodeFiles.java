@@ -49,7 +49,17 @@ record NodeFiles(Path folder, String nodeId, NodeAddress address, List<NodeAddre
                 authority.issue("CN=" + nodeId + ",OU=nodes", options.hosts(address), validity);
         files.add(folder.resolve(SecurityFolder.NODE_IDENTITY), identity.pem());
         files.add(folder.resolve(SecurityFolder.CA), authority.identity().certificatePem());
-        files.add(configFile(), config(options.dataDir(address, peers, folder)) + moreSettings);
+        List<String> overridden = moreSettings.lines().map(NodeFiles::nameIn).toList();
+        String defaults =
+                config(options.dataDir(address, peers, folder))
+                        .lines()
+                        .filter(line -> line.isEmpty() || !overridden.contains(nameIn(line)))
+                        .collect(Collectors.joining("\n", "", "\n"));
+        files.add(configFile(), defaults + moreSettings);
+    }
+
+    private static String nameIn(String line) {
+        return line.split("=", 2)[0];
     }
 
     /** The lines that all nodes of a cluster have alike. */

@@ -1,5 +1,6 @@
 package io.mlog.cli.security;
 
+import java.nio.charset.StandardCharsets;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.LinkOption;
@@ -13,18 +14,26 @@ import java.util.Map;
 
 /** Files for their owner alone. They are collected first, so that a refusal leaves none behind. */
 final class PrivateFiles {
-    private final Map<Path, String> texts = new LinkedHashMap<>();
+    private final Map<Path, byte[]> contents = new LinkedHashMap<>();
 
     void add(Path file, String text) {
-        texts.put(file, text);
+        add(file, text.getBytes(StandardCharsets.UTF_8));
+    }
+
+    void add(Path file, byte[] bytes) {
+        contents.put(file, bytes);
+    }
+
+    boolean contains(Path file) {
+        return contents.containsKey(file);
     }
 
     /** Writes all, or none when one of them is there. */
     void create() throws IOException {
-        for (Path file : texts.keySet()) {
+        for (Path file : contents.keySet()) {
             requireAbsent(file);
         }
-        for (Map.Entry<Path, String> file : texts.entrySet()) {
+        for (Map.Entry<Path, byte[]> file : contents.entrySet()) {
             Files.createDirectories(file.getKey().getParent(), mode("rwx------"));
             fill(Files.createFile(file.getKey(), mode("rw-------")), file.getValue());
         }
@@ -32,7 +41,7 @@ final class PrivateFiles {
 
     /** Replaces each in one step, and leaves it to the user whose broker reads it. */
     void replace() throws IOException {
-        for (Map.Entry<Path, String> entry : texts.entrySet()) {
+        for (Map.Entry<Path, byte[]> entry : contents.entrySet()) {
             Path file = entry.getKey();
             Path next = Files.createTempFile(file.getParent(), ".next", "", mode("rw-------"));
             try {
@@ -55,8 +64,8 @@ final class PrivateFiles {
         }
     }
 
-    private static void fill(Path file, String text) throws IOException {
-        Files.writeString(file, text, StandardOpenOption.WRITE, StandardOpenOption.SYNC);
+    private static void fill(Path file, byte[] bytes) throws IOException {
+        Files.write(file, bytes, StandardOpenOption.WRITE, StandardOpenOption.SYNC);
     }
 
     private static FileAttribute<?> mode(String permissions) {

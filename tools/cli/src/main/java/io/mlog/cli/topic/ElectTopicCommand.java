@@ -1,5 +1,6 @@
 package io.mlog.cli.topic;
 
+import io.mlog.protocol.DescribeCluster;
 import io.mlog.cli.terminal.ConnectOptions;
 import io.mlog.cli.terminal.Names;
 import io.mlog.cli.terminal.OutputOption;
@@ -90,7 +91,8 @@ final class ElectTopicCommand implements Callable<Integer> {
         ElectLeaders.Response response;
         try (AdminClient admin = AdminClient.connect(connect.connection())) {
             if (unclean) {
-                tellCandidates(admin.describeTopicByLeaders(topic.orElseThrow()));
+                tellCandidates(
+                        admin.describeTopicByLeaders(topic.orElseThrow()), admin.describeCluster());
             }
             if (dryRun) {
                 return 0;
@@ -104,7 +106,8 @@ final class ElectTopicCommand implements Callable<Integer> {
     }
 
     /** Prints the candidates, before any record is given up. */
-    private void tellCandidates(DescribeTopic.Response described) {
+    private void tellCandidates(
+            DescribeTopic.Response described, DescribeCluster.Response cluster) {
         PrintWriter out =
                 output.isJson() ? spec.commandLine().getErr() : spec.commandLine().getOut();
         for (DescribeTopic.Partition each : described.partitions()) {
@@ -114,7 +117,7 @@ final class ElectTopicCommand implements Callable<Integer> {
                     out.println(name + " has no leader.");
                     Candidates.sentences(each)
                             .forEach(line -> out.println("  " + Printable.of(line)));
-                    Candidates.costOfUncleanElection(each)
+                    Candidates.costOfUncleanElection(each, cluster)
                             .ifPresent(line -> out.println("  " + Printable.of(line)));
                 } else {
                     List<String> damaged = DamagedLeader.sentences(each);

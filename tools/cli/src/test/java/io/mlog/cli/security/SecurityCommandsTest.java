@@ -83,6 +83,7 @@ final class SecurityCommandsTest {
                                 .replace("bootstrap-expect=1", "bootstrap-expect=2")
                                 .lines()
                                 .toList());
+        before.replaceAll((_, text) -> text.replace("=a:9094", "=a:9094,b:9094"));
         assertThat(contents()).containsAllEntriesOf(before);
         NodeConfig added = config(dir.resolve("b")).node();
         assertThat(added.nodeId()).isEqualTo("node-2");
@@ -91,6 +92,39 @@ final class SecurityCommandsTest {
         assertThat(identity("clients/shop/client.pem").certificate().getExtendedKeyUsage())
                 .as("a client cannot pose as a broker")
                 .containsExactly("1.3.6.1.5.5.7.3.2");
+    }
+
+    @Test
+    void aNewNodeGetsTheClusterWideSettingsAndTheirFiles() throws Exception {
+        assertThat(run("init --hosts a,b")).isZero();
+        Path first = dir.resolve("a/mlog.conf");
+        Path second = dir.resolve("b/mlog.conf");
+        Files.writeString(
+                first,
+                Files.readString(first).replace("acls=on", "acls=trial")
+                        + "retention-ms=5000\nrack=east\nmetrics-token=0123456789abcdef\n");
+        Files.writeString(
+                second,
+                Files.readString(second)
+                        + "remote-store=file:///mnt/store\nremote-secret-key-file=key\nremote-ca=ca.pem\n");
+        Files.writeString(dir.resolve("b/key"), "dummy");
+
+        assertThat(run("add-node c")).isZero();
+
+        assertThat(Files.readAllLines(dir.resolve("c/mlog.conf")))
+                .contains(
+                        "retention-ms=5000",
+                        "remote-store=file:///mnt/store",
+                        "acls=trial",
+                        "metrics-token=0123456789abcdef")
+                .doesNotContain("rack=east", "acls=on");
+        assertThat(dir.resolve("c/key")).hasContent("dummy");
+        assertThat(said).contains("acls differs").doesNotContain("0123456789abcdef");
+        for (String name : List.of("client.conf", "kafka.properties", "librdkafka.conf")) {
+            assertThat(dir.resolve("clients/admin/" + name))
+                    .content()
+                    .contains("=a:9094,b:9094,c:9094\n");
+        }
     }
 
     @Test

@@ -57,6 +57,8 @@ public final class CommandCodec {
     private static final int SET_TOPIC_CONFIGS = 6;
     private static final int REPLACE_TOPIC_CONFIGS = 7;
     private static final int ALLOCATE_PRODUCER_IDS = 8;
+    private static final int RAISE_SCHEMA_IDS = 45;
+    private static final int RESTORE_MIN_ISR = 46;
 
     /** Stored committed group offsets in the metadata. */
     private static final int COMMIT_GROUP_OFFSETS = 9;
@@ -144,6 +146,11 @@ public final class CommandCodec {
                 AccessFields.put(c.edits(), out);
                 out.putByte(c.onlyWithoutUsers() ? 1 : 0);
             }
+            case MetadataCommand.RaiseSchemaIds c -> {
+                out.putByte(RAISE_SCHEMA_IDS);
+                SafeguardFields.put(c.ids(), out);
+            }
+            case MetadataCommand.RestoreMinIsr _ -> out.putByte(RESTORE_MIN_ISR);
             case AllocateProducerIds c -> {
                 out.putByte(ALLOCATE_PRODUCER_IDS);
                 out.putInt(c.count());
@@ -265,6 +272,9 @@ public final class CommandCodec {
                                     in.takeList(5, () -> takeEdit(in)));
                     case CHANGE_ACCESS ->
                             new MetadataCommand.ChangeAccess(AccessFields.take(in), in.takeFlag());
+                    case RAISE_SCHEMA_IDS ->
+                            new MetadataCommand.RaiseSchemaIds(SafeguardFields.takeSchemaIds(in));
+                    case RESTORE_MIN_ISR -> new MetadataCommand.RestoreMinIsr();
                     case ALLOCATE_PRODUCER_IDS -> new AllocateProducerIds(in.takeInt());
                     case COMMIT_GROUP_OFFSETS -> {
                         in.takeText();

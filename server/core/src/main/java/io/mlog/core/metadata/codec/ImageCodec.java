@@ -1,5 +1,7 @@
 package io.mlog.core.metadata.codec;
 
+import io.mlog.core.metadata.image.LoweredMinIsr;
+import io.mlog.core.metadata.image.SchemaIds;
 import io.mlog.core.access.AccessImage;
 import io.mlog.core.metadata.image.AssignmentOrigin;
 import io.mlog.core.metadata.image.BalanceGoal;
@@ -42,6 +44,8 @@ import java.util.zip.CRC32C;
  * replicas and the reported logs, 3 both. Below level 3 it is 0 or 1. From level 9 on, 4 is added
  * for a pinned partition and 8 if the goal of a move follows, and a broker ends with a byte that
  * says whether it is leaving.
+ *
+ * <p>From level 11 on, the {@link SafeguardFields} follow the remote logs.
  *
  * <p>Earlier builds kept the offsets that groups had committed here; they are read and dropped.
  */
@@ -151,6 +155,10 @@ public final class ImageCodec {
         if (image.level() >= MetadataLevel.TIERED_STORAGE) {
             RemoteFields.put(image.remote(), image.level(), out);
         }
+        if (image.level() >= MetadataLevel.SAFEGUARDS) {
+            SafeguardFields.put(image.schemaIds(), out);
+            SafeguardFields.put(image.loweredMinIsr(), out);
+        }
         return out.bytes();
     }
 
@@ -183,6 +191,10 @@ public final class ImageCodec {
                 level >= MetadataLevel.TIERED_STORAGE
                         ? RemoteFields.takeImage(in, level)
                         : RemoteImage.EMPTY;
+        boolean safeguards = level >= MetadataLevel.SAFEGUARDS;
+        SchemaIds schemaIds = safeguards ? SafeguardFields.takeSchemaIds(in) : SchemaIds.NONE;
+        LoweredMinIsr loweredMinIsr =
+                safeguards ? SafeguardFields.takeLoweredMinIsr(in) : LoweredMinIsr.NONE;
         in.end();
         return new MetadataImage(
                 appliedIndex,
@@ -197,7 +209,9 @@ public final class ImageCodec {
                 configs,
                 access,
                 balance,
-                remote);
+                remote,
+                schemaIds,
+                loweredMinIsr);
     }
 
     /** A group has a name, and by partition an offset and the time of its commit. */

@@ -1,5 +1,6 @@
 package io.mlog.core.metadata.command;
 
+import io.mlog.core.metadata.image.SchemaIds;
 import io.mlog.core.access.AccessEdit;
 import io.mlog.core.metadata.image.BalanceGoal;
 import io.mlog.core.metadata.image.BalanceProgress;
@@ -437,6 +438,14 @@ public sealed interface MetadataCommand {
      * @param count 1 to {@link io.mlog.core.metadata.image.MetadataLimits#PRODUCER_IDS_AT_ONCE}
      */
     record AllocateProducerIds(int count) implements MetadataCommand {}
+
+    /** Records that these schema IDs may be in use. It may be repeated. */
+    record RaiseSchemaIds(SchemaIds ids) implements MetadataCommand {}
+
+    /**
+     * Restores each {@code min.insync.replicas} that mlog lowered, if enough replicas are in sync.
+     */
+    record RestoreMinIsr() implements MetadataCommand {}
 
     /**
      * Changes users, ACLs and quotas.

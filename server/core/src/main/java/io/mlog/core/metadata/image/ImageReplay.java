@@ -36,6 +36,8 @@ public final class ImageReplay {
     private final CopyOnWriteMap<Integer, BrokerImage> brokers;
     private int nextBrokerId;
     private long nextProducerId;
+    private SchemaIds schemaIds;
+    private final CopyOnWriteMap<String, Integer> loweredMinIsr;
     private AccessImage access;
     private BalanceImage balance;
     private final RemoteDraft remote;
@@ -51,6 +53,8 @@ public final class ImageReplay {
         brokers = new CopyOnWriteMap<>(before.brokers());
         nextBrokerId = before.nextBrokerId();
         nextProducerId = before.nextProducerId();
+        schemaIds = before.schemaIds();
+        loweredMinIsr = new CopyOnWriteMap<>(before.loweredMinIsr().wanted());
         access = before.access();
         balance = before.balance();
         remote = new RemoteDraft(before.remote());
@@ -106,6 +110,7 @@ public final class ImageReplay {
             case ConfigChanged change -> draft(change.topic()).configure(change);
             case TopicDeleted deleted -> {
                 topicsByName.remove(deleted.name());
+                loweredMinIsr.remove(deleted.name());
                 topicNames.remove(deleted.id());
                 remote.remove(deleted.id());
             }
@@ -115,6 +120,14 @@ public final class ImageReplay {
             case MetadataRecord.RestoreChanged changed -> remote.put(changed.state());
             case ProducerIdsAllocated allocated -> nextProducerId = allocated.nextProducerId();
             case MetadataRecord.AccessChanged changed -> access = access.with(changed.edits());
+            case MetadataRecord.SchemaIdsChanged changed -> schemaIds = changed.ids();
+            case MetadataRecord.MinIsrMarked mark -> {
+                if (mark.wanted() == null) {
+                    loweredMinIsr.remove(mark.topic());
+                } else {
+                    loweredMinIsr.put(mark.topic(), mark.wanted());
+                }
+            }
             case ConfigsReplaced replaced -> {
                 if (replaced.configs().isEmpty()) {
                     configs.remove(replaced.owner());
@@ -140,7 +153,9 @@ public final class ImageReplay {
                 configs.map(),
                 access,
                 balance,
-                remote.image());
+                remote.image(),
+                schemaIds,
+                new LoweredMinIsr(loweredMinIsr.map()));
     }
 
     private BrokerImage broker(int id) {

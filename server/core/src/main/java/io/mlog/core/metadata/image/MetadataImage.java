@@ -37,7 +37,9 @@ public record MetadataImage(
         Map<ConfigOwner, Map<String, String>> configs,
         AccessImage access,
         BalanceImage balance,
-        RemoteImage remote) {
+        RemoteImage remote,
+        SchemaIds schemaIds,
+        LoweredMinIsr loweredMinIsr) {
     /** Nothing applied yet. Broker ids start at 1. */
     public static final MetadataImage EMPTY =
             new MetadataImage(
@@ -76,7 +78,9 @@ public record MetadataImage(
                 configs,
                 access,
                 BalanceImage.EMPTY,
-                RemoteImage.EMPTY);
+                RemoteImage.EMPTY,
+                SchemaIds.NONE,
+                LoweredMinIsr.NONE);
     }
 
     /** The configs that were set for this owner. */
@@ -146,6 +150,8 @@ public record MetadataImage(
                 configs,
                 access,
                 balance,
-                remote);
+                remote,
+                schemaIds,
+                loweredMinIsr);
     }
 }

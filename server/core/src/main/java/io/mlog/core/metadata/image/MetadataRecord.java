@@ -143,6 +143,16 @@ public sealed interface MetadataRecord {
     /** All producer ids below {@code nextProducerId} are given out. */
     record ProducerIdsAllocated(long nextProducerId) implements MetadataRecord {}
 
+    /** More schema IDs may be in use. */
+    record SchemaIdsChanged(SchemaIds ids) implements MetadataRecord {}
+
+    /**
+     * A topic's {@code min.insync.replicas} was marked as lowered by mlog.
+     *
+     * @param wanted see {@link LoweredMinIsr#wanted}; null removes the mark
+     */
+    record MinIsrMarked(String topic, @Nullable Integer wanted) implements MetadataRecord {}
+
     /** Users, ACLs or quotas changed. */
     record AccessChanged(List<AccessEdit> edits) implements MetadataRecord {}
 }

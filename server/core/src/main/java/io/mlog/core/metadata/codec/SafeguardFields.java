@@ -1,0 +1,43 @@
+package io.mlog.core.metadata.codec;
+
+import io.mlog.core.metadata.image.LoweredMinIsr;
+import io.mlog.core.metadata.image.SchemaIds;
+import java.util.Map;
+
+/**
+ * The fields of schema IDs and of lowered {@code min.insync.replicas}. Both are maps from a text to
+ * 4 bytes; the schema IDs begin with their floor (4 bytes).
+ */
+final class SafeguardFields {
+    private SafeguardFields() {}
+
+    static void put(SchemaIds ids, FieldWriter out) {
+        out.putInt(ids.floor());
+        putNumbers(ids.byContext(), out);
+    }
+
+    static void put(LoweredMinIsr lowered, FieldWriter out) {
+        putNumbers(lowered.wanted(), out);
+    }
+
+    static SchemaIds takeSchemaIds(FieldReader in) {
+        return new SchemaIds(in.takeInt(), takeNumbers(in));
+    }
+
+    static LoweredMinIsr takeLoweredMinIsr(FieldReader in) {
+        return new LoweredMinIsr(takeNumbers(in));
+    }
+
+    private static void putNumbers(Map<String, Integer> numbers, FieldWriter out) {
+        out.putMap(
+                numbers,
+                (name, number) -> {
+                    out.putText(name);
+                    out.putInt(number);
+                });
+    }
+
+    private static Map<String, Integer> takeNumbers(FieldReader in) {
+        return in.takeMap(2 * Integer.BYTES, in::takeText, in::takeInt);
+    }
+}

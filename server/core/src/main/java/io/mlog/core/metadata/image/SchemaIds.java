@@ -1,0 +1,55 @@
+package io.mlog.core.metadata.image;
+
+import java.util.TreeMap;
+import java.util.Map;
+
+/**
+ * The schema IDs that may be in use. The metadata keeps them, so that they are not assigned again
+ * when the schemas topic loses records. They only rise.
+ *
+ * @param floor the IDs up to this one may be in use in every context
+ * @param byContext the highest ID of each context
+ */
+public record SchemaIds(int floor, Map<String, Integer> byContext) {
+    public static final SchemaIds NONE = new SchemaIds(0, Map.of());
+
+    private static final int SKIPPED = 1_000_000;
+    private static final int MAX_CONTEXTS = 512;
+    private static final int MAX_NAME_LENGTH = 255;
+
+    public SchemaIds {
+        byContext = Map.copyOf(byContext);
+    }
+
+    /** The highest ID that may be in use in the context; 0 if there is none. */
+    public int highest(String context) {
+        return Math.max(floor, byContext.getOrDefault(context, 0));
+    }
+
+    /** The IDs of both. A context that exceeds the limits raises the floor instead. */
+    public SchemaIds with(SchemaIds other) {
+        int raisedFloor = Math.max(floor, other.floor);
+        Map<String, Integer> merged = new TreeMap<>(byContext);
+        for (Map.Entry<String, Integer> each : new TreeMap<>(other.byContext).entrySet()) {
+            String context = each.getKey();
+            if (merged.containsKey(context)
+                    || (merged.size() < MAX_CONTEXTS && context.length() <= MAX_NAME_LENGTH)) {
+                merged.merge(context, each.getValue(), Math::max);
+            } else {
+                raisedFloor = Math.max(raisedFloor, each.getValue());
+            }
+        }
+        return new SchemaIds(raisedFloor, merged);
+    }
+
+    /** The IDs that may be in use if later metadata was lost, also in contexts created since. */
+    public SchemaIds afterLoss() {
+        Map<String, Integer> raised = new TreeMap<>(byContext);
+        raised.replaceAll((_, id) -> farAbove(id));
+        return new SchemaIds(farAbove(floor), raised);
+    }
+
+    private static int farAbove(int id) {
+        return id + Math.min(SKIPPED, (Integer.MAX_VALUE - id) / 2);
+    }
+}

@@ -1,0 +1,110 @@
+package io.mlog.systemtests.mistakes;
+
+import io.mlog.model.TopicPartition;
+import io.mlog.fixtures.Await;
+import io.mlog.client.AdminClient;
+import io.mlog.systemtests.harness.Folders;
+import io.mlog.systemtests.harness.BrokerProcess;
+import io.mlog.systemtests.harness.ClusterProcesses;
+import java.time.Duration;
+import java.util.Optional;
+import java.util.List;
+import java.util.Map;
+import java.nio.file.Path;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+import static org.assertj.core.api.Assertions.assertThat;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.api.Test;
+
+/** Mistakes with internal topics, and with a cluster that began as one broker. */
+abstract class GrowthMistakes {
+    private static final Duration LIMIT = Duration.ofSeconds(60);
+    private static final String SCHEMAS = "_schemas";
+
+    @TempDir private Path folder;
+
+    @Test
+    void schemasSurviveTheFirstBrokersDiskAndAnElectionStatesItsCost() throws Exception {
+        try (ClusterProcesses cluster = ClusterProcesses.in(folder, 3);
+                AdminClient admin = AdminClient.connect(cluster.addresses().split(","))) {
+            BrokerProcess first = cluster.node(1);
+            first.start(first.launch().with("--bootstrap"));
+            assertThat(register(admin, "cities", "string")).startsWith("{\"id\":1,");
+            admin.createTopic("single");
+            cluster.startAgain(List.of(2, 3));
+            cluster.awaitAllVote();
+            cluster.awaitInSync(1, SCHEMAS, 3);
+
+            first.stop();
+            Await.until(
+                    LIMIT,
+                    "the fence",
+                    () ->
+                            admin.describeTopic("single")
+                                    .partitions()
+                                    .getFirst()
+                                    .leaderNodeId()
+                                    .isEmpty());
+            Folders.delete(first.dataDir());
+            first.start();
+
+            Await.until(
+                    LIMIT,
+                    "the cost",
+                    () ->
+                            admin.whyTopic("single")
+                                    .toString()
+                                    .contains("An unclean election would"));
+            assertThat(admin.whyTopic("single").toString())
+                    .contains(
+                            "lose all acknowledged records from offset 0 on that only the previous data directory of node-1 has");
+            assertThat(admin.schemas().call("GET", "/schemas/ids/1", "").body()).contains("string");
+            assertThat(register(admin, "prices", "long")).startsWith("{\"id\":2,");
+        }
+    }
+
+    @Test
+    void theSchemasTopicIsDeletedOnlyDeliberatelyAndItsIdsAreNotReused() throws Exception {
+        try (BrokerProcess broker = BrokerProcess.in(folder);
+                AdminClient admin = AdminClient.connect(broker.address())) {
+            broker.start();
+            register(admin, "cities", "string");
+
+            assertThatThrownBy(() -> admin.deleteRecords(new TopicPartition(SCHEMAS, 0), 1))
+                    .hasMessageContaining("compact");
+            assertThatThrownBy(() -> admin.deleteTopic(SCHEMAS))
+                    .hasMessageContaining("mlog config --set schema-registry=off");
+            for (Optional<String> policy :
+                    List.of(
+                            Optional.of("delete"),
+                            Optional.of("compact,delete"),
+                            Optional.<String>empty())) {
+                assertThatThrownBy(
+                                () -> admin.alterTopic(SCHEMAS, Map.of("cleanup.policy", policy)))
+                        .hasMessageContaining("would lose the schemas");
+            }
+            assertThatThrownBy(() -> admin.addPartitions(SCHEMAS, 2))
+                    .hasMessageContaining("one partition");
+            assertThat(admin.schemas().call("GET", "/schemas/ids/1", "").body()).contains("string");
+
+            broker.stop();
+            broker.start(broker.launch().with("--schema-registry", "off"));
+            admin.listTopics();
+            admin.deleteTopic(SCHEMAS);
+            broker.stop();
+            broker.start();
+            admin.listTopics();
+
+            assertThat(register(admin, "prices", "long")).startsWith("{\"id\":2,");
+        }
+    }
+
+    private static String register(AdminClient admin, String subject, String type) {
+        return admin.schemas()
+                .call(
+                        "POST",
+                        "/subjects/" + subject + "/versions",
+                        "{\"schema\":\"\\\"" + type + "\\\"\"}")
+                .body();
+    }
+}
