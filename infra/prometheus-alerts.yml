@@ -3,6 +3,14 @@
 groups:
   - name: mlog
     rules:
+      - alert: MlogFinding
+        expr: max without (instance, pod, level) (mlog_findings{level!="note"}) > 0
+        for: 5m
+        labels: {severity: warning}
+        annotations:
+          summary: "The cluster reports {{ $labels.cause }}"
+          description: "Run 'mlog why cluster' for the details and the remedy."
+          runbook: "docs/operations/alerts.md#mlogfinding"
       - alert: MlogProblem
         expr: mlog_problem == 1
         for: 1m

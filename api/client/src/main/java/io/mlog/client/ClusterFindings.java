@@ -26,22 +26,37 @@ final class ClusterFindings {
     /** What others see of a broker; when it says itself what is wrong, that is the cause. */
     private static final Set<String> SYMPTOMS = Set.of("BROKER_AWAY", "BROKER_BEHIND");
 
-    /** These concern the remote store, and do not explain why a broker is offline or behind. */
-    private static final Set<String> OF_TIERING =
+    /** The causes that explain why a broker is offline or behind. */
+    private static final Set<String> OF_OUTAGES =
             Set.of(
-                    "UPLOADS_BEHIND",
-                    "REMOTE_READ_FAILED",
-                    "LEADER_REBUILDING",
-                    "FOLLOWER_NEEDS_STORE",
-                    "BACKUP_OVERDUE",
-                    "WRONG_STORE",
-                    "FOREIGN_HISTORY",
-                    "TIERING_INACTIVE");
+                    "OTHER_CLUSTER",
+                    "DISK_STALLED",
+                    "DISK_FULL",
+                    "NO_FILE_DESCRIPTORS",
+                    "CUT_OFF",
+                    "RESTORING",
+                    "OFFLINE_REPLICAS",
+                    "MEMORY_LIMIT");
+
+    private static final Set<String> OF_METADATA =
+            Set.of("NO_CONTROLLER", "NO_LEADER", "TOO_FEW_REPLICAS");
 
     private ClusterFindings() {}
 
-    static boolean isOfTiering(Finding finding) {
-        return OF_TIERING.contains(finding.cause());
+    /** Whether the finding says something that the description of a topic does not show. */
+    static boolean isOfFeature(Finding finding) {
+        return !isOfOutage(finding)
+                && !OF_LEADERS.contains(finding.cause())
+                && !OF_METADATA.contains(finding.cause());
+    }
+
+    static boolean isOfOutage(Finding finding) {
+        return OF_OUTAGES.contains(finding.cause()) || SYMPTOMS.contains(finding.cause());
+    }
+
+    /** A briefly open transaction is normal, so it is noted only for its topic. */
+    static boolean isClusterNote(Finding finding) {
+        return finding.level().equals(Finding.NOTE) && !finding.cause().equals("OPEN_TRANSACTION");
     }
 
     static List<Finding> of(LiveNodes nodes, Optional<String> topic, OptionalInt partition) {
@@ -69,15 +84,15 @@ final class ClusterFindings {
     static List<Finding> joined(List<Finding> all) {
         Set<String> explained =
                 all.stream()
-                        .filter(each ->
-                                each.about().equals("broker") && !SYMPTOMS.contains(each.cause()))
-                        .filter(each -> !isOfTiering(each))
+                        .filter(each -> OF_OUTAGES.contains(each.cause()))
                         .map(Finding::name)
                         .collect(Collectors.toSet());
         Map<String, Finding> byCause = new TreeMap<>();
         for (Finding each : all) {
             boolean symptom = SYMPTOMS.contains(each.cause());
-            if (!symptom || !explained.contains(each.name())) {
+            if (each.cause().equals(Finding.NOT_CHECKED)) {
+                byCause.put(each.sentence(), each);
+            } else if (!symptom || !explained.contains(each.name())) {
                 byCause.merge(
                         String.join(" ", each.about(), each.name(), symptom ? "" : each.cause()),
                         each,

@@ -32,6 +32,7 @@ final class GroupLags {
     private final ClusterCaller caller;
     private final LiveNodes nodes;
     private final Set<String> incomplete = new TreeSet<>();
+    private int denied;
 
     GroupLags(ClusterCaller caller, LiveNodes nodes) {
         this.caller = caller;
@@ -129,6 +130,11 @@ final class GroupLags {
         }
     }
 
+    /** The number of listed groups that the caller may not describe. */
+    int denied() {
+        return denied;
+    }
+
     /** The ids of the nodes whose groups {@link #all} may lack. */
     Set<String> incomplete() {
         return incomplete;
@@ -145,6 +151,9 @@ final class GroupLags {
                 try {
                     found.add(caller.await(asked));
                 } catch (MlogException e) {
+                    if (e.code() == ErrorCode.GROUP_AUTHORIZATION_FAILED) {
+                        denied++;
+                    }
                     if (e.code().retriable()) {
                         incomplete.add(node.id());
                     }

@@ -83,12 +83,10 @@ public final class Inspector {
                 nodes(), Optional.of(partition.topic()), OptionalInt.of(partition.partition()));
     }
 
-    /**
-     * Returns the notes about the whole cluster, such as the balancer's plan. A survey omits them.
-     */
+    /** Returns the brokers' notes, such as the balancer's plan, without examining any group. */
     public List<Finding> clusterNotes() {
         return ClusterFindings.of(nodes(), Optional.empty(), OptionalInt.empty()).stream()
-                .filter(each -> each.level().equals(Finding.NOTE) && each.about().equals("cluster"))
+                .filter(ClusterFindings::isClusterNote)
                 .toList();
     }
 

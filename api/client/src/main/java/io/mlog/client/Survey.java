@@ -1,5 +1,6 @@
 package io.mlog.client;
 
+import io.mlog.model.Plural;
 import io.mlog.client.why.GroupLag;
 import io.mlog.model.MlogException;
 import io.mlog.protocol.DescribeCluster;
@@ -21,17 +22,34 @@ import java.util.function.Predicate;
  *     if the cluster is healthy
  * @param topics the topics, sorted by name, with totals across their partition leaders
  * @param groups the groups, highest lag first
+ * @param notes advice, and what was not checked
  */
 public record Survey(
         List<Finding> findings,
         List<DescribeCluster.Node> brokers,
         List<DescribeLoad.Topic> topics,
-        List<GroupLag> groups) {
+        List<GroupLag> groups,
+        List<Finding> notes) {
     public Survey {
         findings = List.copyOf(findings);
         brokers = List.copyOf(brokers);
         topics = List.copyOf(topics);
         groups = List.copyOf(groups);
+        notes = List.copyOf(notes);
+    }
+
+    /** Creates a survey without notes. */
+    public Survey(
+            List<Finding> findings,
+            List<DescribeCluster.Node> brokers,
+            List<DescribeLoad.Topic> topics,
+            List<GroupLag> groups) {
+        this(findings, brokers, topics, groups, List.of());
+    }
+
+    /** Whether a note says that something was not checked. */
+    public boolean isPartial() {
+        return notes.stream().anyMatch(each -> each.cause().equals(Finding.NOT_CHECKED));
     }
 
     static List<DescribeLoad.Topic> topics(LiveNodes nodes) {
@@ -49,10 +67,18 @@ public record Survey(
         List<DescribeLoad.Topic> topics = topics(nodes);
         List<Finding> findings =
                 new ArrayList<>(ClusterFindings.of(nodes, Optional.empty(), OptionalInt.empty()));
+        List<Finding> notes =
+                new ArrayList<>(findings.stream().filter(ClusterFindings::isClusterNote).toList());
         List<GroupLag> groups = List.of();
         try {
             GroupLags lags = new GroupLags(caller, nodes);
             groups = lags.all(wanted);
+            if (lags.denied() > 0) {
+                notes.add(
+                        Finding.notChecked(
+                                "%s could not be checked without the DESCRIBE permission."
+                                        .formatted(Plural.of(lags.denied(), "group"))));
+            }
             // A broker with a finding of its own is told once.
             List<String> silent =
                     lags.incomplete().stream()
@@ -60,7 +86,7 @@ public record Survey(
                                     findings.stream()
                                             .noneMatch(each ->
                                                     each.about().equals("broker")
-                                                            && !ClusterFindings.isOfTiering(each)
+                                                            && ClusterFindings.isOfOutage(each)
                                                             && each.name().equals(id)))
                             .toList();
             if (!silent.isEmpty()) {
@@ -73,10 +99,17 @@ public record Survey(
             findings.add(
                     groupsUnknown("Consumer groups cannot be listed: %s.".formatted(e.reason())));
         }
+        long partial = groups.stream().filter(GroupLag::isPartial).count();
+        if (partial > 0) {
+            notes.add(
+                    Finding.notChecked(
+                            "Some partitions of %s were not checked, because no leader reported their lag. To see the groups, run mlog group lag."
+                                    .formatted(Plural.of(partial, "group"))));
+        }
         groups.forEach(group -> findings.addAll(group.findings()));
         findings.removeIf(finding -> finding.level().equals(Finding.NOTE));
         findings.sort(ClusterFindings.WEIGHTIEST_FIRST);
-        return new Survey(findings, nodes.members(), topics, groups);
+        return new Survey(findings, nodes.members(), topics, groups, notes);
     }
 
     private static DescribeLoad.Topic sum(DescribeLoad.Topic one, DescribeLoad.Topic other) {

@@ -66,7 +66,7 @@ final class WhyQueries {
         Stream<String> found =
                 ClusterFindings.of(new LiveNodes(caller), Optional.of(topic.topic()), partition)
                         .stream()
-                        .filter(ClusterFindings::isOfTiering)
+                        .filter(ClusterFindings::isOfFeature)
                         .map(Finding::sentence);
         return Stream.concat(sentences.stream(), found).toList();
     }

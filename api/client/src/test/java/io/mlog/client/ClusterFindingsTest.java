@@ -15,6 +15,20 @@ final class ClusterFindingsTest {
         assertThat(ClusterFindings.joined(List.of(behind, of("DISK_FULL")))).doesNotContain(behind);
     }
 
+    @Test
+    void eachIncompleteCheckIsReportedOnce() {
+        Finding disk = Finding.notChecked("disk");
+        Finding store = Finding.notChecked("store");
+
+        assertThat(ClusterFindings.joined(List.of(disk, store, disk))).containsExactly(disk, store);
+    }
+
+    @Test
+    void aFindingOfAFeatureDoesNotHideThatABrokerIsBehind() {
+        assertThat(ClusterFindings.joined(List.of(of("BROKER_BEHIND"), of("DATA_SET_ASIDE"))))
+                .hasSize(2);
+    }
+
     private static Finding of(String cause) {
         return new Finding(Finding.WARNING, cause, "broker", "node-1", 1, cause);
     }

@@ -23,4 +23,9 @@ public record Finding(
 
     /** The cause of a note which says that a check has not run, or not on everything. */
     public static final String NOT_CHECKED = "NOT_CHECKED";
+
+    /** Creates a note that says what was not checked. */
+    public static Finding notChecked(String sentence) {
+        return new Finding(NOTE, NOT_CHECKED, "cluster", "", 0, sentence);
+    }
 }

@@ -2,6 +2,9 @@ package io.mlog.broker;
 
 import io.mlog.broker.tiering.ClusterBackup;
 import io.mlog.broker.config.SchemaSettings;
+import io.mlog.inspection.NodeFindings;
+import io.mlog.broker.findings.FindingMetrics;
+import io.mlog.broker.findings.PeerSettings;
 import io.mlog.broker.balance.Balancing;
 import io.mlog.broker.config.BrokerConfig;
 import io.mlog.broker.config.BrokerConfigs;
@@ -384,6 +387,7 @@ final class BrokerStart {
         BrokerRegistration registration = member.registration();
         MetadataLog log = broker.log();
         ScheduledTimer timer = broker.timer();
+        PeerSettings settings = features.add(new PeerSettings(broker, topicDefaults));
         LogReports reports = new LogReports(broker.self(), log, timer);
         PartitionContext context =
                 new PartitionContext(
@@ -405,7 +409,7 @@ final class BrokerStart {
                             new Reconciler(
                                     broker.self(),
                                     hosted,
-                                    store(broker, context, recovery),
+                                    store(broker, settings, context, recovery),
                                     reports,
                                     features::acted,
                                     closing.begun(BrokerThreads.forReconciler()),
@@ -438,7 +442,10 @@ final class BrokerStart {
     }
 
     private DiskPartitionStore store(
-            FeatureContext broker, PartitionContext context, ExecutorService recovery) {
+            FeatureContext broker,
+            PeerSettings settings,
+            PartitionContext context,
+            ExecutorService recovery) {
         ProducerBudget producers =
                 new ProducerBudget(
                         broker.memory(), broker.log()::image, storage.producerIdExpirationMs());
@@ -446,7 +453,7 @@ final class BrokerStart {
                 .every(ProducerBudget.SWEEP_MS, () -> producers.sweep(hosted, clock.millis()));
         return new DiskPartitionStore(
                 broker.directory(),
-                new DiskPartitionStore.Tuning(producers, topicDefaults),
+                new DiskPartitionStore.Tuning(producers, settings::topicDefaults),
                 context,
                 recovery,
                 new RecoveryProgress(given.readiness()));
@@ -553,6 +560,7 @@ final class BrokerStart {
                                                 clock))),
                         providers.restore(),
                         providers.shares()::service);
+        metrics.add(new FindingMetrics(() -> NodeFindings.all(services, clock.millis()), scans));
         return new RunningBroker(
                 closing,
                 config.network(),

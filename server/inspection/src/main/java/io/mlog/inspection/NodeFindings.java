@@ -1,5 +1,8 @@
 package io.mlog.inspection;
 
+import io.mlog.core.metadata.image.MetadataLevel;
+import java.util.OptionalInt;
+import java.util.Optional;
 import io.mlog.core.metadata.image.BrokerImage;
 import io.mlog.core.metadata.image.MetadataImage;
 import io.mlog.core.metadata.image.PartitionImage;
@@ -28,7 +31,7 @@ import java.util.TreeMap;
  * One ListFindings. What partitions lack is put down to the broker that causes it, and told once
  * for that broker. One use.
  */
-final class NodeFindings {
+public final class NodeFindings {
     /** A transaction that is open for longer is a warning. */
     private static final long LONG_OPEN_MS = 60_000;
 
@@ -63,6 +66,12 @@ final class NodeFindings {
         RemoteStoreStatus store = services.broker().remoteStore();
         this.remote = new RemoteFindings(nodeId, store, image.level());
         this.usesStore = store.configured() || !image.remote().logs().isEmpty();
+    }
+
+    /** Returns every finding of this broker. May wait for the locks of partitions. */
+    public static List<Finding> all(Services services, long nowMs) {
+        var request = new ListFindings.Request(Optional.empty(), OptionalInt.empty(), false);
+        return new NodeFindings(services, request, nowMs).run(Caller.UNRESTRICTED).findings();
     }
 
     ListFindings.Response run(Caller caller) {
@@ -104,9 +113,33 @@ final class NodeFindings {
         FeatureFindings features =
                 new FeatureFindings(caller, request.topic(), services.broker().clusterId(), nodeId);
         services.broker().report(features);
+        if (ofCluster) {
+            LayoutFindings.report(image, caller, features);
+            reportUnchecked(caller, features);
+        } else if (request.topic().isEmpty()) {
+            findings.add(
+                    Finding.notChecked(
+                            "Only the topics and groups that %s may describe were checked. The other checks require DESCRIBE on the cluster."
+                                    .formatted(caller.principal())));
+        }
         findings.addAll(features.all());
         return new ListFindings.Response(
                 findings, request.stop() ? StopRisks.of(image, services.broker()) : List.of());
+    }
+
+    private void reportUnchecked(Caller caller, FeatureFindings report) {
+        if (!image.topicsByName().keySet().stream().allMatch(caller::sees)) {
+            report.notChecked(
+                    "The topics that %s may not describe were not checked."
+                            .formatted(caller.principal()));
+        }
+        for (BrokerImage broker : image.brokers().values()) {
+            if (MetadataLevel.knownTo(broker.version()) < MetadataLevel.SAFEGUARDS) {
+                report.notChecked(
+                        "%s was only partly checked, because it runs an older version of mlog."
+                                .formatted(broker.nodeId()));
+            }
+        }
     }
 
     private Effects effects(int broker) {

@@ -2,6 +2,7 @@ package io.mlog.console;
 
 import static java.util.Comparator.comparing;
 
+import java.util.HashSet;
 import io.mlog.client.LagEstimate;
 import io.mlog.client.Survey;
 import io.mlog.model.InternalTopics;
@@ -39,7 +40,7 @@ final class ClusterViews {
             boolean session,
             String broker) {}
 
-    /** {@code unexamined} counts the groups that may have further findings. */
+    /** {@code unexamined} counts the groups that were not checked. */
     record Overview(
             Rows<Finding> findings,
             Rows<GroupViews.Summary> groups,
@@ -49,7 +50,9 @@ final class ClusterViews {
             long bytes,
             long remoteBytes,
             int brokers,
-            long unexamined) {}
+            long unexamined,
+            Rows<Finding> notes,
+            boolean partial) {}
 
     static Who visitor(Visit visit, Query query) {
         Pages.Visitor visitor = query.request().visitor();
@@ -75,7 +78,13 @@ final class ClusterViews {
                         .limit(MAX_EXAMINED)
                         .map(each -> each.group().group())
                         .collect(Collectors.toSet());
-        Survey survey = visit.inspect().survey(group -> examined.contains(group.group()));
+        Set<String> listed = new HashSet<>();
+        Survey survey =
+                visit.inspect()
+                        .survey(group -> {
+                            listed.add(group.group());
+                            return examined.contains(group.group());
+                        });
         Visit.Look look = visit.look(survey::topics);
         List<DescribeLoad.Topic> topics =
                 survey.topics().stream()
@@ -101,11 +110,9 @@ final class ClusterViews {
                 topics.stream().mapToLong(DescribeLoad.Topic::bytes).sum(),
                 topics.stream().mapToLong(DescribeLoad.Topic::remoteBytes).sum(),
                 survey.brokers().size(),
-                groups.stream()
-                        .filter(each ->
-                                isSuspicious(each, nowMs)
-                                        && !examined.contains(each.group().group()))
-                        .count());
+                listed.stream().filter(group -> !examined.contains(group)).count(),
+                first(survey.notes(), note -> note),
+                survey.isPartial());
     }
 
     /** The survey reports it if the groups cannot be listed. */

@@ -60,6 +60,7 @@ final class GroupViews {
             String name,
             int members,
             boolean known,
+            boolean partial,
             long records,
             long waitingMs,
             Optional<ShareViews.Totals> share) {
@@ -68,6 +69,7 @@ final class GroupViews {
                     lag.group().group(),
                     lag.group().members().size(),
                     !lag.lags().isEmpty(),
+                    lag.isPartial(),
                     lag.records(),
                     lag.waitingMs(),
                     lag.share().map(ShareViews.Totals::of));

@@ -41,6 +41,17 @@ public record GroupLag(
         return lags.values().stream().mapToLong(DescribeLag.Lag::records).sum();
     }
 
+    /** Whether the totals leave out partitions whose lag could not be read. */
+    public boolean isPartial() {
+        return share.map(progress ->
+                        progress.error().isPresent()
+                                || progress.partitions().stream()
+                                        .anyMatch(each -> each.error().isPresent()))
+                .orElseGet(() ->
+                        group.offsets().stream()
+                                .anyMatch(each -> !lags.containsKey(each.partition())));
+    }
+
     /** The age of the oldest record that the group will read next; 0 if there is no lag. */
     public long waitingMs() {
         return lags.keySet().stream().mapToLong(this::waitingMs).max().orElse(0);

@@ -113,15 +113,24 @@ final class GroupWhy {
             say("The group has no committed offsets.");
             return;
         }
+        long unknown =
+                places.stream()
+                        .filter(each -> each.committed().isPresent() && each.end().isEmpty())
+                        .count();
         if (places.stream().anyMatch(each -> each.beyondEnd().isPresent())) {
             places.stream()
                     .flatMap(each -> each.beyondEnd().stream())
                     .limit(MAX_PLACES)
                     .forEach(this::say);
-        } else if (behind == 0) {
+        } else if (behind == 0 && unknown == 0) {
             say("The group has no lag in the partitions for which it has committed offsets.");
         }
-        if (behind > 0) {
+        if (unknown > 0) {
+            say(
+                    "The total lag is at least %s. It leaves out %s for which no leader responded."
+                            .formatted(
+                                    Plural.of(behind, "record"), Plural.of(unknown, "partition")));
+        } else if (behind > 0) {
             say("The total lag is %s.".formatted(Plural.of(behind, "record")));
         }
         standstills();

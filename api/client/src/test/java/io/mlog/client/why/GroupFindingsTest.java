@@ -2,6 +2,7 @@ package io.mlog.client.why;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import org.junit.jupiter.api.Test;
 import io.mlog.model.TopicPartition;
 import io.mlog.protocol.DescribeGroup;
 import io.mlog.protocol.DescribeLag;
@@ -83,5 +84,31 @@ class GroupFindingsTest {
                                                         + each.partitions())
                                         .collect(Collectors.joining()))
                 .isEqualTo(expected);
+    }
+
+    @Test
+    void aLagThatLeavesOutAPartitionIsMarked() {
+        TopicPartition partition = new TopicPartition("t", 0);
+        var group =
+                new DescribeGroup.Response(
+                        "g",
+                        "n1",
+                        "classic",
+                        "Empty",
+                        "consumer",
+                        1,
+                        "range",
+                        List.of(),
+                        List.of(new DescribeGroup.Offset(partition, 5, NOW_MS)),
+                        List.of());
+        var lag =
+                new DescribeLag.Lag(
+                        new PartitionOffset("t", 0, 5), 0, 5, 0, OptionalLong.empty(), false);
+
+        assertThat(new GroupLag(group, Map.of(partition, lag), NOW_MS).isPartial()).isFalse();
+        assertThat(new GroupLag(group, Map.of(), NOW_MS).isPartial()).isTrue();
+        assertThat(Why.group(new GroupOverview(group, Map.of()), List.of(), NOW_MS))
+                .anyMatch(each -> each.contains("leaves out 1 partition"))
+                .noneMatch(each -> each.contains("no lag"));
     }
 }

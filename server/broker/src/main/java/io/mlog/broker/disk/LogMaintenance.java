@@ -1,5 +1,6 @@
 package io.mlog.broker.disk;
 
+import io.mlog.services.FindingReport;
 import io.mlog.broker.config.StorageConfig;
 import io.mlog.broker.feature.FeatureContext;
 import io.mlog.model.MlogException;
@@ -43,6 +44,7 @@ public final class LogMaintenance implements Feature {
     private final Recurring compaction;
     private final Thread thread;
     private final RestingLogs resting;
+    private final SetAsideData setAside;
     private final CheckpointedMarks marks = new CheckpointedMarks();
     private Iterator<Partition> scrubbed = List.<Partition>of().iterator();
     private boolean diskFull;
@@ -55,6 +57,9 @@ public final class LogMaintenance implements Feature {
         this.disk = new DiskWatch(directory, broker.flushes().writes(), broker.fatal());
         this.hosted = broker.hosted();
         this.resting = new RestingLogs(directory, hosted);
+        this.setAside =
+                new SetAsideData(
+                        directory.files(), directory.root(), broker.config().node().nodeId());
         this.compactor = compactions.compactor();
         broker.timer()
                 .every(
@@ -79,6 +84,7 @@ public final class LogMaintenance implements Feature {
     }
 
     private void run() {
+        setAside.step();
         while (awaitSomethingDue()) {
             long now = System.nanoTime();
             boolean look = looks.take(now);
@@ -95,6 +101,7 @@ public final class LogMaintenance implements Feature {
             }
             if (look) {
                 scrub();
+                setAside.step();
             }
         }
     }
@@ -195,6 +202,11 @@ public final class LogMaintenance implements Feature {
                 LOG.debug("scrubbing skipped: {}", offline.reason());
             }
         }
+    }
+
+    @Override
+    public void report(FindingReport report) {
+        setAside.report(report);
     }
 
     /** Ends the thread after its present task. */

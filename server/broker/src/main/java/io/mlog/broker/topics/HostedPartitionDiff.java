@@ -188,4 +188,11 @@ final class HostedPartitionDiff {
                     failure.toString());
         }
     }
+
+    /** Applies topic defaults that have changed without a new image. */
+    void followDefaults(MetadataImage image) {
+        if (!store.topicDefaults().equals(defaults)) {
+            act(image);
+        }
+    }
 }

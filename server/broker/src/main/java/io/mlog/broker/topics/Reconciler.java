@@ -152,6 +152,7 @@ public final class Reconciler implements AutoCloseable {
             changes.act(image);
             acted.accept(image);
         } else {
+            changes.followDefaults(image);
             changes.openAgain();
         }
         actedIndex = image.appliedIndex();

@@ -14,4 +14,8 @@ class OperatorMistakesTest {
     class Backups extends BackupMistakes {}
     class WrongStore extends WrongStoreMistakes {}
     class Growth extends GrowthMistakes {}
+    class Settings extends SettingsMistakes {}
+
+    @Nested
+    class Healthy extends NoMistakes {}
 }

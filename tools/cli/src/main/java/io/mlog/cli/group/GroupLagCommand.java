@@ -68,13 +68,15 @@ final class GroupLagCommand implements Callable<Integer> {
                         lag.waitingMs(),
                         "records",
                         lag.records(),
+                        "partial",
+                        lag.isPartial(),
                         "findings",
                         FindingJson.of(findings));
             } else {
                 table.row(
                         lag.group().group(),
-                        lag.waitingMs() / 1000,
-                        lag.records(),
+                        marked(lag.waitingMs() / 1000, lag),
+                        marked(lag.records(), lag),
                         findings.isEmpty() ? "-" : findings.getFirst().sentence());
             }
         }
@@ -82,5 +84,9 @@ final class GroupLagCommand implements Callable<Integer> {
             output.tell(lags.isEmpty() ? "no groups" : table.text().stripTrailing());
         }
         return 0;
+    }
+
+    private static Object marked(long total, GroupLag lag) {
+        return lag.isPartial() ? total + "+" : total;
     }
 }

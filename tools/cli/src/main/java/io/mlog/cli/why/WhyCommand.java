@@ -1,5 +1,7 @@
 package io.mlog.cli.why;
 
+import io.mlog.client.Survey;
+import java.util.ArrayList;
 import io.mlog.cli.terminal.ConnectOptions;
 import io.mlog.cli.terminal.OutputOption;
 import io.mlog.cli.terminal.Printable;
@@ -80,18 +82,7 @@ public final class WhyCommand implements Callable<Integer> {
                     output.isJson() || kind == Kind.CLUSTER ? findings(admin.inspect()) : List.of();
             sentences =
                     switch (kind) {
-                        case CLUSTER ->
-                                Stream.concat(
-                                                findings.stream()
-                                                                .allMatch(each ->
-                                                                        each.level()
-                                                                                .equals(
-                                                                                        Finding
-                                                                                                .NOTE))
-                                                        ? Stream.of("No problems found.")
-                                                        : Stream.empty(),
-                                                findings.stream().map(Finding::sentence))
-                                        .toList();
+                        case CLUSTER -> clusterSentences(findings);
                         case TOPIC -> admin.whyTopic(name);
                         case PARTITION -> admin.whyPartition(partition());
                         case GROUP -> admin.whyGroup(name);
@@ -110,6 +101,17 @@ public final class WhyCommand implements Callable<Integer> {
         return 0;
     }
 
+    static List<String> clusterSentences(List<Finding> findings) {
+        List<String> sentences = new ArrayList<>();
+        if (findings.stream().anyMatch(each -> each.cause().equals(Finding.NOT_CHECKED))) {
+            sentences.add("Not everything could be checked.");
+        } else if (findings.stream().allMatch(each -> each.level().equals(Finding.NOTE))) {
+            sentences.add("No problems found.");
+        }
+        findings.forEach(each -> sentences.add(each.sentence()));
+        return sentences;
+    }
+
     private TopicPartition partition() {
         int dash = name.lastIndexOf('-');
         String number = name.substring(dash + 1);
@@ -125,11 +127,11 @@ public final class WhyCommand implements Callable<Integer> {
     private List<Finding> findings(Inspector inspector) {
         try {
             return switch (kind) {
-                case CLUSTER ->
-                        Stream.concat(
-                                        inspector.survey().findings().stream(),
-                                        inspector.clusterNotes().stream())
-                                .toList();
+                case CLUSTER -> {
+                    Survey survey = inspector.survey();
+                    yield Stream.concat(survey.findings().stream(), survey.notes().stream())
+                            .toList();
+                }
                 case TOPIC -> inspector.findings(name);
                 case PARTITION -> inspector.findings(partition());
                 case GROUP -> inspector.lag(name).findings();

@@ -7,6 +7,7 @@ const OF_STORE = ['WRONG_STORE', 'UPLOADS_BEHIND', 'REMOTE_READ_FAILED', 'LEADER
 function remedy({ cause, about, name }) {
   if (OF_STORE.includes(cause)) return [url('/brokers', { name, like: 'remote-' }), 'View store settings'];
   if (cause === 'TIERING_INACTIVE') return [`${topicUrl(name)}/settings`, 'View configs'];
+  if (cause === 'SINGLE_REPLICA') return [url('/topics'), 'View topics'];
   if (cause === 'OPEN_TRANSACTION') return [transactionsUrl(name), 'View transactions'];
   if (cause === 'AT_TRANSACTION') return [transactionsUrl(), 'View transactions'];
   if (['DISK_FULL', 'BALANCE_DISK_FULL', 'BALANCE_NO_ROOM'].includes(cause)) return [url('/topics', { sort: '-bytes' }), 'View largest topics'];

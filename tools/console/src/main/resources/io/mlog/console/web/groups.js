@@ -18,7 +18,7 @@ const nameCell = group => html`
 /** The columns for these groups; `detailed` adds those of share groups, if there is one. */
 export function groupColumns(groups, { detailed = true } = {}) {
   const anyShare = groups.some(group => group.share);
-  const atLeast = group => (group.share?.complete === false ? '+' : '');
+  const atLeast = group => (group.partial || group.share?.complete === false ? '+' : '');
   return [
     ['Group', nameCell, 'name', 'name'],
     [anyShare ? 'Lag or backlog' : 'Lag', group => (group.known ? number(group.records) + atLeast(group) : '–'), 'number', 'records'],
@@ -70,9 +70,10 @@ const MEMBER_COLUMNS = [
 
 const EVENT_COLUMNS = [['Time', event => second(event.atMs), 'name'], ['Event', event => event.what]];
 
-function verdict({ known, records, waitingMs }) {
+function verdict({ known, partial, records, waitingMs }) {
   if (!known) return 'Lag unknown';
   const age = waitingMs ? ` (${duration(waitingMs)})` : '';
+  if (partial) return `Lag: at least ${plural(records, 'record')}${age}`;
   return records ? `Lag: ${plural(records, 'record')}${age}` : 'No lag';
 }
 

@@ -13,7 +13,7 @@ import { NewTopic, NoTopics, TOPIC_COLUMNS } from './topics.js';
 
 function verdict({ data, problem }) {
   if (problem || !data) return 'Overview';
-  if (data.unexamined) return data.findings.all ? `At least ${plural(data.findings.all, 'issue')} found` : 'Overview';
+  if (data.unexamined || data.partial) return data.findings.all ? `At least ${plural(data.findings.all, 'issue')} found` : 'Overview';
   return data.findings.all ? `${plural(data.findings.all, 'issue')} found` : 'No issues found';
 }
 
@@ -37,10 +37,10 @@ export function Overview() {
     <${Title} text=${verdict(answer)}><${NewTopic} /><//>
     <${Answered} answer=${answer}>${all => html`
       <p class="quiet">${totals(all)}</p>
-      <${Findings} of=${all.findings.rows} />
-      ${(all.unexamined > 0 || all.findings.all > all.findings.rows.length) && html`
+      <${Findings} of=${[...all.findings.rows, ...all.notes.rows]} />
+      ${(all.unexamined > 0 || [all.findings, all.notes].some(list => list.all > list.rows.length)) && html`
         <p>
-          ${all.unexamined ? `${plural(all.unexamined, 'more group')} may have issues.` : 'Only the most severe issues are shown.'} To list all issues, run:
+          ${all.unexamined ? `${plural(all.unexamined, 'more group')} may have issues: this page checks only 30 groups.` : 'Only the most severe issues are shown.'} To list all issues, run:
         </p>
         <${Shell}>${mlog('why cluster')}<//>`}
       <${History} brokers="1" groups=${all.groups.rows.map(group => group.name)} />

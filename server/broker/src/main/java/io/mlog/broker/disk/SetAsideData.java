@@ -1,0 +1,106 @@
+package io.mlog.broker.disk;
+
+import io.mlog.model.Plural;
+import io.mlog.services.FindingReport;
+import io.mlog.storage.file.FileStore;
+import java.io.IOException;
+import java.nio.file.NoSuchFileException;
+import java.nio.file.Path;
+import java.util.ArrayDeque;
+import java.util.Deque;
+import java.util.List;
+import java.util.Set;
+import java.util.concurrent.ConcurrentSkipListSet;
+import java.util.regex.Pattern;
+import java.util.stream.Collectors;
+
+/**
+ * Finds the data that the broker has kept but does not serve: unknown partitions, corrupt journals
+ * and truncated records. One thread calls {@link #step}; any thread may call {@link #report}.
+ */
+final class SetAsideData {
+    private static final Pattern SET_ASIDE =
+            Pattern.compile(
+                    ".*\\.unknown\\.\\d+|journal\\.corrupt\\.\\d+|\\d{20}-cut-\\d+\\.log|producers-\\d+\\.snapshot\\.corrupt");
+    private static final Pattern PARTITION = Pattern.compile(".*-\\d+");
+    private static final int DIRECTORIES_PER_STEP = 500;
+    private static final int STEPS_BETWEEN_SCANS = 300;
+    private static final int MAX_NAMED = 10;
+
+    private final FileStore files;
+    private final Path root;
+    private final String nodeId;
+    private final Deque<Path> unlisted = new ArrayDeque<>();
+    private final Set<Path> found = new ConcurrentSkipListSet<>();
+    private int stepsUntilScan;
+    private String scanFailure = "";
+    private volatile String whyIncomplete = "the first scan is still running";
+
+    SetAsideData(FileStore files, Path root, String nodeId) {
+        this.files = files;
+        this.root = root;
+        this.nodeId = nodeId;
+    }
+
+    /** Forgets what an operator has removed, and continues the scan. Blocks on the disk. */
+    void step() {
+        found.removeIf(path -> !files.exists(path));
+        if (unlisted.isEmpty() && --stepsUntilScan < 0) {
+            stepsUntilScan = STEPS_BETWEEN_SCANS;
+            scanFailure = "";
+            unlisted.add(root);
+        }
+        for (int i = 0; i < DIRECTORIES_PER_STEP && !unlisted.isEmpty(); i++) {
+            list(unlisted.remove());
+        }
+        if (unlisted.isEmpty()) {
+            whyIncomplete = scanFailure;
+        }
+    }
+
+    void report(FindingReport report) {
+        String reason = whyIncomplete;
+        if (!reason.isEmpty()) {
+            report.notChecked(
+                    "The data directory of %s was not fully checked for unused data: %s."
+                            .formatted(nodeId, reason));
+        }
+        List<Path> paths = List.copyOf(found);
+        if (!paths.isEmpty()) {
+            report.broker(
+                    FindingReport.Level.WARNING,
+                    "DATA_SET_ASIDE",
+                    "%s keeps data that it does not serve in %s. It may be the only copy of some records, so inspect it with mlog dump first. To delete %s permanently, run on that machine: rm -r %s."
+                            .formatted(
+                                    nodeId,
+                                    Plural.of(paths.size(), "location"),
+                                    paths.size() > MAX_NAMED ? "the first " + MAX_NAMED : "it",
+                                    paths.stream()
+                                            .limit(MAX_NAMED)
+                                            .map(SetAsideData::quoted)
+                                            .collect(Collectors.joining(" "))));
+        }
+    }
+
+    private void list(Path directory) {
+        try {
+            for (Path path :
+                    files.isDirectory(directory) ? files.list(directory) : List.<Path>of()) {
+                String name = String.valueOf(path.getFileName());
+                if (SET_ASIDE.matcher(name).matches()) {
+                    found.add(path);
+                } else if (directory.equals(root) && PARTITION.matcher(name).matches()) {
+                    unlisted.add(path);
+                }
+            }
+        } catch (NoSuchFileException _) {
+            // The partition was deleted during the scan.
+        } catch (IOException failure) {
+            scanFailure = failure.toString();
+        }
+    }
+
+    private static String quoted(Path path) {
+        return "'" + path.toAbsolutePath().toString().replace("'", "'\\''") + "'";
+    }
+}

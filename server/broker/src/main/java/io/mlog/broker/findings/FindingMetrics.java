@@ -1,0 +1,64 @@
+package io.mlog.broker.findings;
+
+import io.mlog.metrics.MetricSource;
+import io.mlog.metrics.Samples;
+import io.mlog.protocol.Finding;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.Executor;
+import java.util.concurrent.RejectedExecutionException;
+import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.function.Supplier;
+
+/**
+ * Counts the broker's findings by cause and level. A scrape must not wait for a partition, so it
+ * returns the previous count and starts the next one. Thread-safe.
+ */
+public final class FindingMetrics implements MetricSource {
+    private static final Labels NOT_CHECKED = new Labels(Finding.NOT_CHECKED, Finding.NOTE);
+
+    private final Supplier<List<Finding>> findings;
+    private final Executor executor;
+    private final AtomicBoolean counting = new AtomicBoolean();
+    private volatile Map<Labels, Integer> counts = Map.of(NOT_CHECKED, 1);
+
+    private record Labels(String cause, String level) {}
+
+    public FindingMetrics(Supplier<List<Finding>> findings, Executor executor) {
+        this.findings = findings;
+        this.executor = executor;
+    }
+
+    @Override
+    public void collect(Samples samples) {
+        counts.forEach((labels, count) ->
+                samples.gauge(
+                        "mlog_findings",
+                        "Findings that this broker reports to mlog why.",
+                        count,
+                        "cause",
+                        labels.cause,
+                        "level",
+                        labels.level));
+        if (counting.compareAndSet(false, true)) {
+            try {
+                executor.execute(this::count);
+            } catch (RejectedExecutionException busy) {
+                counting.set(false); // The next scrape tries again.
+            }
+        }
+    }
+
+    private void count() {
+        try {
+            Map<Labels, Integer> next = new HashMap<>(Map.of(NOT_CHECKED, 0));
+            findings.get()
+                    .forEach(each ->
+                            next.merge(new Labels(each.cause(), each.level()), 1, Integer::sum));
+            counts = next;
+        } finally {
+            counting.set(false);
+        }
+    }
+}

@@ -1,0 +1,284 @@
+package io.mlog.broker.findings;
+
+import io.mlog.broker.config.ChangeableSettings;
+import io.mlog.broker.config.ClusterWideSettings;
+import io.mlog.broker.config.Setting;
+import io.mlog.broker.config.SettingValues;
+import io.mlog.broker.config.Settings;
+import io.mlog.broker.feature.FeatureContext;
+import io.mlog.broker.life.PeerCalls;
+import io.mlog.core.metadata.image.BrokerImage;
+import io.mlog.core.metadata.image.ConfigOwner;
+import io.mlog.core.metadata.image.MetadataImage;
+import io.mlog.core.metadata.image.TopicConfigs;
+import io.mlog.model.ErrorCode;
+import io.mlog.model.MlogException;
+import io.mlog.protocol.DescribeConfigs;
+import io.mlog.services.Feature;
+import io.mlog.services.FindingReport;
+import io.mlog.services.FindingReport.Level;
+import java.util.ArrayList;
+import java.util.Collection;
+import java.util.Collections;
+import java.util.Comparator;
+import java.util.HashMap;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.StringJoiner;
+import java.util.TreeMap;
+import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Compares the cluster-wide settings with which the brokers were started. Each incarnation of
+ * another broker is asked once. Dynamic settings are deliberate, so they are not compared.
+ *
+ * <p>Followers adopt their leader's log start offset, so one broker with a short default retention
+ * would delete the records of all replicas. Partitions therefore use the longest default retention
+ * of any broker, and no limit while too few brokers have responded. Guarded by its monitor.
+ */
+public final class PeerSettings implements Feature {
+    private static final long RETRY_MS = 1000;
+    private static final int TIMEOUT_MS = 5000;
+    private static final long PAUSE_WARNING_MS = 60_000;
+    private static final String NO_LIMIT = "-1";
+    private static final String UNSET = "unset";
+    private static final Map<Setting<?>, String> RETENTION =
+            Map.of(
+                    Settings.RETENTION_MS, TopicConfigs.RETENTION_MS,
+                    Settings.RETENTION_BYTES, TopicConfigs.RETENTION_BYTES);
+
+    private final FeatureContext broker;
+    private final Supplier<Map<String, String>> ownDefaults;
+    private final Map<Integer, Peer> peers = new HashMap<>();
+    private final Set<Integer> pending = new HashSet<>();
+    private MetadataImage image;
+    private SettingValues own;
+    private long lastKnownMs;
+    private volatile Map<String, String> topicDefaults = Map.of();
+
+    /**
+     * The response of another broker.
+     *
+     * @param started the startup values by name; empty if the broker is too old to describe them
+     * @param overridden the settings whose startup value was hidden by a dynamic value
+     */
+    private record Peer(long bootEpoch, Map<String, String> started, Set<String> overridden) {}
+
+    public PeerSettings(FeatureContext broker, Supplier<Map<String, String>> ownDefaults) {
+        this.broker = broker;
+        this.ownDefaults = ownDefaults;
+        this.image = broker.log().image();
+        this.own = broker.config().settings();
+        this.lastKnownMs = broker.timer().nowMs();
+        broker.timer().every(RETRY_MS, this::askPeers);
+    }
+
+    /** The defaults for the topic configs of partitions, from the first published image on. */
+    public Map<String, String> topicDefaults() {
+        return topicDefaults;
+    }
+
+    @Override
+    public synchronized void published(MetadataImage newer) {
+        image = newer;
+        own = broker.config().settings();
+        peers.keySet().retainAll(newer.brokers().keySet());
+        updateDefaults();
+    }
+
+    @Override
+    public synchronized void report(FindingReport report) {
+        if (others().isEmpty()) {
+            return;
+        }
+        for (BrokerImage other : others()) {
+            Peer peer = peers.get(other.id());
+            if (peer == null || peer.started.isEmpty() || isOutdated(other)) {
+                report.notChecked(
+                        "The settings of %s were not checked, because it has not reported them."
+                                .formatted(other.nodeId()));
+            }
+        }
+        reportDifferences(report);
+        if (!areEnoughKnown() && broker.timer().nowMs() - lastKnownMs > PAUSE_WARNING_MS) {
+            RETENTION.keySet().stream()
+                    .filter(this::needsAgreement)
+                    .forEach(setting ->
+                            report.broker(
+                                    Level.WARNING,
+                                    "RETENTION_PAUSED",
+                                    "%s does not apply its default retention, because it cannot read the settings of the other brokers. To apply it on all brokers and delete the expired records, run mlog config --set %s=%s."
+                                            .formatted(
+                                                    nodeId(), setting.name(), ownValue(setting))));
+        }
+    }
+
+    private void reportDifferences(FindingReport report) {
+        StringJoiner differences = new StringJoiner("; ");
+        List<String> needRestart = new ArrayList<>();
+        StringJoiner command =
+                new StringJoiner(
+                                " --set ",
+                                " To use one value on all brokers, run mlog config --set ",
+                                ".")
+                        .setEmptyValue("");
+        for (Setting<?> setting : ClusterWideSettings.mustMatch()) {
+            Map<String, String> byNode = startupValues(setting);
+            Collection<String> values = byNode.values();
+            if (Set.copyOf(values).size() < 2) {
+                continue;
+            }
+            StringJoiner each = new StringJoiner(", ", setting.name() + " is ", "");
+            byNode.forEach((node, value) -> each.add(value + " on " + node));
+            differences.add(each.toString());
+            String proposed =
+                    RETENTION.containsKey(setting)
+                            ? longest(values)
+                            : Collections.max(
+                                    values,
+                                    Comparator.comparingInt(
+                                            value -> Collections.frequency(values, value)));
+            if (ChangeableSettings.contains(setting) && !proposed.equals(UNSET)) {
+                command.add(setting.name() + "=" + proposed);
+            } else {
+                needRestart.add(setting.name());
+            }
+        }
+        if (differences.length() > 0) {
+            String restart =
+                    needRestart.isEmpty()
+                            ? ""
+                            : " Correct %s in the brokers' configuration, and restart the changed brokers."
+                                    .formatted(String.join(", ", needRestart));
+            report.cluster(
+                    Level.WARNING,
+                    "SETTINGS_DIFFER",
+                    "Cluster-wide settings differ between brokers: %s.%s%s"
+                            .formatted(differences, restart, command));
+        }
+    }
+
+    private synchronized void askPeers() {
+        if (areEnoughKnown()) {
+            lastKnownMs = broker.timer().nowMs();
+        }
+        for (BrokerImage other : others()) {
+            if (!other.fenced() && isOutdated(other) && pending.add(other.id())) {
+                var _ =
+                        new PeerCalls(broker.peers())
+                                .ask(
+                                        other.rpcAddress(),
+                                        new DescribeConfigs.Request(Optional.empty()),
+                                        TIMEOUT_MS)
+                                .whenComplete(
+                                        (response, failure) -> responded(other, response, failure));
+            }
+        }
+    }
+
+    private synchronized void responded(
+            BrokerImage other,
+            DescribeConfigs.@Nullable Response response,
+            @Nullable Throwable failure) {
+        pending.remove(other.id());
+        if (response != null && response.node().equals(other.nodeId())) {
+            Map<String, String> started = new HashMap<>();
+            Set<String> overridden = new HashSet<>();
+            for (DescribeConfigs.Config config : response.configs()) {
+                if (config.source().equals("node") || config.source().equals("cluster")) {
+                    overridden.add(config.name());
+                } else {
+                    started.put(config.name(), config.value().orElse(UNSET));
+                }
+            }
+            peers.put(other.id(), new Peer(other.bootEpoch(), started, overridden));
+        } else if (failure instanceof MlogException error
+                && error.code() == ErrorCode.UNKNOWN_TYPE) {
+            peers.put(other.id(), new Peer(other.bootEpoch(), Map.of(), Set.of()));
+        }
+        updateDefaults();
+    }
+
+    private void updateDefaults() {
+        Map<String, String> defaults = new HashMap<>(ownDefaults.get());
+        RETENTION.forEach((setting, config) -> {
+            if (needsAgreement(setting)) {
+                defaults.put(
+                        config,
+                        areEnoughKnown() ? longest(startupValues(setting).values()) : NO_LIMIT);
+            } else {
+                defaults.put(config, ownValue(setting));
+            }
+        });
+        topicDefaults = Map.copyOf(defaults);
+    }
+
+    private boolean needsAgreement(Setting<?> retention) {
+        return usesStartupValue(retention) && !ownValue(retention).equals(NO_LIMIT);
+    }
+
+    /** An offline minority does not pause retention, or its failure would fill the other disks. */
+    private boolean areEnoughKnown() {
+        List<BrokerImage> unknown = others().stream().filter(this::isOutdated).toList();
+        return unknown.stream().allMatch(BrokerImage::fenced)
+                && 2 * unknown.size() <= others().size();
+    }
+
+    private boolean isOutdated(BrokerImage other) {
+        Peer peer = peers.get(other.id());
+        return peer == null
+                || peer.bootEpoch != other.bootEpoch()
+                || !peer.overridden.stream().allMatch(name -> isOverridden(other, name));
+    }
+
+    /** The known startup values that are in effect, by node ID. */
+    private Map<String, String> startupValues(Setting<?> setting) {
+        Map<String, String> values = new TreeMap<>();
+        if (usesStartupValue(setting)) {
+            values.put(nodeId(), ownValue(setting));
+        }
+        for (BrokerImage other : others()) {
+            Peer peer = peers.get(other.id());
+            String value = peer == null ? null : peer.started.get(setting.name());
+            if (value != null && !isOverridden(other, setting.name())) {
+                values.put(other.nodeId(), value);
+            }
+        }
+        return values;
+    }
+
+    private boolean isOverridden(BrokerImage other, String setting) {
+        return image.configs(ConfigOwner.ALL_BROKERS).containsKey(setting)
+                || image.configs(ConfigOwner.broker(other.id())).containsKey(setting);
+    }
+
+    private boolean usesStartupValue(Setting<?> setting) {
+        SettingValues.Source source = own.sourceOf(setting);
+        return source != SettingValues.Source.ALL_BROKERS
+                && source != SettingValues.Source.THIS_BROKER;
+    }
+
+    private String ownValue(Setting<?> setting) {
+        return own.textOf(setting).orElse(UNSET);
+    }
+
+    private String nodeId() {
+        return broker.config().node().nodeId();
+    }
+
+    private List<BrokerImage> others() {
+        return image.brokers().values().stream()
+                .filter(each -> each.id() != broker.self().brokerId())
+                .toList();
+    }
+
+    private static String longest(Collection<String> limits) {
+        return limits.contains(NO_LIMIT)
+                ? NO_LIMIT
+                : Collections.max(limits, Comparator.comparingLong(Long::parseLong));
+    }
+}

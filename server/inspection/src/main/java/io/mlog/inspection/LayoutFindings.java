@@ -1,0 +1,73 @@
+package io.mlog.inspection;
+
+import io.mlog.core.metadata.image.BrokerImage;
+import io.mlog.core.metadata.image.MetadataImage;
+import io.mlog.core.metadata.image.TopicImage;
+import io.mlog.model.HostPort;
+import io.mlog.model.InternalTopics;
+import io.mlog.model.Plural;
+import io.mlog.services.Caller;
+import io.mlog.services.FindingReport;
+import io.mlog.services.FindingReport.Level;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+
+/** Finds mistakes in the addresses of brokers and the replication factors of topics. */
+final class LayoutFindings {
+    private static final int ADVISED_REPLICAS = 3;
+
+    private LayoutFindings() {}
+
+    static void report(MetadataImage image, Caller caller, FindingReport report) {
+        sharedAddresses(image, report);
+        if (image.brokers().values().stream().filter(each -> !each.leaving()).count()
+                >= ADVISED_REPLICAS) {
+            singleReplicas(image, caller, report);
+        }
+    }
+
+    /** A fenced broker is ignored, because its replacement may have taken over its address. */
+    private static void sharedAddresses(MetadataImage image, FindingReport report) {
+        Map<HostPort, String> owners = new HashMap<>();
+        for (BrokerImage broker : image.brokers().values()) {
+            HostPort address =
+                    Objects.requireNonNullElse(broker.clientAddress(), broker.rpcAddress());
+            String other = broker.fenced() ? null : owners.putIfAbsent(address, broker.nodeId());
+            if (other != null) {
+                report.cluster(
+                        Level.PROBLEM,
+                        "DUPLICATE_ADDRESS",
+                        "%s and %s both advertise %s, so clients cannot reach one of them. Restart that broker with its own address in advertise-client-addr."
+                                .formatted(other, broker.nodeId(), address));
+            }
+        }
+    }
+
+    private static void singleReplicas(MetadataImage image, Caller caller, FindingReport report) {
+        List<String> topics =
+                image.topicsByName().values().stream()
+                        .filter(topic ->
+                                topic.partitions().stream()
+                                        .anyMatch(each -> each.replicas().size() == 1))
+                        .map(TopicImage::name)
+                        .filter(name -> !InternalTopics.contains(name) && caller.sees(name))
+                        .sorted()
+                        .toList();
+        if (!topics.isEmpty()) {
+            report.cluster(
+                    Level.ADVICE,
+                    "SINGLE_REPLICA",
+                    "Topic %s%s only one replica, so a disk failure can lose records. To add replicas, run mlog topic reassign %1$s --replication-factor %s."
+                            .formatted(
+                                    topics.getFirst(),
+                                    topics.size() == 1
+                                            ? " has"
+                                            : " and "
+                                                    + Plural.of(topics.size() - 1, "other topic")
+                                                    + " have",
+                                    ADVISED_REPLICAS));
+        }
+    }
+}

@@ -1,0 +1,145 @@
+package io.mlog.systemtests.mistakes;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.mlog.systemtests.harness.Launch;
+import java.util.ArrayList;
+import io.mlog.client.AdminClient;
+import io.mlog.fixtures.Await;
+import io.mlog.model.TopicPartition;
+import io.mlog.protocol.Finding;
+import io.mlog.protocol.ListOffsets;
+import io.mlog.systemtests.harness.BrokerProcess;
+import io.mlog.systemtests.harness.ClusterProcesses;
+import io.mlog.systemtests.harness.KafkaClients;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.List;
+import java.util.Map;
+import java.util.stream.IntStream;
+import org.apache.kafka.clients.producer.ProducerRecord;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+/** Brokers whose settings disagree, and leftovers in a data directory. */
+abstract class SettingsMistakes {
+    private static final Duration LIMIT = Duration.ofSeconds(60);
+
+    @Test
+    void aShortRetentionOnOneBrokerDeletesNothing(@TempDir Path directory) throws Exception {
+        try (ClusterProcesses cluster = ClusterProcesses.in(directory, 3);
+                AdminClient admin = AdminClient.connect(cluster.addresses())) {
+            for (int node = 1; node <= 3; node++) {
+                cluster.node(node)
+                        .flag(
+                                "--retention-check-interval-ms",
+                                "100",
+                                "--retention-ms",
+                                node == 2 ? "7" : "604800000");
+            }
+            cluster.start();
+            admin.createTopic("orders", 3, 3, Map.of());
+            admin.createTopic("expired", 3, 3, Map.of());
+            write(cluster, "orders", Duration.ofHours(1));
+            write(cluster, "expired", Duration.ofDays(8));
+
+            Await.until(
+                    LIMIT,
+                    "retention on every leader",
+                    () -> logStarts(admin, "expired").equals(List.of(10L, 10L, 10L)));
+            assertThat(logStarts(admin, "orders")).containsOnly(0L);
+
+            Why why = new Why(cluster.node(1).address());
+            why.awaitNo("NOT_CHECKED");
+            Finding differ = why.await("SETTINGS_DIFFER");
+            assertThat(differ.sentence())
+                    .contains("7 on node-2")
+                    .endsWith("retention-ms=604800000.");
+            Await.until(
+                    LIMIT,
+                    "the metric",
+                    () ->
+                            cluster.node(3)
+                                    .http("/metrics")
+                                    .body()
+                                    .contains(
+                                            "mlog_findings{cause=\"SETTINGS_DIFFER\",level=\"warning\"} 1"));
+            why.run(differ, "mlog config");
+            why.awaitNo("SETTINGS_DIFFER");
+            assertThat(logStarts(admin, "orders")).containsOnly(0L);
+        }
+    }
+
+    @Test
+    void aSingleReplicaAndASharedAddressAreReported(@TempDir Path directory) throws Exception {
+        try (ClusterProcesses cluster = ClusterProcesses.in(directory, 3);
+                AdminClient admin = AdminClient.connect(cluster.addresses())) {
+            cluster.start();
+            admin.createTopic("fragile", 1, 1, Map.of());
+            Why why = new Why(cluster.node(1).address());
+
+            Finding advice = why.await("SINGLE_REPLICA");
+            assertThat(advice.level()).isEqualTo(Finding.NOTE);
+            assertThat(cluster.node(1).http("/ready").statusCode()).isEqualTo(200);
+            why.run(advice, "mlog topic reassign");
+            why.awaitNo("SINGLE_REPLICA");
+
+            cluster.node(3).stop();
+            Launch usual = cluster.node(3).launch();
+            List<String> command = new ArrayList<>(usual.command());
+            command.set(command.indexOf("--advertise-client-addr") + 1, cluster.node(2).address());
+            cluster.node(3)
+                    .start(new Launch(command, usual.environment(), usual.stdin(), usual.stdout()));
+            assertThat(why.await("DUPLICATE_ADDRESS").sentence()).contains("node-2", "node-3");
+        }
+    }
+
+    @Test
+    void aPartitionFromAnotherClusterIsKeptAndReported(@TempDir Path directory) throws Exception {
+        try (BrokerProcess other =
+                        BrokerProcess.in(directory.resolve("other"))
+                                .flag("--create-topics", "orders");
+                BrokerProcess broker = BrokerProcess.in(directory.resolve("my data"))) {
+            other.start();
+            try (var producer = KafkaClients.producer(other.address(), Map.of())) {
+                producer.send(new ProducerRecord<>("orders", 0, null, new byte[1])).get();
+            }
+            other.stop();
+            broker.start();
+            broker.stop();
+            Files.move(other.dataDir().resolve("orders-0"), broker.dataDir().resolve("orders-0"));
+            broker.start();
+
+            Why why = new Why(broker.address());
+            Finding kept = why.await("DATA_SET_ASIDE");
+            assertThat(kept.sentence()).contains("orders-0.unknown.");
+            assertThat(broker.dataDir())
+                    .isDirectoryRecursivelyContaining("glob:**/orders-0.unknown.*/*.log");
+            why.run(kept, "rm -r");
+            why.awaitNo("DATA_SET_ASIDE");
+        }
+    }
+
+    private static void write(ClusterProcesses cluster, String topic, Duration age)
+            throws Exception {
+        long timestampMs = System.currentTimeMillis() - age.toMillis();
+        try (var producer = KafkaClients.producer(cluster.addresses(), Map.of())) {
+            for (int i = 0; i < 30; i++) {
+                producer.send(new ProducerRecord<>(topic, i % 3, timestampMs, null, new byte[1]))
+                        .get();
+            }
+        }
+    }
+
+    private static List<Long> logStarts(AdminClient admin, String topic) {
+        return IntStream.range(0, 3)
+                .mapToObj(partition ->
+                        admin.listOffset(
+                                        new TopicPartition(topic, partition),
+                                        new ListOffsets.At.Earliest())
+                                .offset()
+                                .orElseThrow())
+                .toList();
+    }
+}
