@@ -44,7 +44,8 @@ class JobsTest {
                         set("share.auto.offset.reset", "earliest"),
                         set("share.delivery.count.limit", "3"),
                         set("errors.deadletterqueue.topic.name", "dlq.jobs"),
-                        set("errors.deadletterqueue.copy.record.enable", "true"));
+                        set("errors.deadletterqueue.copy.record.enable", "true"),
+                        set("errors.deadletterqueue.wait.enable", "true"));
         try (Admin admin = Admin.create(kafka.clientSettings())) {
             admin.createTopics(List.of(deadLetters)).all().get();
             ConfigResource group = new ConfigResource(ConfigResource.Type.GROUP, "workers");

@@ -87,12 +87,28 @@ public final class ShareAcknowledge {
         }
     }
 
-    /** The action for an inclusive range of offsets. */
+    /**
+     * The action for an inclusive range of offsets.
+     *
+     * @param undelivered whether the records never reached the application, so that their
+     *     acquisition does not count as a delivery. Only for RELEASE, and for RENEW, which then
+     *     leaves the locks unchanged.
+     */
     public record Offsets(
-            @Between(min = 0) long first, @Between(min = 0) long last, Action action) {
+            @Between(min = 0) long first,
+            @Between(min = 0) long last,
+            Action action,
+            @OmitDefault boolean undelivered) {
         public Offsets {
             Range.check("first", first, 0, Long.MAX_VALUE);
             Range.check("last", last, first, Long.MAX_VALUE);
+            Range.check(
+                    !undelivered || action == Action.RELEASE || action == Action.RENEW,
+                    "field 'undelivered' requires the action release or renew");
+        }
+
+        public Offsets(long first, long last, Action action) {
+            this(first, last, action, false);
         }
     }
 

@@ -149,6 +149,10 @@ public final class PartitionMaintenance implements FlushTarget {
                 now.compaction().ifPresent(how -> closeOldSegment(how, nowMs));
             }
         });
+        if (now.compaction().filter(how -> how.maxLagMs() < Long.MAX_VALUE).isPresent()
+                && replica.log().compactionAwaitsFlush()) {
+            flush(); // A quiet partition has no append that would cause this flush.
+        }
         if (needsBase[0]) {
             dropped[0] += deleteAfterSavingProducers(nowMs);
         }

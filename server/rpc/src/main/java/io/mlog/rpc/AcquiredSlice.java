@@ -144,8 +144,8 @@ final class AcquiredSlice {
     }
 
     /**
-     * Gaps for the offsets that were read and have no record, and optionally releases for the
-     * unread ones.
+     * Gaps for the offsets that were read and have no record, and the unread offsets as
+     * undelivered.
      */
     List<Acknowledgement> notReturned(boolean releaseUnread) {
         List<Acknowledgement> rest = new ArrayList<>();
@@ -157,8 +157,10 @@ final class AcquiredSlice {
                 first = offsetOf(next) + 1;
             }
             add(rest, first, Math.min(each.lastOffset(), readOffset - 1), Acknowledgement.GAP);
-            if (releaseUnread) {
-                add(rest, Math.max(first, readOffset), each.lastOffset(), Acknowledgement.RELEASE);
+            long unread = Math.max(first, readOffset);
+            if (unread <= each.lastOffset()) {
+                byte type = releaseUnread ? Acknowledgement.RELEASE : Acknowledgement.RENEW;
+                rest.add(Acknowledgement.of(unread, each.lastOffset(), type).asUndelivered());
             }
         }
         return rest;

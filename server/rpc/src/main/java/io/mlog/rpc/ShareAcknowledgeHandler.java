@@ -76,15 +76,17 @@ final class ShareAcknowledgeHandler {
     }
 
     private static Acknowledgement acknowledgement(ShareAcknowledge.Offsets offsets) {
-        return Acknowledgement.of(
-                offsets.first(),
-                offsets.last(),
-                switch (offsets.action()) {
-                    case ACCEPT -> Acknowledgement.ACCEPT;
-                    case RELEASE -> Acknowledgement.RELEASE;
-                    case REJECT -> Acknowledgement.REJECT;
-                    case RENEW -> Acknowledgement.RENEW;
-                });
+        Acknowledgement plain =
+                Acknowledgement.of(
+                        offsets.first(),
+                        offsets.last(),
+                        switch (offsets.action()) {
+                            case ACCEPT -> Acknowledgement.ACCEPT;
+                            case RELEASE -> Acknowledgement.RELEASE;
+                            case REJECT -> Acknowledgement.REJECT;
+                            case RENEW -> Acknowledgement.RENEW;
+                        });
+        return offsets.undelivered() ? plain.asUndelivered() : plain;
     }
 
     /**

@@ -31,9 +31,8 @@ import org.slf4j.LoggerFactory;
 
 /**
  * One ShareFetch until its response. Runs on the connection's event loop, except that a worker
- * opens compressed batches. A release counts as a delivery, so acquired records wait for memory and
- * for a worker, and those that cannot be read stay locked: a client that retries at once would
- * otherwise use up their deliveries.
+ * opens compressed batches. Records that are acquired but not returned do not count as delivered.
+ * Those that cannot be read stay locked, so that the next fetch gets the records after them.
  */
 final class ShareFetchCall {
     private static final Logger LOG = LoggerFactory.getLogger(ShareFetchCall.class);

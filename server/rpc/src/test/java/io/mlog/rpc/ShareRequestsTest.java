@@ -98,7 +98,8 @@ class ShareRequestsTest {
         rpc.acquire(acquired(List.of(new Range(0, 4, 1)), batch(0, 5, Codec.GZIP)));
 
         assertThat(returned()).containsExactly("0#1", "1#1");
-        assertThat(rpc.acknowledged).containsExactly(Acknowledgement.of(2, 4, RELEASE));
+        assertThat(rpc.acknowledged)
+                .containsExactly(Acknowledgement.of(2, 4, RELEASE).asUndelivered());
         assertThat(rpc.workerTasks).isOne();
     }
 
@@ -122,7 +123,8 @@ class ShareRequestsTest {
 
         assertThat(returned()).containsExactly("0#1");
         assertThat(partition().error().map(Refusal::code)).contains(ErrorCode.CORRUPT_MESSAGE);
-        assertThat(rpc.acknowledged).isEmpty();
+        assertThat(rpc.acknowledged)
+                .containsExactly(Acknowledgement.of(1, 2, Acknowledgement.RENEW).asUndelivered());
     }
 
     @Test
@@ -180,7 +182,8 @@ class ShareRequestsTest {
         rpc.acquire(acquired(List.of(new Range(0, 1, 1)), batch(0, 2, Codec.NONE)));
 
         assertThat(rpc.cancelled).isTrue();
-        assertThat(rpc.acknowledged).containsExactly(Acknowledgement.of(0, 1, RELEASE));
+        assertThat(rpc.acknowledged)
+                .containsExactly(Acknowledgement.of(0, 1, RELEASE).asUndelivered());
     }
 
     @Test
@@ -190,7 +193,8 @@ class ShareRequestsTest {
         rpc.acquire(acquired(List.of(new Range(0, 1, 1)), batch(0, 2, Codec.NONE)));
         rpc.disconnect();
 
-        assertThat(rpc.acknowledged).containsExactly(Acknowledgement.of(0, 1, RELEASE));
+        assertThat(rpc.acknowledged)
+                .containsExactly(Acknowledgement.of(0, 1, RELEASE).asUndelivered());
     }
 
     @Test

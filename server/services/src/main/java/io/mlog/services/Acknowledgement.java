@@ -6,8 +6,12 @@ import java.util.List;
  * What a member of a share group has done with a range of acquired offsets.
  *
  * @param types Kafka's codes: one for the whole range, or one for each offset
+ * @param undelivered whether the records never reached the application, so that their acquisition
+ *     does not count as a delivery. The type is then RELEASE, or RENEW to leave the locks
+ *     unchanged.
  */
-public record Acknowledgement(long firstOffset, long lastOffset, List<Byte> types) {
+public record Acknowledgement(
+        long firstOffset, long lastOffset, List<Byte> types, boolean undelivered) {
     /** There is no record for the application at the offset. */
     public static final byte GAP = 0;
 
@@ -17,6 +21,15 @@ public record Acknowledgement(long firstOffset, long lastOffset, List<Byte> type
 
     /** Restarts the lock's timeout. */
     public static final byte RENEW = 4;
+
+    public Acknowledgement(long firstOffset, long lastOffset, List<Byte> types) {
+        this(firstOffset, lastOffset, types, false);
+    }
+
+    /** The same acknowledgement for records that never reached the application. */
+    public Acknowledgement asUndelivered() {
+        return new Acknowledgement(firstOffset, lastOffset, types, true);
+    }
 
     /** The same type for the whole range. */
     public static Acknowledgement of(long firstOffset, long lastOffset, byte type) {

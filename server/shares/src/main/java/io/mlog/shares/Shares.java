@@ -11,6 +11,7 @@ import io.mlog.services.Acknowledgement;
 import io.mlog.services.AcquiredRecords;
 import io.mlog.services.DeliveryStatus;
 import io.mlog.services.Feature;
+import io.mlog.services.FindingReport;
 import io.mlog.services.ShareFetchCommand;
 import io.mlog.services.ShareService;
 import io.mlog.services.WaitingFetch;
@@ -193,6 +194,11 @@ public final class Shares implements ShareService, ShareStorage, Feature {
     @Override
     public void collect(Samples samples) {
         deliveries.collect(samples);
+    }
+
+    @Override
+    public void report(FindingReport report) {
+        deliveries.report(report);
     }
 
     /** No thread is interrupted, because that would close a segment file which it is reading. */

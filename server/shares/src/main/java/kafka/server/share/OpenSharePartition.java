@@ -4,6 +4,7 @@ import java.lang.invoke.MethodHandle;
 import java.lang.invoke.MethodHandles;
 import java.lang.invoke.MethodType;
 import java.lang.invoke.VarHandle;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.NavigableMap;
 import java.util.concurrent.CompletableFuture;
@@ -25,7 +26,10 @@ import org.apache.kafka.server.util.timer.Timer;
  */
 public final class OpenSharePartition extends SharePartition {
     private static final MethodHandle ADVANCE = advanceMethod();
-    private static final VarHandle BATCHES = batchesField();
+    private static final VarHandle BATCHES =
+            field(SharePartition.class, "cachedState", NavigableMap.class);
+    private static final VarHandle DELIVERY_COUNT =
+            field(InFlightState.class, "deliveryCount", int.class);
 
     /**
      * Creates the state of one group in one partition.
@@ -78,10 +82,10 @@ public final class OpenSharePartition extends SharePartition {
         }
     }
 
-    private static VarHandle batchesField() {
+    private static VarHandle field(Class<?> owner, String name, Class<?> type) {
         try {
-            return MethodHandles.privateLookupIn(SharePartition.class, MethodHandles.lookup())
-                    .findVarHandle(SharePartition.class, "cachedState", NavigableMap.class);
+            return MethodHandles.privateLookupIn(owner, MethodHandles.lookup())
+                    .findVarHandle(owner, name, type);
         } catch (ReflectiveOperationException e) {
             throw new LinkageError("Kafka's SharePartition has changed", e);
         }
@@ -99,6 +103,39 @@ public final class OpenSharePartition extends SharePartition {
         } catch (Throwable e) {
             throw new IllegalStateException(e);
         }
+    }
+
+    /**
+     * Takes back the latest delivery of the records in the range that the member holds. Kafka
+     * counts a delivery when it acquires a record, and has no acknowledgement that reverses this.
+     *
+     * @return restores the counts
+     */
+    public Runnable uncountDelivery(String memberId, long firstOffset, long lastOffset) {
+        List<InFlightState> changed = new ArrayList<>();
+        for (InFlightBatch batch :
+                cachedState().headMap(lastOffset, true).descendingMap().values()) {
+            if (batch.lastOffset() < firstOffset) {
+                break;
+            }
+            if (batch.offsetState() == null) {
+                if (batch.batchState() != RecordState.ACQUIRED
+                        || !batch.batchMemberId().equals(memberId)) {
+                    continue;
+                }
+                batch.maybeInitializeOffsetStateUpdate();
+            }
+            for (InFlightState each :
+                    batch.offsetState().subMap(firstOffset, true, lastOffset, true).values()) {
+                if (each.state() == RecordState.ACQUIRED
+                        && each.memberId().equals(memberId)
+                        && each.deliveryCount() > 0) {
+                    DELIVERY_COUNT.set(each, each.deliveryCount() - 1);
+                    changed.add(each);
+                }
+            }
+        }
+        return () -> changed.forEach(each -> DELIVERY_COUNT.set(each, each.deliveryCount() + 1));
     }
 
     /** Stores the current start offset. */

@@ -20,6 +20,7 @@ import io.mlog.shares.cluster.DeadLetterRules;
 import io.mlog.shares.cluster.Peers;
 import io.mlog.shares.cluster.ShareContext;
 import io.mlog.shares.cluster.StateLogs;
+import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -30,6 +31,7 @@ import java.util.stream.IntStream;
 public final class TestBroker {
     public final int id;
     public MemoryBudget memory = new MemoryBudget(1L << 30);
+    public final List<String> deleted = new ArrayList<>();
     public DeadLetterRules rules = new DeadLetterRules("dlq.", false, 1 << 20);
     public Peers peers = Unused.service(Peers.class);
     public StateLogs stateLogs = Unused.service(StateLogs.class);
@@ -138,6 +140,7 @@ public final class TestBroker {
                                 image.topic(InternalTopics.SHARE_GROUP_STATE).orElseThrow()),
                 (broker, lane, frame) -> peers.exchange(broker, lane, frame),
                 () -> rules,
+                (_, offsets) -> deleted.add(offsets),
                 timer,
                 memory);
     }

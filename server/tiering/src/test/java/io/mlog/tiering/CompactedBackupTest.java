@@ -9,6 +9,7 @@ import io.mlog.core.metadata.command.MetadataCommand.RemoteChange;
 import io.mlog.core.metadata.image.PartitionImage;
 import io.mlog.core.metadata.image.RemoteLog;
 import io.mlog.core.replication.PartitionView;
+import io.mlog.records.Codec;
 import io.mlog.records.RecordBatchBuilder;
 import io.mlog.records.Room;
 import io.mlog.storage.compaction.CompactionMemory;
@@ -23,6 +24,7 @@ import java.util.Random;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.stream.LongStream;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 
@@ -86,6 +88,46 @@ class CompactedBackupTest {
 
         assertThat(committed.end()).isEqualTo(written.size());
         check(committed);
+    }
+
+    @Test
+    void aLeaderThatDoesNotKnowOfACompactionStillDropsTheDeletedKey() throws IOException {
+        RecordBatchBuilder batch = new RecordBatchBuilder(1024, 1024);
+        batch.append(
+                log.timer.millis(), UTF_8.encode("erased"), ByteBuffer.allocate(900), List.of());
+        log.append(log.partition, batch.build());
+        log.pass(60_000);
+        assertThat(log.restoredOffsets(log.remote())).containsKey("erased");
+        pauseUploads(true);
+        batch.reset(Codec.NONE);
+        batch.append(log.timer.millis(), UTF_8.encode("erased"), null, List.of());
+        log.append(log.partition, batch.build());
+        batch.reset(Codec.NONE);
+        batch.append(log.timer.millis(), UTF_8.encode("kept"), ByteBuffer.allocate(1), List.of());
+        log.append(log.partition, batch.build());
+        log.partition.log().roll();
+        log.compact();
+        log.pass(1_000);
+        log.compact();
+        forgetCompactions();
+
+        pauseUploads(false);
+        log.pass(60_000);
+
+        assertThat(log.restoredOffsets(log.remote())).containsOnlyKeys("kept");
+    }
+
+    /** The state after a crash that came before the cleaner's offsets were saved. */
+    private void forgetCompactions() {
+        try {
+            var field = log.partition.log().getClass().getDeclaredField("compactor");
+            field.setAccessible(true);
+            var endAt = field.getType().getDeclaredMethod("endAt", long.class);
+            endAt.setAccessible(true);
+            endAt.invoke(field.get(log.partition.log()), 0L);
+        } catch (ReflectiveOperationException e) {
+            throw new LinkageError("LogCompactor has changed", e);
+        }
     }
 
     private void step() {

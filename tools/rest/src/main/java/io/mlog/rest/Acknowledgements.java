@@ -45,6 +45,7 @@ final class Acknowledgements {
     private final CompletableFuture<Void> end;
 
     private int lockDurationMs;
+    private boolean undelivered;
 
     /** Sends an acknowledgement to its partition's leader. */
     interface Leaders {
@@ -130,6 +131,12 @@ final class Acknowledgements {
         return failures;
     }
 
+    /** Like {@link #apply}, for records that no response contained. */
+    void applyUndelivered(List<Receipt> receipts, Action action) {
+        undelivered = true;
+        apply(receipts, action);
+    }
+
     private static boolean isLost(@Nullable Problem problem) {
         return problem != null && problem.code() == ErrorCode.INVALID_RECORD_STATE;
     }
@@ -186,7 +193,8 @@ final class Acknowledgements {
                     new ShareAcknowledge.Offsets(
                             adjacent ? ranges.removeLast().first() : each.offset(),
                             each.offset(),
-                            action));
+                            action,
+                            undelivered));
         }
         return leaders.acknowledge(
                 group,

@@ -149,19 +149,25 @@ final class Receive {
                 caller,
                 session -> {
                     List<Locked> locked = new ArrayList<>();
+                    int delivered = 0;
                     try {
-                        return memory.forRead(
-                                caller,
-                                memory.readFrameBytes(),
-                                lease -> acquire(session, locked, lease));
+                        RecordLines lines =
+                                memory.forRead(
+                                        caller,
+                                        memory.readFrameBytes(),
+                                        lease -> acquire(session, locked, lease));
+                        delivered = lines.records();
+                        return lines;
                     } finally {
-                        // After a failure the records stay locked. A release counts as a delivery,
-                        // so a client that retries would use up their deliveries at once.
-                        if (caller.finished().isDone()) {
-                            release(session, locked);
-                        } else if (out.isFull()) {
-                            release(session, locked.subList(out.records(), locked.size()));
-                        }
+                        // After a failure the records stay locked, so that the next request gets
+                        // the records after them.
+                        boolean gone = caller.finished().isDone();
+                        reportUndelivered(
+                                session,
+                                locked.subList(gone ? 0 : delivered, locked.size()),
+                                gone || out.isFull()
+                                        ? ShareAcknowledge.Action.RELEASE
+                                        : ShareAcknowledge.Action.RENEW);
                     }
                 });
     }
@@ -266,7 +272,8 @@ final class Receive {
                                         .formatted(receipt.offset(), partition)));
     }
 
-    private void release(Clients.Session session, List<Locked> locked) {
+    private void reportUndelivered(
+            Clients.Session session, List<Locked> locked, ShareAcknowledge.Action action) {
         if (!locked.isEmpty()) {
             // After a failure the locks expire.
             new Acknowledgements(
@@ -274,9 +281,7 @@ final class Receive {
                             options.group(),
                             options.topic(),
                             new CompletableFuture<>())
-                    .apply(
-                            locked.stream().map(Locked::receipt).toList(),
-                            ShareAcknowledge.Action.RELEASE);
+                    .applyUndelivered(locked.stream().map(Locked::receipt).toList(), action);
         }
     }
 }

@@ -29,7 +29,8 @@ final class ShareCommands {
         name = name.substring(0, Math.min(name.length(), MAX_TOPIC_LENGTH));
         return createDeadLetterTopic(name)
                 + " && "
-                + configure(group, "errors.deadletterqueue.topic.name=" + name);
+                + configure(group, "errors.deadletterqueue.topic.name=" + name)
+                + " --set errors.deadletterqueue.copy.record.enable=true --set errors.deadletterqueue.wait.enable=true";
     }
 
     static String configure(String group, String setting) {

@@ -64,9 +64,17 @@ final class ShareFailures {
                 losing.isEmpty() ? Finding.WARNING : Finding.PROBLEM,
                 "DEAD_LETTER_TOPIC",
                 losing,
-                "the dead-letter topic %s %s, so rejected and undeliverable records are discarded"
-                        .formatted(share.deadLetterTopic().orElse(""), fault),
+                "the dead-letter topic %s %s, so rejected and undeliverable records %s"
+                        .formatted(
+                                share.deadLetterTopic().orElse(""),
+                                fault,
+                                waits() ? "wait, and will stop their partitions" : "are discarded"),
                 List.of(remedy));
+    }
+
+    private boolean waits() {
+        return Boolean.parseBoolean(
+                share.configs().getOrDefault("errors.deadletterqueue.wait.enable", "").strip());
     }
 
     private void problems() {
@@ -132,7 +140,11 @@ final class ShareFailures {
                             condition + "discarded, because the group has no dead-letter topic.",
                             keepAdvice());
             case MISSING, NOT_ENABLED, WRONG_PREFIX ->
-                    List.of(condition + "discarded, because the dead-letter topic cannot be used.");
+                    List.of(
+                            condition
+                                    + (waits()
+                                            ? "kept until the dead-letter topic can be used."
+                                            : "discarded, because the dead-letter topic cannot be used."));
             case READY, UNKNOWN ->
                     List.of(
                             condition

@@ -72,7 +72,7 @@ class ShareWhyTest {
                         "The record at offset 21 of jobs-0 keeps failing: delivery 4 of 5 is held by mailer at 10.0.0.7 (member m1), and the lock expires in 12.0 s.",
                         "To print the record at offset 21 of jobs-0, run: mlog consume jobs --partition 0 --offset 21 --max 1 --uncommitted",
                         "If delivery 5 also fails, the record is discarded, because the group has no dead-letter topic.",
-                        "To keep such records, run: mlog topic create dlq.workers --config errors.deadletterqueue.group.enable=true && mlog config --group workers --set errors.deadletterqueue.topic.name=dlq.workers",
+                        "To keep such records, run: mlog topic create dlq.workers --config errors.deadletterqueue.group.enable=true && mlog config --group workers --set errors.deadletterqueue.topic.name=dlq.workers --set errors.deadletterqueue.copy.record.enable=true --set errors.deadletterqueue.wait.enable=true",
                         "The record at offset 17 of jobs-0 keeps failing: delivery 2 of 5 is held by mailer at 10.0.0.7 (member m1), and the lock expires in 12.0 s.");
         assertThat(findings()).containsExactly("warning RECORD_FAILING");
     }

@@ -9,6 +9,7 @@ import io.mlog.core.metadata.image.ConfigOwner;
 import io.mlog.core.metadata.image.MetadataImage;
 import io.mlog.core.metadata.image.MetadataLevel;
 import io.mlog.groups.embed.GroupConfigTable;
+import io.mlog.groups.embed.OwnGroupConfigs;
 import io.mlog.model.ErrorCode;
 import io.mlog.model.MlogException;
 import io.mlog.services.ConfigChange;
@@ -129,6 +130,14 @@ public final class StoredConfigs implements ConfigService {
                     ErrorCode.INVALID_CONFIG,
                     "%s is not a list: it can be set or deleted, not appended to or subtracted from"
                             .formatted(change.name()));
+        }
+        if (group
+                && log.image().level() < MetadataLevel.SAFEGUARDS
+                && OwnGroupConfigs.contains(name)) {
+            throw new MlogException(
+                    ErrorCode.INVALID_CONFIG,
+                    "%s needs metadata version %d: finish the upgrade of the cluster first"
+                            .formatted(name, MetadataLevel.SAFEGUARDS));
         }
         return new ConfigEdit.Put(
                 name, group ? value : brokers.checked(owner, change.name(), value));

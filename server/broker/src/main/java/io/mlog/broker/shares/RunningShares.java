@@ -38,6 +38,7 @@ record RunningShares(Shares shares, PeerExchanges peers) {
                         stateTopic::topic,
                         peers,
                         () -> deadLetterRules(broker.config()),
+                        (group, offsets) -> DeletedRecords.note(broker, group, offsets),
                         broker.timer(),
                         broker.memory());
         return new RunningShares(new Shares(context, broker.fatal()), peers);

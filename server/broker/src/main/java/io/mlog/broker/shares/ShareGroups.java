@@ -9,6 +9,7 @@ import io.mlog.metrics.Samples;
 import io.mlog.model.ErrorCode;
 import io.mlog.model.MlogException;
 import io.mlog.services.Feature;
+import io.mlog.services.FindingReport;
 import io.mlog.services.ShareService;
 import io.mlog.services.TopicService;
 import java.util.Optional;
@@ -87,6 +88,15 @@ public final class ShareGroups implements Feature {
         RunningShares current = running;
         if (current != null) {
             current.shares().collect(samples);
+        }
+    }
+
+    @Override
+    public void report(FindingReport report) {
+        DeletedRecords.report(broker.log().image(), report);
+        RunningShares current = running;
+        if (current != null) {
+            current.shares().report(report);
         }
     }
 

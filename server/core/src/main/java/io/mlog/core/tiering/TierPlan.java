@@ -44,6 +44,7 @@ public final class TierPlan {
      * @param cleanedOffset the first offset that no compaction, finished or not, has reached
      * @param waitingBytes an estimate of the bytes after the remote end
      * @param waitingMs how long the oldest record that can be uploaded has waited
+     * @param erasureDue whether the backup must now lose the records that compaction has removed
      */
     public record Local(
             long start,
@@ -51,7 +52,8 @@ public final class TierPlan {
             long cleanedOffset,
             long bytes,
             long waitingBytes,
-            long waitingMs) {}
+            long waitingMs,
+            boolean erasureDue) {}
 
     /**
      * The next step.
@@ -190,7 +192,7 @@ public final class TierPlan {
 
     private static boolean needsRewrite(RemoteLog remote, Local local) {
         boolean tooLarge = remote.bytes() > 2 * local.bytes() + LEAST_REWRITE_BYTES;
-        return (isOutdated(remote, local) || tooLarge)
+        return (isOutdated(remote, local) || tooLarge || local.erasureDue())
                 && local.stableEnd() > local.start()
                 && local.stableEnd() >= Math.max(remote.end(), local.cleanedOffset());
     }

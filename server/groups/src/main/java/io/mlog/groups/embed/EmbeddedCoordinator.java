@@ -118,7 +118,7 @@ public final class EmbeddedCoordinator implements AutoCloseable {
     public void configure(String group, Map<String, String> set) {
         Properties properties = new Properties();
         // the check before they are stored strips them, this does not
-        set.forEach((name, value) -> properties.put(name, value.strip()));
+        OwnGroupConfigs.without(set).forEach((name, value) -> properties.put(name, value.strip()));
         try {
             configs.updateGroupConfig(group, properties);
         } catch (KafkaException | IllegalArgumentException refused) {

@@ -7,6 +7,7 @@ import io.mlog.services.ConfigEntry;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
+import java.util.stream.Stream;
 import org.apache.kafka.common.KafkaException;
 import org.apache.kafka.common.config.ConfigDef;
 import org.apache.kafka.coordinator.group.GroupConfig;
@@ -24,8 +25,12 @@ public final class GroupConfigTable {
 
     /** Every config with its value and what holds without {@code set}. */
     public List<ConfigEntry> describe(Map<String, String> set) {
-        return GroupConfig.CONFIG_DEF.configKeys().values().stream()
-                .filter(key -> !GroupConfig.isInternal(key.name))
+        // A group without mlog's own configs is described exactly as in Kafka.
+        return Stream.concat(
+                        GroupConfig.CONFIG_DEF.configKeys().values().stream()
+                                .filter(key -> !GroupConfig.isInternal(key.name)),
+                        OwnGroupConfigs.DEFINITIONS.configKeys().values().stream()
+                                .filter(key -> set.containsKey(key.name)))
                 .sorted(Comparator.comparing(key -> key.name))
                 .map(key -> entry(key, set))
                 .toList();
@@ -49,6 +54,9 @@ public final class GroupConfigTable {
 
     /** What this broker has for groups that do not set it. */
     private Object otherwise(ConfigDef.ConfigKey key) {
+        if (OwnGroupConfigs.contains(key.name)) {
+            return key.defaultValue;
+        }
         return GroupConfig.brokerSynonym(key.name)
                 .map(synonym -> brokers.getOrDefault(synonym, key.defaultValue))
                 .orElse(key.defaultValue);
@@ -72,7 +80,8 @@ public final class GroupConfigTable {
      */
     public void check(Map<String, String> set) {
         try {
-            GroupConfig.validate(set, limits, CoordinatorSettings.share());
+            OwnGroupConfigs.DEFINITIONS.parse(set);
+            GroupConfig.validate(OwnGroupConfigs.without(set), limits, CoordinatorSettings.share());
         } catch (KafkaException refused) {
             throw new MlogException(
                     ErrorCode.INVALID_CONFIG, "invalid group config: " + refused.getMessage());

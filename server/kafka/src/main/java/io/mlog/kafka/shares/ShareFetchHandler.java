@@ -8,6 +8,7 @@ import io.mlog.kafka.shares.ShareRequest.Limits;
 import io.mlog.kafka.shares.ShareRequest.PartitionKey;
 import io.mlog.model.ErrorCode;
 import io.mlog.model.TopicPartition;
+import io.mlog.services.Acknowledgement;
 import io.mlog.services.AcquiredRecords;
 import io.mlog.services.Services;
 import io.mlog.services.ShareFetchCommand;
@@ -164,7 +165,7 @@ final class ShareFetchHandler implements ApiHandler<ShareRequest> {
                         results ->
                                 after(
                                         onlyErrors(results) ? errorDelayMs : 0,
-                                        () -> completeOrRelease(fetched, results)));
+                                        () -> completeOrRelease(share, fetched, results)));
     }
 
     private static boolean onlyErrors(List<AcquiredRecords> results) {
@@ -173,9 +174,35 @@ final class ShareFetchHandler implements ApiHandler<ShareRequest> {
     }
 
     private static void completeOrRelease(
-            CompletableFuture<List<AcquiredRecords>> fetched, List<AcquiredRecords> results) {
+            ShareCall share,
+            CompletableFuture<List<AcquiredRecords>> fetched,
+            List<AcquiredRecords> results) {
         if (!fetched.complete(results)) {
-            results.forEach(each -> each.records().release());
+            results.forEach(each -> releaseUndelivered(share, each));
+        }
+    }
+
+    /** Nothing waits for the result: after a failure the locks expire. */
+    private static void releaseUndelivered(ShareCall share, AcquiredRecords acquired) {
+        acquired.records().release();
+        List<Acknowledgement> releases =
+                acquired.ranges().stream()
+                        .map(each ->
+                                Acknowledgement.of(
+                                                each.firstOffset(),
+                                                each.lastOffset(),
+                                                Acknowledgement.RELEASE)
+                                        .asUndelivered())
+                        .toList();
+        if (!releases.isEmpty()) {
+            var _ =
+                    share.shares()
+                            .acknowledge(
+                                    share.member().group(),
+                                    share.member().id(),
+                                    acquired.partition(),
+                                    releases,
+                                    true);
         }
     }
 

@@ -7,6 +7,7 @@ import io.mlog.services.RecordService;
 import io.mlog.services.Timer;
 import io.mlog.services.TopicService;
 import java.util.concurrent.CompletableFuture;
+import java.util.function.BiConsumer;
 import java.util.function.Supplier;
 
 /**
@@ -15,6 +16,8 @@ import java.util.function.Supplier;
  * @param currentImage returns the metadata after every change so far, or fails
  * @param stateTopic returns {@code __share_group_state}, and creates it if necessary
  * @param deadLetterRules the current settings
+ * @param deletedRecords takes a group, and a description of offsets that were deleted before it
+ *     received them
  */
 public record ShareContext(
         int brokerId,
@@ -25,6 +28,7 @@ public record ShareContext(
         Supplier<CompletableFuture<TopicImage>> stateTopic,
         Peers peers,
         Supplier<DeadLetterRules> deadLetterRules,
+        BiConsumer<String, String> deletedRecords,
         Timer timer,
         MemoryBudget memory) {
 

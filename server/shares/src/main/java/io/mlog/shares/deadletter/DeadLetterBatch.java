@@ -5,6 +5,7 @@ import io.mlog.records.Codec;
 import io.mlog.records.LogRecord;
 import io.mlog.records.RecordBatchBuilder;
 import io.mlog.records.RecordHeader;
+import io.mlog.records.Room;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 import java.util.List;
@@ -21,6 +22,12 @@ final class DeadLetterBatch {
     private final DeadLetters letters;
     private final long timestampMs;
     private final RecordBatchBuilder builder;
+    private final int maxBytes;
+
+    /** Replaces the builder for one record that fits only when it is compressed. */
+    private @Nullable ByteBuffer compressed;
+
+    private int neededBytes;
     private int range;
     private long nextOffset;
     private long lastOffset = -1;
@@ -29,7 +36,7 @@ final class DeadLetterBatch {
     DeadLetterBatch(DeadLetters letters, int maxBatchBytes, long timestampMs) {
         this.letters = letters;
         this.timestampMs = timestampMs;
-        int maxBytes = Math.clamp(maxBatchBytes, BatchHeader.SIZE, BUILDER_MAX_BYTES);
+        maxBytes = Math.clamp(maxBatchBytes, BatchHeader.SIZE, BUILDER_MAX_BYTES);
         builder = new RecordBatchBuilder(Math.min(INITIAL_BYTES, maxBytes), maxBytes);
         builder.reset(Codec.NONE);
         nextOffset = letters.ranges().getFirst().firstOffset();
@@ -45,7 +52,7 @@ final class DeadLetterBatch {
         return nextOffset;
     }
 
-    /** The offset of the last dead letter; -1 if not even its headers fit into a batch. */
+    /** The offset of the last dead letter; -1 if the first does not fit into a batch. */
     long lastOffset() {
         return lastOffset;
     }
@@ -53,21 +60,57 @@ final class DeadLetterBatch {
     /** Adds dead letters without a key and a value for the wanted offsets below that one. */
     void addMissingBefore(long offset) {
         while (!complete && nextOffset < offset) {
-            add(null);
+            added(builder.append(timestampMs, null, null, headers()));
         }
     }
 
     /**
-     * Adds the next dead letter. As in Kafka, a record that is too large for the topic is left out.
+     * Adds the next dead letter. As in Kafka, a record that is too large for the topic is left out,
+     * unless the group waits.
+     *
+     * @param codec of the record's own batch
      */
-    void add(@Nullable LogRecord record) {
-        List<RecordHeader> headers = headers();
-        boolean added =
-                (record != null
-                                && builder.append(
-                                        timestampMs, record.key(), record.value(), headers))
-                        || ((record == null || builder.count() == 0)
-                                && builder.append(timestampMs, null, null, headers));
+    void add(LogRecord record, Codec codec, Room memory) {
+        boolean fits = builder.append(timestampMs, record.key(), record.value(), headers());
+        if (fits || builder.count() > 0) {
+            added(fits);
+        } else if ((codec != Codec.NONE && compress(record, codec, memory))
+                || (codec != Codec.GZIP && compress(record, Codec.GZIP, memory))) {
+            advance();
+            complete = true;
+        } else {
+            added(!letters.waits() && builder.append(timestampMs, null, null, headers()));
+        }
+    }
+
+    /** Returns whether the compressed record fits into a batch of its own. */
+    private boolean compress(LogRecord record, Codec codec, Room memory) {
+        int bytes = INITIAL_BYTES + sizeOf(record.key()) + sizeOf(record.value());
+        // The input, and an output that grows by doubling.
+        long workBytes = bytes + 2L * Math.min(bytes, maxBytes);
+        memory.take(workBytes);
+        RecordBatchBuilder single = new RecordBatchBuilder(bytes, BUILDER_MAX_BYTES);
+        single.reset(codec);
+        single.append(timestampMs, record.key(), record.value(), headers());
+        ByteBuffer built = single.build();
+        neededBytes = built.remaining();
+        if (neededBytes <= maxBytes) {
+            compressed = ByteBuffer.allocate(neededBytes).put(built).flip();
+        }
+        memory.giveBack(workBytes);
+        return compressed != null;
+    }
+
+    private static int sizeOf(@Nullable ByteBuffer bytes) {
+        return bytes == null ? 0 : bytes.remaining();
+    }
+
+    /** A {@code max.message.bytes} that admits the dead letter that did not fit. */
+    int sufficientBytes() {
+        return Math.max(ENOUGH_BYTES, 2 * neededBytes);
+    }
+
+    private void added(boolean added) {
         complete = !added || builder.sizeBytes() >= ENOUGH_BYTES;
         if (added) {
             advance();
@@ -103,6 +146,6 @@ final class DeadLetterBatch {
     }
 
     ByteBuffer build() {
-        return builder.build();
+        return compressed != null ? compressed : builder.build();
     }
 }

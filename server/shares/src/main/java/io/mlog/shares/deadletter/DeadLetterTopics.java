@@ -10,6 +10,7 @@ import io.mlog.model.TopicPartition;
 import io.mlog.services.NewTopic;
 import io.mlog.services.PartitionProduced;
 import io.mlog.services.ProduceCommand;
+import io.mlog.services.text.ShellWord;
 import io.mlog.shares.cluster.DeadLetterRules;
 import io.mlog.shares.cluster.Leaders;
 import io.mlog.shares.cluster.ShareContext;
@@ -70,7 +71,10 @@ public final class DeadLetterTopics implements DeadLetterWriter {
                         return writeNow(letters);
                     } catch (MlogException e) {
                         throw PERMANENT.contains(e.code())
-                                ? misconfigured(letters, "does not accept them: " + e.reason())
+                                ? misconfigured(
+                                        letters,
+                                        "does not accept them: " + e.reason(),
+                                        replaceCommand(letters))
                                 : e;
                     }
                 },
@@ -93,7 +97,13 @@ public final class DeadLetterTopics implements DeadLetterWriter {
         }
         if (batch.lastOffset() < 0) {
             throw misconfigured(
-                    letters, "has a max.message.bytes that is too small even for the headers");
+                    letters,
+                    "has a max.message.bytes that is too small "
+                            + (letters.waits()
+                                    ? "for offset " + batch.nextOffset()
+                                    : "even for the headers"),
+                    "mlog topic alter %s --config max.message.bytes=%d"
+                            .formatted(topic.name(), batch.sufficientBytes()));
         }
         int partition = letters.source().partition() % topic.partitions().size();
         produce(new TopicPartition(topic.name(), partition), batch.build());
@@ -107,7 +117,8 @@ public final class DeadLetterTopics implements DeadLetterWriter {
                     letters,
                     "does not begin with '"
                             + rules.prefix()
-                            + "', the broker's dead-letter-topic-prefix");
+                            + "', the broker's dead-letter-topic-prefix",
+                    replaceCommand(letters));
         }
         Optional<TopicImage> known = broker.image().topic(name).filter(DeadLetterTopics::isEnabled);
         if (known.isPresent()) {
@@ -118,7 +129,10 @@ public final class DeadLetterTopics implements DeadLetterWriter {
                         .topic(name)
                         .orElseGet(() -> create(letters, rules));
         if (!isEnabled(topic)) {
-            throw misconfigured(letters, "does not have the topic config " + ENABLE + "=true");
+            throw misconfigured(
+                    letters,
+                    "does not have the topic config " + ENABLE + "=true",
+                    enableCommand("alter", name));
         }
         return topic;
     }
@@ -129,7 +143,10 @@ public final class DeadLetterTopics implements DeadLetterWriter {
 
     private TopicImage create(DeadLetters letters, DeadLetterRules rules) {
         if (!rules.autoCreate()) {
-            throw misconfigured(letters, "does not exist, and dead-letter-auto-create is off");
+            throw misconfigured(
+                    letters,
+                    "does not exist, and dead-letter-auto-create is off",
+                    enableCommand("create", letters.topic()));
         }
         NewTopic topic = new NewTopic(letters.topic(), -1, -1, List.of(), Map.of(ENABLE, "true"));
         return await(broker.topics().create(topic, false));
@@ -181,10 +198,29 @@ public final class DeadLetterTopics implements DeadLetterWriter {
         }
     }
 
-    private static MlogException misconfigured(DeadLetters letters, String what) {
+    private static String enableCommand(String verb, String topic) {
+        return "mlog topic %s %s --config %s=true".formatted(verb, ShellWord.of(topic), ENABLE);
+    }
+
+    /** Gives the group a new dead-letter topic. */
+    private String replaceCommand(DeadLetters letters) {
+        String base = broker.deadLetterRules().get().prefix() + letters.source().topic();
+        String name = base;
+        for (int suffix = 2; broker.image().topic(name).isPresent(); suffix++) {
+            name = base + "-" + suffix;
+        }
+        return "%s && mlog config --group=%s --set errors.deadletterqueue.topic.name=%s"
+                .formatted(enableCommand("create", name), ShellWord.of(letters.group()), name);
+    }
+
+    private static MlogException misconfigured(DeadLetters letters, String what, String command) {
         return new MlogException(
                 ErrorCode.INVALID_CONFIG,
-                "the dead-letter topic '" + letters.topic() + "' " + what);
+                "the dead-letter topic '"
+                        + letters.topic()
+                        + "' "
+                        + what
+                        + (letters.waits() ? ". To continue, run " + command : ""));
     }
 
     /** Blocks for a bounded time; throws {@link MlogException}. */

@@ -9,6 +9,7 @@ import java.util.List;
  *
  * @param topic the dead-letter topic
  * @param copy whether the dead letters have the keys and values of the records
+ * @param waits whether a write fails instead of leaving out a key and a value that are too large
  * @param ranges ascending; not empty
  */
 public record DeadLetters(
@@ -17,6 +18,7 @@ public record DeadLetters(
         TopicId sourceId,
         String topic,
         boolean copy,
+        boolean waits,
         List<Range> ranges) {
 
     /** Offsets with the same delivery count, and the same reason for giving them up. */

@@ -4,6 +4,7 @@ import io.mlog.model.ErrorCode;
 import io.mlog.model.MlogException;
 import io.mlog.records.BatchHeader;
 import io.mlog.records.BatchIterator;
+import io.mlog.records.Codec;
 import io.mlog.records.LogRecord;
 import io.mlog.records.RecordReader;
 import io.mlog.records.RecordsCheck;
@@ -102,9 +103,10 @@ final class SourceRecords {
         if (batch.nextOffset() < endOffset && !BatchHeader.control(buffer, at)) {
             try (RecordReader reader =
                     RecordReader.open(buffer, at, RecordsCheck.MAX_DECOMPRESSED_BYTES, memory)) {
-                copy(reader, endOffset);
+                copy(reader, endOffset, Codec.of(BatchHeader.codecId(buffer, at)), memory);
             } catch (MlogException e) {
-                if (WorkMemory.isBusy(e)) {
+                if (WorkMemory.isBusy(e)
+                        || (letters.waits() && e.code() != ErrorCode.CORRUPT_MESSAGE)) {
                     throw e;
                 }
             }
@@ -112,7 +114,7 @@ final class SourceRecords {
         batch.addMissingBefore(endOffset);
     }
 
-    private void copy(RecordReader reader, long endOffset) {
+    private void copy(RecordReader reader, long endOffset, Codec codec, WorkMemory memory) {
         while (!batch.isComplete() && batch.nextOffset() < endOffset) {
             reader.skipTo(batch.nextOffset());
             if (!reader.hasNext()) {
@@ -121,7 +123,7 @@ final class SourceRecords {
             LogRecord record = reader.next();
             batch.addMissingBefore(record.offset());
             if (!batch.isComplete() && batch.nextOffset() == record.offset()) {
-                batch.add(record);
+                batch.add(record, codec, memory);
             }
         }
     }

@@ -19,7 +19,9 @@ final class Acknowledgements {
     static List<ShareAcknowledgementBatch> from(long startOffset, List<Acknowledgement> all) {
         List<ShareAcknowledgementBatch> batches = new ArrayList<>(all.size());
         for (Acknowledgement each : all) {
-            if (each.lastOffset() < startOffset) {
+            boolean staysLocked =
+                    each.undelivered() && each.types().contains(Acknowledgement.RENEW);
+            if (each.lastOffset() < startOffset || staysLocked) {
                 continue;
             }
             long first = Math.max(each.firstOffset(), startOffset);

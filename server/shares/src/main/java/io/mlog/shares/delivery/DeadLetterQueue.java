@@ -18,11 +18,12 @@ import org.slf4j.LoggerFactory;
  * stored state already marks them, so the next leader continues if this one fails.
  *
  * <p>Kafka gives up after five attempts. Here only a permanent error, such as a missing topic,
- * discards records.
+ * discards records, and only if the group is not configured to wait.
  */
 final class DeadLetterQueue implements ShareGroupDLQManager {
     private static final Logger LOG = LoggerFactory.getLogger(DeadLetterQueue.class);
     private static final long RETRY_MS = 250;
+    private static final long BLOCKED_RETRY_MS = 1_000;
 
     /** Only the next dead letter would show that the cause of a discard was corrected. */
     private static final long REPORT_DISCARD_MS = 60_000;
@@ -90,6 +91,7 @@ final class DeadLetterQueue implements ShareGroupDLQManager {
                         lead.key().topic(),
                         topic.get(),
                         settings.copiesRecords(),
+                        settings.waitsForDeadLetters(),
                         ranges);
         context.whenDone(
                 context.deadLetters().write(letters),
@@ -127,7 +129,11 @@ final class DeadLetterQueue implements ShareGroupDLQManager {
 
     private void failed(List<DeadLetters.Range> ranges, Throwable failure) {
         if (failure instanceof MlogException known && DeadLetterWriter.isPermanent(known)) {
-            discard(ranges, known.reason());
+            if (settings.waitsForDeadLetters()) {
+                block(known.reason());
+            } else {
+                discard(ranges, known.reason());
+            }
             return;
         }
         problem =
@@ -136,6 +142,14 @@ final class DeadLetterQueue implements ShareGroupDLQManager {
                                 ? known.reason()
                                 : failure.toString());
         context.after(RETRY_MS, this::writeNext);
+    }
+
+    private void block(String reason) {
+        problem = "records wait for their dead letters, and delivery will stop, because " + reason;
+        if (context.totals().blocked.put(lead, problem) == null) {
+            LOG.warn("{}: {}", lead, problem);
+        }
+        context.after(BLOCKED_RETRY_MS, this::writeNext);
     }
 
     private void discard(List<DeadLetters.Range> ranges, String reason) {
@@ -151,6 +165,7 @@ final class DeadLetterQueue implements ShareGroupDLQManager {
 
     /** Ends the waiting of the ranges up to an offset, and returns the number of their records. */
     private long finish(List<DeadLetters.Range> ranges, long lastOffset) {
+        context.totals().blocked.remove(lead);
         long records = 0;
         for (DeadLetters.Range range : ranges) {
             if (range.firstOffset() > lastOffset) {
@@ -202,5 +217,6 @@ final class DeadLetterQueue implements ShareGroupDLQManager {
     @Override
     public void stop() {
         closed = true;
+        context.totals().blocked.remove(lead);
     }
 }

@@ -8,7 +8,7 @@ import io.mlog.model.TopicPartition;
 import io.mlog.services.Acknowledgement;
 import io.mlog.services.AcquiredRecords;
 import io.mlog.services.DeliveryStatus;
-import io.mlog.services.LogSummary;
+import io.mlog.services.FindingReport;
 import io.mlog.services.ShareFetchCommand;
 import io.mlog.services.ShareService;
 import io.mlog.services.WaitingFetch;
@@ -196,13 +196,7 @@ public final class Deliveries {
                 .thenComposeAsync(this::requireStartOffset, context.owner())
                 .thenComposeAsync(_ -> open(lead(group, name)).loaded(), context.owner())
                 .thenApplyAsync(
-                        states ->
-                                states.status(
-                                        context.broker()
-                                                .records()
-                                                .summary(name)
-                                                .map(LogSummary::highWatermark)
-                                                .orElse(0L)),
+                        states -> states.status(context.broker().records().summary(name)),
                         context.owner());
     }
 
@@ -340,6 +334,10 @@ public final class Deliveries {
             }
             partition.follow(image);
         });
+    }
+
+    public void report(FindingReport report) {
+        context.totals().report(report);
     }
 
     public void collect(Samples samples) {

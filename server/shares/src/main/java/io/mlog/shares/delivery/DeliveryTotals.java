@@ -1,15 +1,32 @@
 package io.mlog.shares.delivery;
 
 import io.mlog.metrics.Samples;
+import io.mlog.services.FindingReport;
+import java.util.Map;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.AtomicLong;
 
-/** The metrics of all share groups on this broker. The owner counts; any thread reads. */
+/**
+ * The metrics and findings of all share groups on this broker. The owner counts; any thread reads.
+ */
 final class DeliveryTotals {
     final AtomicLong partitions = new AtomicLong();
     final AtomicLong deliveries = new AtomicLong();
     final AtomicLong redeliveries = new AtomicLong();
     final AtomicLong deadLettered = new AtomicLong();
     final AtomicLong discarded = new AtomicLong();
+
+    /** Why records wait for a dead-letter topic that an operator must repair. */
+    final Map<Lead, String> blocked = new ConcurrentHashMap<>();
+
+    void report(FindingReport report) {
+        blocked.forEach((lead, problem) ->
+                report.group(
+                        FindingReport.Level.PROBLEM,
+                        "DEAD_LETTERS_BLOCKED",
+                        lead.key().group(),
+                        "%s: in %s, %s.".formatted(lead.key().group(), lead.partition(), problem)));
+    }
 
     void collect(Samples samples) {
         samples.gauge(

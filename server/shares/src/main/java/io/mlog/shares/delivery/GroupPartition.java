@@ -290,7 +290,7 @@ final class GroupPartition {
         PartitionFetched fetched = read.fetched;
         switch (fetched.error()) {
             case OFFSET_OUT_OF_RANGE -> {
-                current.skipTo(fetched.logStartOffset());
+                current.skipDeleted(fetched.logStartOffset());
                 if (read.offset != current.fetchOffset()) {
                     wake();
                 }

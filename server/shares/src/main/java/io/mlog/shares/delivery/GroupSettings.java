@@ -2,6 +2,7 @@ package io.mlog.shares.delivery;
 
 import io.mlog.core.metadata.image.ConfigOwner;
 import io.mlog.core.metadata.image.MetadataImage;
+import io.mlog.groups.embed.OwnGroupConfigs;
 import io.mlog.services.Isolation;
 import java.util.Map;
 import java.util.Optional;
@@ -71,6 +72,11 @@ public final class GroupSettings extends ShareGroupConfigProvider {
     /** Whether a dead letter has the key and the value of its record. */
     boolean copiesRecords() {
         return text("errors.deadletterqueue.copy.record.enable").equalsIgnoreCase("true");
+    }
+
+    /** Whether records wait while the dead-letter topic cannot take them. */
+    boolean waitsForDeadLetters() {
+        return text(OwnGroupConfigs.DEAD_LETTER_WAIT).equalsIgnoreCase("true");
     }
 
     private int number(String name, int otherwise) {

@@ -6,10 +6,12 @@ import io.mlog.model.MlogException;
 import io.mlog.services.Acknowledgement;
 import io.mlog.services.AcquiredRecords;
 import io.mlog.services.DeliveryStatus;
+import io.mlog.services.LogSummary;
 import io.mlog.services.PartitionFetched;
 import io.mlog.services.ShareFetchCommand;
 import io.mlog.shares.state.StateException;
 import java.io.IOException;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.OptionalInt;
@@ -147,8 +149,21 @@ final class RecordStates implements StateWrites.Listener {
         }
     }
 
-    /** The records before that offset have been deleted. */
-    void skipTo(long logStartOffset) {
+    /** The records before that offset have been deleted. Reports those that awaited a delivery. */
+    void skipDeleted(long logStartOffset) {
+        long next = partition.nextFetchOffset();
+        if (next < logStartOffset) {
+            context.broker()
+                    .deletedRecords()
+                    .accept(
+                            lead.key().group(),
+                            "offsets %d to %d of %s"
+                                    .formatted(next, logStartOffset - 1, lead.partition()));
+        }
+        skipTo(logStartOffset);
+    }
+
+    private void skipTo(long logStartOffset) {
         partition.skipTo(logStartOffset);
         partition.advanceStartOffset();
         memory.atMost(span());
@@ -277,8 +292,19 @@ final class RecordStates implements StateWrites.Listener {
         }
         var batches = Acknowledgements.from(partition.startOffset(), all);
         gapsBeingAcknowledged = Acknowledgements.gaps(batches);
+        List<Runnable> undo = new ArrayList<>();
+        for (Acknowledgement each : all) {
+            if (each.undelivered()) {
+                undo.add(
+                        partition.uncountDelivery(memberId, each.firstOffset(), each.lastOffset()));
+            }
+        }
         try {
-            confirm(partition.acknowledge(memberId, batches), response);
+            CompletableFuture<Void> applied = partition.acknowledge(memberId, batches);
+            if (applied.isCompletedExceptionally()) {
+                undo.forEach(Runnable::run);
+            }
+            confirm(applied, response);
         } finally {
             gapsBeingAcknowledged = 0;
         }
@@ -361,7 +387,15 @@ final class RecordStates implements StateWrites.Listener {
                                         && stored.startOffset() >= startOffset));
     }
 
-    DeliveryStatus status(long highWatermark) {
+    DeliveryStatus status(Optional<LogSummary> log) {
+        // A group without workers has no fetch that would notice the deletion.
+        log.map(LogSummary::logStartOffset)
+                .filter(start ->
+                        locks.size() == 0
+                                && start > partition.startOffset()
+                                && start > partition.nextFetchOffset())
+                .ifPresent(this::skipDeleted);
+        long highWatermark = log.map(LogSummary::highWatermark).orElse(0L);
         RecordCensus census = new RecordCensus(partition, locks.remainingMs());
         boolean noMemory = memory.room() == 0;
         String problem =

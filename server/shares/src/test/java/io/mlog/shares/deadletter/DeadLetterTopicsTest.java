@@ -44,6 +44,7 @@ class DeadLetterTopicsTest {
     private final DeadLetterTopics topics =
             new DeadLetterTopics(context, new Leaders(context), Runnable::run);
     private String topic = "dlq.jobs";
+    private boolean waits;
 
     DeadLetterTopicsTest() {
         broker.topic(topic, 3, 1, 0, Map.of(ENABLE, "true"));
@@ -112,15 +113,41 @@ class DeadLetterTopicsTest {
 
     @Test
     void aBatchEndsAtTheTopicsLimitAndATooLargeRecordIsLeftOut() {
-        broker.topic(topic, 1, 1, 0, Map.of(ENABLE, "true", "max.message.bytes", "1000"));
+        broker.topic(topic, 1, 1, 0, Map.of(ENABLE, "true", "max.message.bytes", "400"));
         log.append(1);
-        log.valueBytes = 2_000;
+        log.valueBytes = 500_000;
         log.append(1);
 
         assertThat(write(true, 0, 1).join()).isZero();
         assertThat(write(true, 1, 1).join()).isEqualTo(1);
 
         assertThat(copies()).containsExactly("0 k0 v0", "1");
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"none", "gzip", "snappy", "lz4", "zstd"})
+    void aRecordThatFitsOnlyWhenCompressedKeepsItsValue(String codec) {
+        log.compression = Compression.of(codec).build();
+        log.valueBytes = 2_000_000;
+        log.append(1);
+
+        write(true, 0, 0).join();
+
+        assertThat(written().getFirst().valueSize()).isGreaterThanOrEqualTo(2_000_000);
+        assertThat(records.produced.getFirst().partitions().getFirst().batches().remaining())
+                .isLessThan(1 << 20);
+    }
+
+    @Test
+    void aGroupThatWaitsNeverLeavesOutATooLargeRecord() {
+        broker.topic(topic, 1, 1, 0, Map.of(ENABLE, "true", "max.message.bytes", "400"));
+        log.valueBytes = 500_000;
+        log.append(1);
+        waits = true;
+
+        assertThat(failure())
+                .hasMessageContaining("mlog topic alter dlq.jobs --config max.message.bytes=");
+        assertThat(records.produced).isEmpty();
     }
 
     @Test
@@ -196,7 +223,7 @@ class DeadLetterTopicsTest {
                                         offsets[2 * at], offsets[2 * at + 1], 3, "rejected"))
                         .toList();
         return topics.write(
-                new DeadLetters("g", SOURCE, TestBroker.idOf("jobs"), topic, copy, ranges));
+                new DeadLetters("g", SOURCE, TestBroker.idOf("jobs"), topic, copy, waits, ranges));
     }
 
     private List<Record> written() {

@@ -325,4 +325,70 @@ class DurableDeliveryTest extends DeliveryScene {
         assertThat(status().discarded()).isEqualTo(5);
         assertThat(status().startOffset()).isEqualTo(5);
     }
+
+    @ParameterizedTest
+    @ValueSource(bytes = {Acknowledgement.RELEASE, Acknowledgement.RENEW})
+    void undeliveredRecordsNeverReachTheDeliveryLimit(byte type) {
+        configure("share.delivery.count.limit", 2);
+        log.append(5);
+        for (int round = 0; round < 4; round++) {
+            assertThat(fetch("a")).isNotEmpty().doesNotContain("#");
+            assertThat(acknowledge("a", true, Acknowledgement.of(0, 4, type).asUndelivered()))
+                    .isCompleted();
+            steps.pass(LOCK_MS + 1_000);
+        }
+        lead(1, 1);
+
+        assertThat(fetch("a")).isEqualTo("0-4");
+    }
+
+    @Test
+    void onlyTheHolderCanTakeBackADelivery() {
+        log.append(5);
+        fetch("a");
+
+        assertThat(
+                        acknowledge(
+                                "b",
+                                true,
+                                Acknowledgement.of(0, 4, Acknowledgement.RELEASE).asUndelivered()))
+                .isCompletedExceptionally();
+        steps.pass(LOCK_MS + 1_000);
+
+        assertThat(fetch("a")).isEqualTo("0-4#2");
+    }
+
+    @Test
+    void recordsWaitUntilTheDeadLetterTopicIsRepaired() {
+        configure("errors.deadletterqueue.topic.name", "dlq.jobs");
+        configure("errors.deadletterqueue.wait.enable", true);
+        deadLetters.error = () -> ErrorCode.INVALID_CONFIG;
+        log.append(2);
+        fetch("a");
+        acknowledged("a", 0, 1, REJECT);
+        steps.pass(100_000);
+        assertThat(status().problem()).contains("delivery will stop");
+
+        deadLetters.error = () -> ErrorCode.NONE;
+        steps.pass(2_000);
+
+        assertThat(deadLetters.written).containsExactly(0L, 1L);
+        assertThat(status().problem()).isEmpty();
+    }
+
+    @Test
+    void onlyTheDeletionOfUndeliveredRecordsIsReported() {
+        log.append(5);
+        fetch("a");
+        acknowledged("a", 0, 4, ACCEPT);
+        log.deleteBefore(5);
+        fetch("a");
+        assertThat(broker.deleted).isEmpty();
+
+        log.append(3, 2);
+        log.deleteBefore(8);
+
+        assertThat(fetch("a")).isEqualTo("8-9");
+        assertThat(broker.deleted).containsExactly("offsets 5 to 7 of jobs-0");
+    }
 }

@@ -15,6 +15,7 @@ import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import java.util.concurrent.atomic.AtomicLong;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -36,6 +37,7 @@ final class LogCompactor implements CompactedLog {
     private volatile CleanerOffset cleaned;
     private volatile long plannedEnd;
     private volatile @Nullable Damage uncleanable;
+    private final AtomicLong swaps = new AtomicLong();
     private int cuts; // Guarded by this.
 
     LogCompactor(LogState log, LogFlush flush, JournalLink journal, CleanerOffset cleaned) {
@@ -111,7 +113,15 @@ final class LogCompactor implements CompactedLog {
 
     @Override
     public boolean replace(List<Segment> old, Segment written) throws IOException {
-        return swap.swap(old, written);
+        boolean swapped = swap.swap(old, written);
+        if (swapped) {
+            swaps.incrementAndGet();
+        }
+        return swapped;
+    }
+
+    long swaps() {
+        return swaps.get();
     }
 
     @Override

@@ -382,6 +382,16 @@ public final class PartitionLog {
         return compactor.reach();
     }
 
+    /** How often compaction has replaced segments since the log was opened. */
+    public long compactionSwaps() {
+        return compactor.swaps();
+    }
+
+    /** Whether a closed segment cannot be compacted until the next {@link #flush}. */
+    public boolean compactionAwaitsFlush() {
+        return flush.flushed().segmentBase() < log.segments().active().baseOffset();
+    }
+
     /**
      * Whole batches from the one that holds {@code offset} on, out of one segment, all below {@code
      * limitOffset}. Bytes that this process has neither written nor checked are checked first,

@@ -25,6 +25,7 @@ final class Tenure {
 
     final Partition partition;
     final int leaderEpoch;
+    final BackupErasure erasure = new BackupErasure();
     private boolean looked;
     private boolean waiting;
     private long waitingSinceMs;
@@ -86,10 +87,11 @@ final class Tenure {
         return new TierPlan.Local(
                 start,
                 stableEnd,
-                log.compactionReach(),
+                erasure.compactedEnd(log),
                 log.sizeBytes(),
                 Math.max(0, log.estimateBytesFrom(first) - uncommitted),
-                waits ? waitingMs + inheritedMs : 0);
+                waits ? waitingMs + inheritedMs : 0,
+                !remote.isEmpty() && erasure.isDue(policy, log, nowMs));
     }
 
     /**
@@ -141,6 +143,9 @@ final class Tenure {
 
     /** Compaction pauses from the first step of a rewrite until this is called with null. */
     void rewriting(@Nullable Rewrite progress) {
+        if (rewrite == null && progress != null) {
+            erasure.rewriteBegan(partition.log());
+        }
         rewrite = progress;
         partition.tiered().rewriting(leaderEpoch, progress != null);
     }

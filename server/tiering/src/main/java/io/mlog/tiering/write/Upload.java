@@ -210,6 +210,9 @@ final class Upload {
                 StableReader.Read read =
                         partition.tiered().readLocal(offset, room, task.local.stableEnd());
                 held.add(read.records());
+                if (task.policy.keptLocally() && continues()) {
+                    BackupErasure.checkUncompacted(read.records(), offset);
+                }
                 add(object, read, offset);
                 offset = object.end();
             }

@@ -295,6 +295,7 @@ public final class Uploader {
                     new RemoteChange.Uploaded(tenure.partition.tiered().id(), log),
                     now -> now.version().equals(log.version()),
                     () -> {
+                        tenure.erasure.committed(task.step(), startedMs);
                         reportHole(tenure, task);
                         logDeletion(tenure, task.remote(), log.start(), deletionReason);
                         if (task.step() == Step.REPLACE) {
@@ -363,10 +364,14 @@ public final class Uploader {
 
     private void failed(Tenure tenure, Exception failure) {
         long nowMs = context.timer.nowMs();
+        if (failure instanceof BackupErasure.CompactedException compacted) {
+            tenure.erasure.found(compacted);
+        }
         // Retention, or the end of the leadership, can remove records between the plan and the
         // read.
         boolean outdated =
                 !tenure.isPresent()
+                        || failure instanceof BackupErasure.CompactedException
                         || (failure instanceof MlogException refusal
                                 && refusal.code() == ErrorCode.OFFSET_OUT_OF_RANGE);
         String problem =

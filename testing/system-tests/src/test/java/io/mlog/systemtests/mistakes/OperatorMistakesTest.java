@@ -18,4 +18,5 @@ class OperatorMistakesTest {
 
     @Nested
     class Healthy extends NoMistakes {}
+    class Queues extends QueueMistakes {}
 }

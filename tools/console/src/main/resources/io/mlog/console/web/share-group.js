@@ -60,7 +60,7 @@ function fate(state, topic) {
   if (state === 'NONE') return 'are discarded, because the group has no dead-letter topic';
   if (topic === null) return 'go to the dead-letter topic, if the group has one. Its configs cannot be read';
   if (state === 'READY' || state === 'UNKNOWN') return html`go to the dead-letter topic <a href=${topicUrl(topic)}>${topic}</a>`;
-  return `are discarded, because the dead-letter topic ${topic} cannot be used`;
+  return `are discarded, because the dead-letter topic ${topic} cannot be used. With errors.deadletterqueue.wait.enable=true, they wait instead`;
 }
 
 /** What happens to a failed record, and the commands that make it reach a dead-letter topic. */
@@ -68,7 +68,7 @@ function DeadLetters({ group, totals: { deadLetters: state, deadLetterTopic: nam
   const topic = name ?? `dlq.${group.replace(/[^\w.-]/g, '_')}`.slice(0, 249);
   const create = mlog('topic create', { topic, config: ENABLE });
   const remedy = {
-    NONE: `${create}\n${mlog('config', { group, set: `errors.deadletterqueue.topic.name=${topic}` })}`,
+    NONE: `${create}\n${mlog('config', { group, set: [`errors.deadletterqueue.topic.name=${topic}`, 'errors.deadletterqueue.copy.record.enable=true', 'errors.deadletterqueue.wait.enable=true'] })}`,
     MISSING: create,
     NOT_ENABLED: mlog('topic alter', { topic, config: ENABLE }),
   }[state];
