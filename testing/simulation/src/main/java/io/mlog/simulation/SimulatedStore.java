@@ -42,6 +42,7 @@ final class SimulatedStore {
     private final NavigableMap<String, byte[]> objects = new TreeMap<>();
     private final Map<String, byte[]> everWritten = new HashMap<>();
     private final Set<Integer> cutOff = new HashSet<>();
+    private final Map<Integer, NavigableMap<String, byte[]>> wrongStores = new HashMap<>();
     private final List<Observer> observers = new ArrayList<>();
 
     private Corruption corruption = Corruption.FLIPPED_BIT;
@@ -56,6 +57,8 @@ final class SimulatedStore {
         void putting(String key, boolean conflicts);
 
         void deleting(String key);
+
+        void puttingIntoWrongStore(String key);
     }
 
     /** The kinds of wrong responses to a GET. */
@@ -89,6 +92,11 @@ final class SimulatedStore {
         }
     }
 
+    /** Until {@link #recover}, the broker sees an empty store, as with a missing mount. */
+    void unmount(int broker) {
+        wrongStores.put(broker, new TreeMap<>());
+    }
+
     /** Sets how many of a hundred calls fail. A failed PUT or DELETE may still take effect. */
     void fail(int percent) {
         failurePercent = percent;
@@ -107,7 +115,7 @@ final class SimulatedStore {
 
     void recover() {
         cutOff.clear();
-
+        wrongStores.clear();
         failurePercent = 0;
         corruptionPercent = 0;
         slowMicros = 0;
@@ -226,13 +234,18 @@ final class SimulatedStore {
             ByteBuffer bytes = ByteBuffer.allocate(Math.toIntExact(content.size()));
             content.read(0, bytes);
 
-            call(key, () -> store(key, bytes.array()));
+            if (wrongStores.containsKey(broker)) {
+                observers.forEach(each -> each.puttingIntoWrongStore(key));
+                visible().put(key, bytes.array());
+            } else {
+                call(key, () -> store(key, bytes.array()));
+            }
         }
 
         @Override
         public ReadableByteChannel get(String key, long position, long length) throws IOException {
             call(key, null);
-            byte[] all = objects.get(key);
+            byte[] all = visible().get(key);
             if (all == null) {
                 throw new NoSuchFileException(key);
             }
@@ -245,19 +258,27 @@ final class SimulatedStore {
 
         @Override
         public void delete(String key) throws IOException {
-            call(key, () -> remove(key));
+            if (wrongStores.containsKey(broker)) {
+                visible().remove(key);
+            } else {
+                call(key, () -> remove(key));
+            }
         }
 
         @Override
         public List<String> list(String directory, String after) throws IOException {
             call(directory, null);
-            return objects.tailMap(directory + after, false).keySet().stream()
+            return visible().tailMap(directory + after, false).keySet().stream()
                     .takeWhile(key -> key.startsWith(directory))
                     .map(key -> firstName(key.substring(directory.length())))
                     .filter(name -> name.compareTo(after) > 0)
                     .distinct()
                     .limit(NAMES_PER_LIST)
                     .toList();
+        }
+
+        private NavigableMap<String, byte[]> visible() {
+            return wrongStores.getOrDefault(broker, objects);
         }
 
         private static String firstName(String path) {

@@ -55,6 +55,8 @@ final class TierFaults {
             note("calls of the store fail");
             store.fail(5 + random.nextInt(50));
             recoverLater();
+        } else if (dice < 45) {
+            unmount(any().id());
         } else if (dice < 60) {
             corrupt();
         } else if (dice < 72) {
@@ -78,6 +80,15 @@ final class TierFaults {
             note("the newest backup is restored elsewhere");
             restored.add(new RestoredCluster(cluster, "restored-" + restored.size()));
             restored.getLast().restore(false);
+        }
+    }
+
+    /** Before the first upload, an empty store is as right as any other. */
+    private void unmount(int victim) {
+        if (cluster.machines().remoteLog(0).hasManifest()) {
+            note("broker " + victim + " sees an empty store");
+            store.unmount(victim);
+            recoverLater();
         }
     }
 

@@ -18,7 +18,7 @@ import java.util.stream.Collectors;
  * The invariants of tiered storage, checked after every event.
  *
  * <ol>
- *   <li>No key gets two contents.
+ *   <li>No key gets two contents, and nothing is written to a wrong store.
  *   <li>A remote log equals the committed log, has no gap, stays below the last stable offset and
  *       never moves back ({@link RemoteLogWatch}).
  *   <li>No record leaves a local log before it is in a committed manifest, and a leader offers
@@ -69,6 +69,11 @@ final class TierInvariants implements SimulatedStore.Observer {
         if (key.startsWith(BACKUPS) && retainedBackups.higherKey(key) == null) {
             retainedBackups.put(key, machines.quorum().image(indexOf(key)));
         }
+    }
+
+    @Override
+    public void puttingIntoWrongStore(String key) {
+        violation = key + " is written to a wrong store";
     }
 
     static int indexOf(String backup) {

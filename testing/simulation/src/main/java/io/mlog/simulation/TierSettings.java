@@ -67,6 +67,21 @@ record TierSettings(
                 compacted);
     }
 
+    TierSettings withRetentionMs(long other) {
+        return new TierSettings(
+                uploadMs,
+                deleteDelayMs,
+                localRetentionMs,
+                localRetentionBytes,
+                other,
+                retentionBytes,
+                segmentMs,
+                cacheBytes,
+                bufferBytes,
+                false,
+                compacted);
+    }
+
     /** Each upload stays an object of its own. */
     TierSettings withoutMerges() {
         return new TierSettings(

@@ -97,6 +97,20 @@ final class TierMutants {
                         TierScenarios.FAST_CLOCK,
                         Mutant.NEVER),
                 new Mutant(
+                        "a write does not confirm the store",
+                        TIERING + "objects/GatedStore.java",
+                        "gate.confirm(store);\n        store.put(",
+                        "store.put(",
+                        TierScenarios.WRONG_STORE,
+                        200),
+                new Mutant(
+                        "retention trusts the time of an upload",
+                        TIERING + "write/ManifestDraft.java",
+                        "TierPlan.ageFromMs(object.maxTimestampMs(), object.uploadedMs(), clock.millis())",
+                        "object.firstUploadMs()",
+                        TierScenarios.SLOW_CLOCK,
+                        Mutant.NEVER),
+                new Mutant(
                         "a follower starts without the producer snapshot",
                         PARTITION + "RemoteRestart.java",
                         "after(remote, producers,",

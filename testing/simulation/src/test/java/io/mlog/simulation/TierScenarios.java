@@ -30,6 +30,8 @@ final class TierScenarios {
     static final String RETURNING = "a returning source keeps what a restored cluster uses";
     static final String TAKE_OVER = "a take-over deletes nothing of a source that runs";
     static final String FAST_CLOCK = "collection continues after a fast clock is corrected";
+    static final String SLOW_CLOCK = "an upload with a slow clock does not expire early";
+    static final String WRONG_STORE = "a broker with a wrong store neither uploads nor deletes";
 
     /** More objects than a manifest lists without a page. */
     private static final int PAGED_OBJECTS = 290;
@@ -56,6 +58,8 @@ final class TierScenarios {
         all.put(RETURNING, TierScenarios::returningSource);
         all.put(TAKE_OVER, TierScenarios::takeOver);
         all.put(FAST_CLOCK, TierScenarios::fastClock);
+        all.put(SLOW_CLOCK, TierScenarios::slowClock);
+        all.put(WRONG_STORE, TierScenarios::wrongStore);
         return all;
     }
 
@@ -178,6 +182,33 @@ final class TierScenarios {
         tier.scene.until(
                 "all garbage is collected",
                 () -> tier.scene.cluster().invariants().tier().orphans().isEmpty());
+        tier.finish();
+    }
+
+    private static void slowClock() {
+        TierScene tier =
+                new TierScene(TierSettings.PLAIN.withRetentionMs(Duration.ofDays(7).toMillis()));
+        tier.stopStore();
+        tier.scene.appendSettled(2);
+        tier.stepClocks(Duration.ofDays(-8));
+        tier.store.recover();
+        tier.awaitUpload();
+        tier.stepClocks(Duration.ofDays(8));
+        tier.scene.run(2000);
+        tier.finish();
+    }
+
+    private static void wrongStore() {
+        TierScene tier = new TierScene();
+        tier.upload(1);
+        tier.store.unmount(3);
+        tier.upload(2);
+        tier.awaitOnlyRemote(1, 2);
+        tier.moveLeader(3);
+        tier.scene.quorum().moveLeader(3);
+        tier.append();
+        tier.scene.run(2000);
+        check(tier.localStart(3) <= 1, "broker 3 deletes records that its store does not have");
         tier.finish();
     }
 

@@ -89,6 +89,12 @@ final class TierScene {
         cluster.machines().all().forEach(each -> each.clock().jump(step.toMillis()));
     }
 
+    long localStart(int broker) {
+        return Objects.requireNonNull(scene.broker(broker).running().partition(0))
+                .log()
+                .logStartOffset();
+    }
+
     void stopStore() {
         cluster.machines().all().forEach(each -> store.reachable(each.id(), false));
     }

@@ -9,6 +9,7 @@ import io.mlog.core.metadata.command.RestoreStep;
 import io.mlog.core.metadata.image.MetadataImage;
 import io.mlog.core.metadata.image.MetadataLevel;
 import io.mlog.core.metadata.image.TopicImage;
+import io.mlog.model.TopicId;
 import io.mlog.model.TopicIdPartition;
 import io.mlog.services.MemoryBudget;
 import io.mlog.services.RestoreService;
@@ -22,6 +23,7 @@ import io.mlog.tiering.restore.Restorer;
 import java.io.IOException;
 import java.nio.channels.ReadableByteChannel;
 import java.time.Duration;
+import java.util.Collections;
 import java.util.List;
 import java.util.Map;
 import java.util.OptionalLong;
@@ -203,6 +205,43 @@ class ClaimsTest {
         assertThat(plan.incomplete()).isOne();
         assertThat(plan.warnings()).anyMatch(each -> each.contains(data));
         assertThat(bucket.keys("drill/")).isEmpty();
+    }
+
+    @Test
+    void aLargeDryRunIsSpreadOverSeveralRequests() throws IOException {
+        int partitions = 650;
+        Member large = new Member("large");
+        large.cluster.apply(
+                new MetadataCommand.Restore(
+                        "lost",
+                        1,
+                        List.of(
+                                new RestoreStep.Begin(1, List.of(), 1, List.of()),
+                                new RestoreStep.Topic(
+                                        "wide",
+                                        new TopicId(5, 5),
+                                        1,
+                                        Map.of(),
+                                        StoredCluster.EPOCH,
+                                        Collections.nCopies(
+                                                partitions, source.cluster.lastPointer())),
+                                new RestoreStep.Finish())));
+        large.backUp(0);
+        RestoreService.Order order =
+                new RestoreService.Order(
+                        "store/large",
+                        OptionalLong.of(large.cluster.appliedIndex()),
+                        false,
+                        false,
+                        Set.of());
+
+        RestoreService.Status plan = drill.restorer.plan(order);
+        assertThat(plan.unchecked()).isPositive();
+        while (plan.unchecked() > 0) {
+            plan = drill.restorer.plan(order);
+        }
+
+        assertThat(plan.incomplete()).isEqualTo(partitions);
     }
 
     @Test

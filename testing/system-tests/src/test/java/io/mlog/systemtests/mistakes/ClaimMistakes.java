@@ -1,0 +1,203 @@
+package io.mlog.systemtests.mistakes;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.mlog.client.AdminClient;
+import io.mlog.fixtures.Await;
+import io.mlog.protocol.Finding;
+import io.mlog.storage.file.RealFileStore;
+import io.mlog.storage.remote.DirectoryObjectStore;
+import io.mlog.storage.remote.ObjectStore;
+import io.mlog.systemtests.harness.BrokerProcess;
+import io.mlog.systemtests.harness.KafkaClients;
+import io.mlog.systemtests.harness.Ran;
+import io.mlog.systemtests.restore.BackupStore;
+import io.mlog.tiering.backup.Backup;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.stream.Stream;
+import org.apache.kafka.clients.admin.Admin;
+import org.apache.kafka.clients.admin.NewTopic;
+import org.apache.kafka.clients.admin.OffsetSpec;
+import org.apache.kafka.clients.producer.ProducerRecord;
+import org.apache.kafka.common.TopicPartition;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+/** Mistakes with clusters that share objects after a restore. The records are only in the store. */
+abstract class ClaimMistakes {
+    private static final Duration LIMIT = Duration.ofSeconds(60);
+    private static final String TOPIC = "orders";
+    private static final int RECORDS = 600;
+
+    @TempDir Path directory;
+    private final List<BrokerProcess> brokers = new ArrayList<>();
+    private BackupStore store;
+    private BrokerProcess source;
+    private String sourceId;
+
+    @BeforeEach
+    void fillTheSource() throws Exception {
+        store = BackupStore.in(directory);
+        source = start("source");
+        try (Admin admin = KafkaClients.admin(source.address());
+                var producer = KafkaClients.producer(source.address(), Map.of())) {
+            Map<String, String> tiered =
+                    Map.of("remote.storage.enable", "true", "local.retention.ms", "1");
+            admin.createTopics(List.of(new NewTopic(TOPIC, 1, (short) 1).configs(tiered)))
+                    .all()
+                    .get();
+            for (int i = 0; i < RECORDS; i++) {
+                var _ = producer.send(new ProducerRecord<>(TOPIC, new byte[10]));
+            }
+            producer.flush();
+            TopicPartition partition = new TopicPartition(TOPIC, 0);
+            Await.until(
+                    LIMIT,
+                    "the records are only in the store",
+                    () ->
+                            admin.listOffsets(Map.of(partition, OffsetSpec.earliestLocal()))
+                                            .partitionResult(partition)
+                                            .get()
+                                            .offset()
+                                    == RECORDS);
+        }
+        sourceId = store.awaitBackup(source.address(), Set.of());
+    }
+
+    @AfterEach
+    void stop() {
+        brokers.forEach(BrokerProcess::close);
+    }
+
+    @Test
+    void aSourceThatReturnsKeepsTheRecordsOfTheRestoredCluster() throws Exception {
+        source.kill9();
+        BrokerProcess restored = restored("restored");
+        source.start();
+
+        deleteTopicAndCollect(source);
+
+        assertServes(restored);
+        assertThat(release(source, "OBJECTS_CLAIMED").sentence()).containsPattern("KB .* ago");
+    }
+
+    @Test
+    void aTakeOverKeepsTheRecordsOfASourceThatStillRuns() throws Exception {
+        BrokerProcess drill = restored("drill");
+        awaitRound(source, "after-the-restore");
+        restore(drill, "--yes", "--take-over").ok();
+
+        deleteTopicAndCollect(drill);
+
+        assertServes(source);
+        source.kill9();
+        release(drill, "TAKE_OVER_HELD");
+    }
+
+    @Test
+    void aTakeOverKeepsTheRecordsOfAnotherRestoredCluster() throws Exception {
+        source.kill9();
+        BrokerProcess other = restored("other");
+        BrokerProcess heir = start("heir");
+        restore(heir, "--yes", "--take-over").ok();
+
+        deleteTopicAndCollect(heir);
+
+        assertServes(other);
+        release(heir, "OBJECTS_CLAIMED");
+    }
+
+    @Test
+    void aDryRunFailsIfALifecycleRuleHasDeletedObjects() throws Exception {
+        source.kill9();
+        BrokerProcess empty = start("empty");
+        restore(empty, "--dry-run").ok();
+        for (Path object : dataOfSource()) {
+            Files.delete(object);
+        }
+
+        Ran ran = restore(empty, "--dry-run");
+
+        assertThat(ran.exit()).isOne();
+        assertThat(ran.err()).contains("orders-0 is incomplete", "--without-records orders:0");
+    }
+
+    private BrokerProcess start(String name) throws Exception {
+        BrokerProcess broker = BrokerProcess.in(directory.resolve(name));
+        brokers.add(broker);
+        broker.flag("--remote-store", store.url(), "--remote-upload-ms", "200")
+                .flag("--remote-delete-delay-ms", "300", "--retention-check-interval-ms", "100")
+                .start();
+        return broker;
+    }
+
+    private BrokerProcess restored(String name) throws Exception {
+        BrokerProcess broker = start(name);
+        restore(broker, "--yes").ok();
+        return broker;
+    }
+
+    private Ran restore(BrokerProcess broker, String... flags) throws Exception {
+        return BackupStore.restore(broker.address(), store.url() + "/" + sourceId, flags);
+    }
+
+    private void deleteTopicAndCollect(BrokerProcess broker) throws Exception {
+        try (AdminClient admin = AdminClient.connect(broker.address())) {
+            admin.deleteTopic(TOPIC);
+        }
+        for (String step : List.of("noticed", "collecting", "collected")) {
+            awaitRound(broker, step);
+        }
+    }
+
+    /** Creates a topic, and waits for a round of the collector whose horizon has it. */
+    private void awaitRound(BrokerProcess broker, String topic) throws Exception {
+        ObjectStore objects = new DirectoryObjectStore(new RealFileStore(), store.root());
+        try (Admin admin = KafkaClients.admin(broker.address())) {
+            String cluster = admin.describeCluster().clusterId().get();
+            admin.createTopics(List.of(new NewTopic(topic, 1, (short) 1))).all().get();
+            Await.until(
+                    LIMIT,
+                    "the oldest backup has " + topic,
+                    () ->
+                            Backup.list(objects, cluster)
+                                    .getFirst()
+                                    .read(objects)
+                                    .topic(topic)
+                                    .isPresent());
+        }
+    }
+
+    private void assertServes(BrokerProcess broker) throws IOException {
+        assertThat(dataOfSource()).as("the only copy of the records").isNotEmpty();
+        assertThat(KafkaClients.readAll(broker.address(), TOPIC)).hasSize(RECORDS);
+    }
+
+    private Finding release(BrokerProcess broker, String cause) throws Exception {
+        Why why = new Why(broker.address());
+        Finding finding = why.await(cause);
+        why.run(finding, "mlog remote release").ok();
+        Await.until(LIMIT, "the released objects are deleted", () -> dataOfSource().isEmpty());
+        why.awaitNo(cause);
+        return finding;
+    }
+
+    private List<Path> dataOfSource() throws IOException {
+        Path logs = store.root().resolve(sourceId).resolve("logs");
+        if (!Files.exists(logs)) {
+            return List.of();
+        }
+        try (Stream<Path> all = Files.walk(logs)) {
+            return all.filter(path -> path.toString().endsWith(".data")).toList();
+        }
+    }
+}
