@@ -46,11 +46,17 @@ public final class TieredLog {
     private volatile @Nullable Missing missing;
 
     /**
-     * An object that the store has lost, and that this replica cannot upload under the same key.
+     * Adjacent objects that the store has lost, and that this replica cannot upload under their
+     * keys.
      *
+     * @param key of the first object
      * @param rewritable whether the store is known to be the right one for a new remote log
      */
-    public record Missing(String key, long from, long to, boolean rewritable) {}
+    public record Missing(String key, long from, long to, boolean rewritable) {
+        public Missing endingAt(long end) {
+            return new Missing(key, from, end, rewritable);
+        }
+    }
 
     private record FailedRead(long offset, long atMs, String problem) {}
 
@@ -333,7 +339,9 @@ public final class TieredLog {
         missing = object;
     }
 
-    /** The first object that is known to be missing, unless its records have been deleted since. */
+    /**
+     * The first objects that are known to be missing, unless their records have been deleted since.
+     */
     public Optional<Missing> missing() {
         return Optional.ofNullable(missing)
                 .filter(object -> !remote().isEmpty() && object.to > remote().start());

@@ -77,7 +77,8 @@ final class RunningTier {
                 new RemoteObjects(
                         context.store(), guard, pointers.image().clusterId(), context.buffers());
         this.index = new RemoteIndex(objects, heapBytes);
-        this.stored = new StoredRecords(objects, () -> false);
+        this.stored =
+                new StoredRecords(objects, () -> pointers.image().remote().identity().isRecorded());
         this.cache = new ChunkCache(context.cache(), heapBytes, threads.timer());
         this.reader =
                 new RemoteReader(

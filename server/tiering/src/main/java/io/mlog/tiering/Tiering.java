@@ -1,6 +1,8 @@
 package io.mlog.tiering;
 
 import io.mlog.tiering.write.UploadSchedule;
+import io.mlog.tiering.write.MissingObjectFindings;
+import io.mlog.services.FindingReport;
 import io.mlog.partitions.TieredLog;
 import io.mlog.core.metadata.command.MetadataCommand.RemoteChange;
 import io.mlog.core.metadata.command.MetadataLog;
@@ -229,6 +231,14 @@ public final class Tiering implements Feature, RemoteTier {
         RunningTier present = running;
         if (present != null) {
             present.collect(samples);
+        }
+    }
+
+    @Override
+    public void report(FindingReport report) {
+        RunningTier present = running;
+        if (present != null) {
+            MissingObjectFindings.report(present.context.hosted(), report);
         }
     }
 

@@ -57,7 +57,7 @@ class MissingObjectsTest {
     }
 
     @ParameterizedTest
-    @ValueSource(strings = {".data", ".page"})
+    @ValueSource(strings = {".data", ".page", ".manifest"})
     void whatTheStoreLosesIsUploadedAgainBeforeItLeavesTheDisk(String kind) throws IOException {
         TieredPartition log = uploaded(300);
         lose(log, kind);
@@ -76,13 +76,14 @@ class MissingObjectsTest {
         TieredPartition log = uploaded(3);
         log.uploadAndDropLocally();
         log.files.delete(log.objects("01.data").getFirst());
+        log.files.delete(log.objects("02.data").getFirst());
         log.produce(100);
 
         log.pass(3 * DELETE_DELAY_MS);
 
         assertThat(log.partition.tiered().missing().orElseThrow())
                 .extracting("from", "to")
-                .containsExactly(1L, 2L);
+                .containsExactly(1L, 3L);
         assertThat(log.read(0, 1)).isNotEmpty();
     }
 

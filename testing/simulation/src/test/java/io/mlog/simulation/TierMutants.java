@@ -127,8 +127,8 @@ final class TierMutants {
                 new Mutant(
                         "local retention does not wait for a durable producer snapshot",
                         PARTITION + "LocalRetention.java",
-                        "Math.min(storedEnd, replica.log().producerBase().offset())",
-                        "storedEnd",
+                        "limits(0)",
+                        "new RetentionLimits(limits(0).ms(), limits(0).bytes(), limits(0).limitOffset())",
                         TierScenarios.RESTART,
                         200),
                 new Mutant(

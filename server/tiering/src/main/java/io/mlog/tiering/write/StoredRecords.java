@@ -59,27 +59,40 @@ public final class StoredRecords {
 
     /** Checks the next few objects. {@code from} is in the remote log, and below {@code to}. */
     Checked step(TieredLog replica, RemoteLog remote, long from, long to) throws IOException {
+        objects.confirm();
         Checked checked = check(replica, remote, from, to);
+        // The objects of an earlier version may have been collected, which is no loss.
+        if (checked.missing == null || replica.remote().version().equals(remote.version())) {
+            note(replica, remote, from, checked);
+        }
+        return checked;
+    }
+
+    /** Keeps the first run of adjacent missing objects, so that one deletion can pass them all. */
+    private synchronized void note(
+            TieredLog replica, RemoteLog remote, long from, Checked checked) {
         Missing found = checked.missing;
         Missing known = replica.missing().orElse(null);
-        long knownFrom = known == null ? Long.MAX_VALUE : Math.max(known.from(), remote.start());
-        if (found == null) {
-            if (knownFrom >= from && knownFrom < checked.end) {
-                replica.missing(null);
-            }
-        } else if (from <= knownFrom && replica.remote().version().equals(remote.version())) {
-            // The objects of an earlier version may have been collected, which is no loss.
-            if (!found.equals(known)) {
+        long presentEnd = found == null ? checked.end : found.from();
+        if (known != null && from < Math.min(presentEnd, known.to()) && presentEnd > known.from()) {
+            known = from > Math.max(known.from(), remote.start()) ? known.endingAt(from) : null;
+        }
+        if (found != null) {
+            if (known == null
+                    || found.from() < known.from()
+                    || found.rewritable() != known.rewritable()) {
                 LOG.warn(
                         "the object {} with offsets {} to {} of {} is missing from the remote store",
                         found.key(),
                         found.from(),
                         found.to() - 1,
                         replica.name());
+                known = found;
+            } else if (found.from() <= known.to()) {
+                known = known.endingAt(Math.max(known.to(), found.to()));
             }
-            replica.missing(found);
         }
-        return checked;
+        replica.missing(known);
     }
 
     private Checked check(TieredLog replica, RemoteLog remote, long from, long to)
@@ -129,10 +142,12 @@ public final class StoredRecords {
         return new Checked(next.getLast().end(), null);
     }
 
-    private static void requireMissing(IOException failure) throws IOException {
+    /** The store is confirmed again, because it may have been unmounted during the check. */
+    private void requireMissing(IOException failure) throws IOException {
         if (!(failure.getCause() instanceof NoSuchFileException)) {
             throw failure;
         }
+        objects.confirm();
     }
 
     private static Checked missing(TieredLog replica, Extent extent) {

@@ -19,4 +19,7 @@ class OperatorMistakesTest {
     @Nested
     class Healthy extends NoMistakes {}
     class Queues extends QueueMistakes {}
+
+    @Nested
+    class LostObjects extends LostObjectMistakes {}
 }

@@ -21,7 +21,7 @@ import org.apache.kafka.clients.producer.RecordMetadata;
  * Writes records whose bytes follow from their offsets, so that a reader can check any of them. The
  * producer is idempotent and the topic's only one, so a duplicate shifts every later record.
  */
-final class Numbered implements AutoCloseable {
+public final class Numbered implements AutoCloseable {
     static final int RECORD_BYTES = 8 << 10;
     static final int PER_MIB = (1 << 20) / RECORD_BYTES;
 
@@ -49,7 +49,7 @@ final class Numbered implements AutoCloseable {
     }
 
     /** Writes so many records with a producer of their own, and returns the offset after them. */
-    static long write(String addresses, TieredTopic topic, long count) throws Exception {
+    public static long write(String addresses, TieredTopic topic, long count) throws Exception {
         try (Numbered records = new Numbered(addresses, topic)) {
             return records.write(count);
         }
@@ -87,7 +87,7 @@ final class Numbered implements AutoCloseable {
         verify(addresses, topic, 0, end());
     }
 
-    static void verify(String addresses, TieredTopic topic, long from, long to) {
+    public static void verify(String addresses, TieredTopic topic, long from, long to) {
         try (var consumer = Reading.consumer(addresses, topic, from, Map.of())) {
             verify(consumer, from, to);
         }

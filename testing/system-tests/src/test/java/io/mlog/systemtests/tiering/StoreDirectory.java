@@ -7,7 +7,7 @@ import java.util.List;
 import java.util.stream.Stream;
 
 /** A remote store in a directory. */
-record StoreDirectory(Path root) {
+public record StoreDirectory(Path root) {
     /** Makes a broker upload, expire and collect within about a second. */
     static final List<String> PROMPT_FLAGS =
             List.of(
@@ -18,11 +18,11 @@ record StoreDirectory(Path root) {
                     "--retention-check-interval-ms",
                     "100");
 
-    static StoreDirectory in(Path directory) throws IOException {
+    public static StoreDirectory in(Path directory) throws IOException {
         return new StoreDirectory(Files.createDirectory(directory.resolve("store")));
     }
 
-    String[] flags() {
+    public String[] flags() {
         return Stream.concat(Stream.of("--remote-store", "file://" + root), PROMPT_FLAGS.stream())
                 .toArray(String[]::new);
     }
@@ -30,7 +30,7 @@ record StoreDirectory(Path root) {
     /**
      * The objects of a topic whose names end with the suffix. Fails if one is deleted meanwhile.
      */
-    List<Path> objects(TieredTopic topic, String suffix) throws Exception {
+    public List<Path> objects(TieredTopic topic, String suffix) throws Exception {
         String id = topic.id();
         try (Stream<Path> all = Files.walk(root)) {
             return all.filter(path -> path.toString().contains("/" + id + "/"))

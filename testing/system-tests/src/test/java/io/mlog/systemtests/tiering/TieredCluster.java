@@ -16,11 +16,11 @@ import org.apache.kafka.clients.admin.NewPartitionReassignment;
 import org.apache.kafka.common.Node;
 
 /** Three brokers that share a store in a directory, by their broker IDs 1 to 3. */
-final class TieredCluster implements AutoCloseable {
+public final class TieredCluster implements AutoCloseable {
     static final List<Integer> ALL = List.of(1, 2, 3);
 
     final StoreDirectory store;
-    final Admin admin;
+    public final Admin admin;
     private final ClusterProcesses processes;
     private final Map<Integer, BrokerProcess> byId = new HashMap<>();
 
@@ -30,7 +30,7 @@ final class TieredCluster implements AutoCloseable {
         this.admin = KafkaClients.admin(processes.addresses());
     }
 
-    static TieredCluster start(Path directory) throws Exception {
+    public static TieredCluster start(Path directory) throws Exception {
         TieredCluster cluster =
                 new TieredCluster(
                         StoreDirectory.in(directory), ClusterProcesses.in(directory, ALL.size()));
@@ -69,7 +69,7 @@ final class TieredCluster implements AutoCloseable {
         return Objects.requireNonNull(byId.get(id));
     }
 
-    String addresses() {
+    public String addresses() {
         return processes.addresses();
     }
 
@@ -82,7 +82,7 @@ final class TieredCluster implements AutoCloseable {
     }
 
     /** Returns when exactly these replicas are in sync, and one of them leads. */
-    void reassign(TieredTopic topic, List<Integer> replicas) throws Exception {
+    public void reassign(TieredTopic topic, List<Integer> replicas) throws Exception {
         admin.alterPartitionReassignments(
                         Map.of(
                                 topic.partition(),

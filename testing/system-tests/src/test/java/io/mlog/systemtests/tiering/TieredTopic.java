@@ -18,7 +18,7 @@ import org.apache.kafka.common.TopicPartitionInfo;
 import org.apache.kafka.common.config.ConfigResource;
 
 /** A topic with one partition, as Kafka's admin client sees it. */
-record TieredTopic(Admin admin, String name, String id) {
+public record TieredTopic(Admin admin, String name, String id) {
     static final Duration LIMIT = Duration.ofMinutes(2);
 
     /** Creates a topic whose segments leave the local disk as soon as they are uploaded. */
@@ -41,7 +41,7 @@ record TieredTopic(Admin admin, String name, String id) {
     }
 
     /** Creates a topic with only these configs. */
-    static TieredTopic with(
+    public static TieredTopic with(
             Admin admin, String name, List<Integer> replicas, Map<String, String> configs)
             throws Exception {
         NewTopic topic = new NewTopic(name, Map.of(0, replicas)).configs(configs);
@@ -49,11 +49,11 @@ record TieredTopic(Admin admin, String name, String id) {
                 admin, name, admin.createTopics(List.of(topic)).topicId(name).get().toString());
     }
 
-    TopicPartition partition() {
+    public TopicPartition partition() {
         return new TopicPartition(name, 0);
     }
 
-    void set(Map<String, String> configs) throws Exception {
+    public void set(Map<String, String> configs) throws Exception {
         set(admin, new ConfigResource(ConfigResource.Type.TOPIC, name), configs);
     }
 
@@ -87,15 +87,15 @@ record TieredTopic(Admin admin, String name, String id) {
                 .offset();
     }
 
-    long start() throws Exception {
+    public long start() throws Exception {
         return offset(OffsetSpec.earliest());
     }
 
-    long localStart() throws Exception {
+    public long localStart() throws Exception {
         return offset(OffsetSpec.earliestLocal());
     }
 
-    long remoteEnd() throws Exception {
+    public long remoteEnd() throws Exception {
         return offset(OffsetSpec.latestTiered()) + 1;
     }
 
@@ -113,12 +113,12 @@ record TieredTopic(Admin admin, String name, String id) {
     }
 
     /** Waits until everything below the last stable offset is uploaded. */
-    void awaitUploaded() {
+    public void awaitUploaded() {
         await("its records are uploaded", () -> remoteEnd() >= stableEnd());
     }
 
     /** Waits until the leader's disk has no record below the offset. */
-    void awaitOnlyRemote(long offset) {
+    public void awaitOnlyRemote(long offset) {
         await("the offsets below " + offset + " are only remote", () -> localStart() >= offset);
     }
 
@@ -127,7 +127,7 @@ record TieredTopic(Admin admin, String name, String id) {
     }
 
     /** Looks less often than {@link Await} does, because each look is a request. */
-    void await(String what, Await.Look look) {
+    public void await(String what, Await.Look look) {
         Await.until(
                 LIMIT,
                 name + ": " + what,
