@@ -282,6 +282,8 @@ final class TierScenarios {
     }
 
     private static void checkRecognized(TierScene tier) {
+        // The batch is sent only once, so the leader must know that the ISR is large enough.
+        tier.scene.until("all know the ISR", tier.scene.cluster()::allKnowFullIsr);
         check(tier.sendIdempotent() == 0, "a repeated batch is appended again");
         tier.finish();
     }
