@@ -52,7 +52,8 @@ final class ClusterQueries {
                                 partition.leaderEpoch(),
                                 partition.replicas(),
                                 partition.isr(),
-                                Optional.empty()));
+                                Optional.empty(),
+                                partition.candidates()));
     }
 
     private CompletableFuture<DescribeTopic.Response> topic(

@@ -241,7 +241,7 @@ final class TopicHandler {
                 .map(id ->
                         new DescribeTopic.Candidate(
                                 nodes.nodeId(id),
-                                lastSet.contains(id),
+                                lastSet.contains(id) && partition.lostDirectory() == null,
                                 partition.logOf(id).map(ReplicaLog::usable).orElse(true),
                                 partition
                                         .logOf(id)

@@ -172,7 +172,8 @@ final class PartitionWhy {
         say(
                 "%s has no leader and cannot be read or written until one is elected (the last leader epoch was %d)."
                         .formatted(name, partition.leaderEpoch()));
-        if (!partition.candidates().isEmpty()) {
+        if (partition.candidates().stream()
+                .anyMatch(each -> each.log().isPresent() || !each.usable())) {
             candidates();
             return;
         }
@@ -206,8 +207,14 @@ final class PartitionWhy {
                         .filter(each -> each.wasInSync() && each.usable() && each.log().isEmpty())
                         .map(each -> withState(each.nodeId()))
                         .toList();
-        say(
-                "The former ISR member with the longest log becomes leader once all former members have reported their logs, or when election-wait-ms expires.");
+        if (partition.candidates().stream().anyMatch(DescribeTopic.Candidate::wasInSync)) {
+            say(
+                    "The former ISR member with the longest log becomes leader once all former members have reported their logs, or when election-wait-ms expires.");
+        } else {
+            say(
+                    "What to do: restart %s with its previous data directory. If that is lost, use mlog topic elect with --unclean."
+                            .formatted(Phrases.list(partition.isr())));
+        }
         if (!missing.isEmpty()) {
             say(
                     "What to do: restart %s with the existing data directory."

@@ -1,5 +1,7 @@
 package io.mlog.systemtests.mistakes;
 
+import org.apache.kafka.clients.admin.NewTopic;
+import org.apache.kafka.clients.admin.Admin;
 import io.mlog.model.TopicPartition;
 import io.mlog.fixtures.Await;
 import io.mlog.client.AdminClient;
@@ -45,12 +47,20 @@ abstract class GrowthMistakes {
                                     .getFirst()
                                     .leaderNodeId()
                                     .isEmpty());
+            try (Admin kafka =
+                    Admin.create(
+                            Map.<String, Object>of(
+                                    "bootstrap.servers", cluster.node(2).address()))) {
+                kafka.createTopics(List.of(new NewTopic("during", Map.of(0, List.of(2, 1)))))
+                        .all()
+                        .get();
+            }
+            awaitMinIsr(admin, "1");
             Folders.delete(first.dataDir());
             first.start();
 
-            Await.until(
-                    LIMIT,
-                    "the cost",
+            Await.eventually(
+                    () -> "the cost in " + admin.whyTopic("single"),
                     () ->
                             admin.whyTopic("single")
                                     .toString()
@@ -58,6 +68,7 @@ abstract class GrowthMistakes {
             assertThat(admin.whyTopic("single").toString())
                     .contains(
                             "lose all acknowledged records from offset 0 on that only the previous data directory of node-1 has");
+            awaitMinIsr(admin, "2");
             assertThat(admin.schemas().call("GET", "/schemas/ids/1", "").body()).contains("string");
             assertThat(register(admin, "prices", "long")).startsWith("{\"id\":2,");
         }
@@ -71,7 +82,7 @@ abstract class GrowthMistakes {
             register(admin, "cities", "string");
 
             assertThatThrownBy(() -> admin.deleteRecords(new TopicPartition(SCHEMAS, 0), 1))
-                    .hasMessageContaining("compact");
+                    .hasMessageContaining("cannot be deleted");
             assertThatThrownBy(() -> admin.deleteTopic(SCHEMAS))
                     .hasMessageContaining("mlog config --set schema-registry=off");
             for (Optional<String> policy :
@@ -97,6 +108,17 @@ abstract class GrowthMistakes {
 
             assertThat(register(admin, "prices", "long")).startsWith("{\"id\":2,");
         }
+    }
+
+    private static void awaitMinIsr(AdminClient admin, String value) {
+        Await.until(
+                LIMIT,
+                "min.insync.replicas=" + value,
+                () ->
+                        admin.describeTopic("during").configs().stream()
+                                .anyMatch(config ->
+                                        config.name().equals("min.insync.replicas")
+                                                && config.value().equals(Optional.of(value))));
     }
 
     private static String register(AdminClient admin, String subject, String type) {
