@@ -1,5 +1,6 @@
 package io.mlog.broker;
 
+import io.mlog.broker.life.OldCopyCheck;
 import io.mlog.broker.config.BrokerConfig;
 import io.mlog.broker.config.Exposure;
 import io.mlog.broker.http.Readiness;
@@ -273,7 +274,8 @@ record BrokerRegistration(
         MetadataLog log = metadata.log();
         if (quorumNode.founds() || returns) {
             // A joining node has no log to catch up with before it is registered.
-            untilDone(start, catchUp(start, log), clusterMembers);
+            untilDone(start, catchUp(log), clusterMembers);
+            OldCopyCheck.run(log.image(), start.config().node().nodeId(), start.directory());
         }
         boolean founded = quorumNode.founds() && log.image().clusterId().isEmpty();
         if (founded) {
@@ -312,13 +314,14 @@ record BrokerRegistration(
      * confirmed, as on an older copy of its disk, the leader sends it nothing until there is a new
      * entry. So after a wait without success the node itself submits a command, one at a time.
      */
-    private static Ask<Long> catchUp(Start start, MetadataLog log) {
+    private static Ask<Long> catchUp(MetadataLog log) {
         AtomicBoolean asked = new AtomicBoolean();
         AtomicReference<CompletableFuture<?>> written =
                 new AtomicReference<>(CompletableFuture.completedFuture(null));
         return () -> {
             if (asked.getAndSet(true) && written.get().isDone()) {
-                written.set(log.submit(registration(start)));
+                // No broker has boot epoch 0, so the entry changes nothing.
+                written.set(log.submit(new MetadataCommand.FenceBroker(0, 0)));
             }
             return log.barrier();
         };

@@ -5,6 +5,8 @@ import io.mlog.broker.config.SchemaSettings;
 import io.mlog.inspection.NodeFindings;
 import io.mlog.broker.findings.FindingMetrics;
 import io.mlog.broker.findings.PeerSettings;
+import io.mlog.cluster.raft.files.QuorumRecovery;
+import io.mlog.broker.life.UpgradeHold;
 import io.mlog.broker.balance.Balancing;
 import io.mlog.broker.config.BrokerConfig;
 import io.mlog.broker.config.BrokerConfigs;
@@ -221,6 +223,7 @@ final class BrokerStart {
         closing.onEnd(() -> closeCleanly(directory, hosted));
         ExecutorService recovery = closing.begun(BrokerThreads.forRecovery(storage));
         directory.readAhead(recovery);
+        QuorumRecovery.finishInterrupted(directory.root().resolve("raft"));
         Member member = join(directory);
         ExecutorService scans =
                 BrokerThreads.onDemand("mlog-scan-", SCAN_THREADS, MAX_WAITING_SCANS);
@@ -244,6 +247,7 @@ final class BrokerStart {
         Replication replication =
                 features.add(new Replication(broker, member.participation()::hint));
         features.add(member.participation());
+        features.add(new UpgradeHold(live, broker.self().brokerId(), broker.log()));
         features.add(new ListenerRegistration(broker, given.ports().namedAddresses()));
         features.add(new MetadataMetrics(broker.quorum()::quorumLeadership));
         ShareGroups shares = features.add(new ShareGroups(broker));
@@ -324,6 +328,7 @@ final class BrokerStart {
                         config.replication().electionWaitMs(),
                         config.groups().offsetsReplicas(),
                         config.settings().of(SchemaSettings.SCHEMAS_TOPIC),
+                        new UpgradeHold(live, registration.identity().brokerId(), log),
                         () -> live.now().balance(),
                         fatal,
                         given.whenLeft(),

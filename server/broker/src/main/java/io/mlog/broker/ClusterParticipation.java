@@ -1,5 +1,6 @@
 package io.mlog.broker;
 
+import io.mlog.broker.life.UpgradeHold;
 import io.mlog.broker.life.BrokerSession;
 import io.mlog.broker.life.ControlledShutdown;
 import io.mlog.broker.life.Controller;
@@ -73,6 +74,7 @@ final class ClusterParticipation implements Feature {
             long electionWaitMs,
             int ownTopicReplicas,
             String schemasTopic,
+            UpgradeHold hold,
             Supplier<BalancePolicy> balance,
             Consumer<Throwable> fatal,
             Runnable whenLeft,
@@ -86,6 +88,7 @@ final class ClusterParticipation implements Feature {
                                 WatchTimes.DEFAULTS.withElectionWait(electionWaitMs),
                                 ownTopicReplicas,
                                 schemasTopic,
+                                hold::limit,
                                 ClusterParticipation::monotonicMs,
                                 closing.begun(new ScheduledTimer("mlog-controller", fatal))));
         VoterReconciler voters =
@@ -189,7 +192,9 @@ final class ClusterParticipation implements Feature {
     private static Set<PeerId> belonging(MetadataImage image) {
         Set<PeerId> peers = new HashSet<>();
         for (BrokerImage broker : image.brokers().values()) {
-            peers.add(new PeerId(broker.nodeId(), broker.directoryId()));
+            if (!broker.isLost()) {
+                peers.add(new PeerId(broker.nodeId(), broker.directoryId()));
+            }
         }
         return peers;
     }

@@ -95,7 +95,7 @@ public final class NodeFindings {
                             "cluster",
                             services.broker().clusterId(),
                             0,
-                            "The cluster has no controller: topic changes and leader elections are unavailable until a majority of the voters can reach each other."));
+                            "The cluster has no controller: topic changes and leader elections are unavailable until a majority of the voters can reach each other. If that majority is lost for good, stop the remaining brokers, and in the data directory of one of them run mlog cluster recover $PWD."));
         }
         boolean ofCluster =
                 request.topic().isEmpty()

@@ -54,6 +54,7 @@ public final class DataDirectory implements AutoCloseable {
     private final DiskSpace diskSpace;
     private final ScanBuffers buffers = new ScanBuffers();
     private final boolean stoppedCleanly;
+    private final long previousBootEpoch;
     private final long bootEpoch;
     private final List<DeletedLog> deleted = new ArrayList<>();
     private final AtomicBoolean closed = new AtomicBoolean();
@@ -88,6 +89,7 @@ public final class DataDirectory implements AutoCloseable {
         boolean fresh = !directories.any(children);
         this.identity = metadata.identity(random, !fresh);
         boolean wasSynced = metadata.wasSynced();
+        this.previousBootEpoch = metadata.lastBootEpoch();
         this.bootEpoch = metadata.nextBootEpoch(clock.millis());
         this.stoppedCleanly = metadata.takeCleanStop();
         this.checkpoints = new Checkpoints(store, root);
@@ -204,6 +206,23 @@ public final class DataDirectory implements AutoCloseable {
     /** Number of this life, larger than that of every earlier one. */
     public long bootEpoch() {
         return bootEpoch;
+    }
+
+    /**
+     * Whether the start with this boot epoch is known to have used another copy of the directory.
+     */
+    public boolean missedStart(long otherBootEpoch) {
+        return previousBootEpoch > 0
+                && previousBootEpoch < otherBootEpoch
+                && otherBootEpoch != bootEpoch;
+    }
+
+    /**
+     * Forgets this start, which has not registered, so that the next one gets the same result from
+     * {@link #missedStart}.
+     */
+    public void forgetStart() throws IOException {
+        metadata.saveBootEpoch(previousBootEpoch);
     }
 
     /** Whether the life before ended with {@link #closeCleanly}. */

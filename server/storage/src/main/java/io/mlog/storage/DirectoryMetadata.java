@@ -259,6 +259,12 @@ public final class DirectoryMetadata {
         return next;
     }
 
+    /** The boot epoch of the last start on this directory; 0 if it is unknown. */
+    long lastBootEpoch() throws IOException {
+        Long last = readLong(root.resolve(BOOT_EPOCH), FileKind.BOOT_EPOCH);
+        return last == null ? 0 : last;
+    }
+
     void saveBootEpoch(long bootEpoch) throws IOException {
         writeLong(BOOT_EPOCH, FileKind.BOOT_EPOCH, bootEpoch);
     }

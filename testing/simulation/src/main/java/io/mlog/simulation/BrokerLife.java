@@ -203,6 +203,7 @@ final class BrokerLife {
                         settings.watchTimes(),
                         3,
                         "_schemas",
+                        _ -> MetadataLevel.NEWEST,
                         machines.scheduler()::nowMs,
                         lifetime);
         this.balancer =

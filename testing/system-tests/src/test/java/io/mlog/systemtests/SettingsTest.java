@@ -211,6 +211,7 @@ class SettingsTest {
         given.put("isr-lag-threshold", "50");
         given.put("isr-lag-time", "2000");
         given.put("election-wait-ms", "10000");
+        given.put("max-metadata-version", "99");
         given.put("reassignment-bytes-per-second", "1000000");
         given.put("balance", "advise");
         given.put("balance-offline-ms", "60000");

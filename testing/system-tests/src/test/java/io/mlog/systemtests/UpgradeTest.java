@@ -24,7 +24,6 @@ import java.util.Map;
 import org.apache.kafka.clients.admin.Admin;
 import org.apache.kafka.clients.producer.ProducerRecord;
 import org.junit.jupiter.api.Tag;
-import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -88,9 +87,10 @@ class UpgradeTest {
         }
     }
 
-    @Test
-    void nodesOfTheSecondReleaseAreReplacedOneByOne() throws Exception {
-        Path released = EarlierBuild.of("9a7eca6a").bin("server");
+    @ParameterizedTest
+    @ValueSource(strings = {"9a7eca6a", "3c7437a1"})
+    void nodesOfTheSecondReleaseAreReplacedOneByOne(String commit) throws Exception {
+        Path released = EarlierBuild.of(commit).bin("server");
         try (ClusterProcesses cluster = ClusterProcesses.in(folder, 3)) {
             for (int node = 1; node <= 3; node++) {
                 cluster.node(node).program(released);

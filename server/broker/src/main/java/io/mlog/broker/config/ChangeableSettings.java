@@ -18,6 +18,7 @@ public final class ChangeableSettings {
                     Settings.AUTO_CREATE_TOPICS,
                     Settings.KEEP_UNKNOWN_CONFIGS,
                     Settings.DEFAULT_PARTITIONS,
+                    Settings.MAX_METADATA_VERSION,
                     Settings.REASSIGNMENT_BYTES_PER_SECOND,
                     Settings.LOG_LEVEL,
                     BalanceSettings.BALANCE,

@@ -73,6 +73,13 @@ public final class LiveConfig {
                 now.with(setting, text, Source.THIS_BROKER).settings(), List.of(setting));
     }
 
+    /** The value of a dynamic setting that the metadata stores as {@code text}. */
+    public <T> T parse(Setting<T> setting, String text) {
+        return over(started, Map.of(setting.name(), text), Source.ALL_BROKERS)
+                .settings()
+                .of(setting);
+    }
+
     /** A value that does not fit this broker is left out, since its others are to hold anyhow. */
     private static BrokerConfig over(
             BrokerConfig config, Map<String, String> values, Source source) {

@@ -413,6 +413,14 @@ public final class Settings {
                     DAY_MS,
                     "ms",
                     "After all in-sync replicas of a partition have failed, how long the controller waits for all of them to return. It then elects the available one with the longest log.");
+    public static final Setting<Long> MAX_METADATA_VERSION =
+            number(
+                    "max-metadata-version",
+                    0,
+                    0,
+                    1000,
+                    "",
+                    "Highest metadata version to which the cluster is upgraded automatically. Set it to the current version on every broker to keep a rollback possible. 0 means no limit.");
     public static final Setting<Long> REASSIGNMENT_BYTES_PER_SECOND =
             number(
                     "reassignment-bytes-per-second",
@@ -542,6 +550,7 @@ public final class Settings {
                     ISR_LAG_THRESHOLD,
                     ISR_LAG_TIME,
                     ELECTION_WAIT,
+                    MAX_METADATA_VERSION,
                     REASSIGNMENT_BYTES_PER_SECOND,
                     GROUP_MIN_SESSION_TIMEOUT_MS,
                     GROUP_MAX_SESSION_TIMEOUT_MS,

@@ -1,5 +1,6 @@
 package io.mlog.broker.life;
 
+import java.util.function.ToIntFunction;
 import io.mlog.core.controller.BrokerWatch;
 import io.mlog.core.controller.WatchStep;
 import io.mlog.core.controller.WatchTimes;
@@ -38,6 +39,7 @@ public final class Controller implements QuorumListener, AutoCloseable {
     private static final long IDLE_LOOK_MS = 1000;
 
     private final MetadataLog log;
+    private final ToIntFunction<MetadataImage> levelLimit;
     private final MetadataQuorum quorum;
     private final Probe probe;
     private final WatchTimes times;
@@ -58,6 +60,7 @@ public final class Controller implements QuorumListener, AutoCloseable {
      * A controller that waits for leadership; register it with {@link MetadataQuorum#listen}.
      *
      * @param ownTopicReplicas wanted replicas of partitions of the brokers' internal topics
+     * @param levelLimit the highest metadata version that the operator allows
      * @param monotonicMs a clock in ms that only rises
      * @param timer runs the controller's tasks, one at a time: its thread
      */
@@ -68,9 +71,11 @@ public final class Controller implements QuorumListener, AutoCloseable {
             WatchTimes times,
             int ownTopicReplicas,
             String schemasTopic,
+            ToIntFunction<MetadataImage> levelLimit,
             LongSupplier monotonicMs,
             Timer timer) {
         this.log = log;
+        this.levelLimit = levelLimit;
         this.quorum = quorum;
         this.probe = probe;
         this.times = times;
@@ -117,6 +122,7 @@ public final class Controller implements QuorumListener, AutoCloseable {
                         times.electionWaitMs(),
                         ownTopicReplicas,
                         schemasTopic,
+                        levelLimit,
                         this::execute,
                         monotonicMs.getAsLong());
         LOG.info("this broker is the controller in term {}", term);

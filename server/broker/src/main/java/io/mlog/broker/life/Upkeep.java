@@ -2,6 +2,7 @@ package io.mlog.broker.life;
 
 import io.mlog.core.metadata.image.TopicImage;
 import io.mlog.core.metadata.image.LoweredMinIsr;
+import java.util.function.ToIntFunction;
 import io.mlog.core.controller.ElectionWait;
 import io.mlog.core.controller.MissingCopies;
 import io.mlog.core.metadata.command.CommandResult;
@@ -48,6 +49,7 @@ final class Upkeep {
     private static final int ELECTIONS_AT_ONCE = 100;
 
     private final MetadataLog log;
+    private final ToIntFunction<MetadataImage> levelLimit;
     private final Executor thread;
     private final ElectionWait wait;
     private final MissingCopies copies;
@@ -72,6 +74,7 @@ final class Upkeep {
      * Starts when this node begins to lead the metadata.
      *
      * @param ownTopicReplicas wanted replicas of partitions of the brokers' internal topics
+     * @param levelLimit the highest metadata version that the operator allows
      * @param thread runs tasks on the controller's thread
      */
     Upkeep(
@@ -79,9 +82,11 @@ final class Upkeep {
             long electionWaitMs,
             int ownTopicReplicas,
             String schemasTopic,
+            ToIntFunction<MetadataImage> levelLimit,
             Executor thread,
             long nowMs) {
         this.log = log;
+        this.levelLimit = levelLimit;
         this.thread = thread;
         this.wait = new ElectionWait(electionWaitMs);
         this.copies = new MissingCopies(ownTopicReplicas, schemasTopic);
@@ -109,7 +114,10 @@ final class Upkeep {
     }
 
     private void raiseLevel(MetadataImage image) {
-        int known = MetadataLevel.knownToAll(image.brokers().values());
+        int known =
+                Math.min(
+                        MetadataLevel.knownToAll(image.brokers().values()),
+                        levelLimit.applyAsInt(image));
         if (!image.clusterId().isEmpty() && known > image.level()) {
             LOG.info(
                     "all brokers support metadata version {}: upgrading the cluster from version {}",

@@ -47,6 +47,7 @@ final class ControllerTest {
                     new WatchTimes(1000, 5, 200, 300),
                     3,
                     "_schemas",
+                    _ -> MetadataLevel.NEWEST,
                     () -> System.nanoTime() / 1_000_000,
                     timer);
 

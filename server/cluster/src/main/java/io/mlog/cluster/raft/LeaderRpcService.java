@@ -25,6 +25,9 @@ final class LeaderRpcService implements LeaderService {
     private static final int MOST_RESULT_BYTES = 2 << 20;
     private static final int MOST_CLIENTS = 1000;
 
+    /** Matches no directory, so a lost voter of any release fails to start as an outdated copy. */
+    private static final String LOST_DIRECTORY = "lost-in-recovery";
+
     private final RatisServer server;
     private final LeaderLocator leaders;
     private final Proposals proposals;
@@ -109,7 +112,12 @@ final class LeaderRpcService implements LeaderService {
                 ? new QuorumReply.Known(
                         image.get()
                                 .broker(nodeId)
-                                .map(broker -> new PeerId(broker.nodeId(), broker.directoryId())))
+                                .map(broker ->
+                                        new PeerId(
+                                                broker.nodeId(),
+                                                broker.isLost()
+                                                        ? LOST_DIRECTORY
+                                                        : broker.directoryId())))
                 : leaders.tell();
     }
 

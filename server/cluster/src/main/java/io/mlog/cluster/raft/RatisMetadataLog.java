@@ -1,5 +1,7 @@
 package io.mlog.cluster.raft;
 
+import io.mlog.core.controller.WatchTimes;
+import io.mlog.cluster.raft.files.LostVoters;
 import io.mlog.cluster.raft.files.PrivateFiles;
 import io.mlog.cluster.raft.files.QuorumFiles;
 import io.mlog.cluster.raft.files.StoredLog;
@@ -106,7 +108,12 @@ public final class RatisMetadataLog implements ReopeningMetadataLog.MetadataLogI
         StoredLog.repair(settings.groupDirectory());
         UUID group = settings.group().getUuid();
         Wire wire = new Wire();
-        lines = new PeerLines(addresses, settings.sealing(), wire::connectionLost);
+        LostVoters lost = LostVoters.in(settings.directory());
+        lines =
+                new PeerLines(
+                        () -> lost.removeFrom(addresses.known()),
+                        settings.sealing(),
+                        wire::connectionLost);
         server =
                 RatisServer.build(
                         settings,
@@ -114,6 +121,7 @@ public final class RatisMetadataLog implements ReopeningMetadataLog.MetadataLogI
                         new SocketRpcType.Wiring(
                                 group,
                                 settings.self(),
+                                lost.peers(),
                                 port,
                                 lines,
                                 followers,
@@ -235,7 +243,11 @@ public final class RatisMetadataLog implements ReopeningMetadataLog.MetadataLogI
     public Leadership leadership() {
         QuorumLeadership leadership = quorum.leadership();
         return new Leadership(
-                leadership.leader().map(PeerId::nodeId),
+                // Ratis can keep naming the last leader after the majority is gone.
+                leadership
+                        .leader()
+                        .filter(_ -> contact.silentMs() < WatchTimes.DEFAULTS.sessionMs())
+                        .map(PeerId::nodeId),
                 leadership.term(),
                 quorum.establishedVoters().stream().map(PeerId::nodeId).toList());
     }

@@ -101,7 +101,14 @@ final class BrokerDecider {
     }
 
     private static void checkSuccessor(BrokerImage earlier, RegisterBroker command) {
-        if (command.bootEpoch() <= earlier.bootEpoch()) {
+        if (earlier.isLost()) {
+            if (earlier.directoryId().equals(command.directoryId())) {
+                throw new MlogException(
+                        ErrorCode.INVALID_REQUEST,
+                        "the cluster was recovered without node %s: start that broker with an empty --data-dir"
+                                .formatted(command.nodeId()));
+            }
+        } else if (command.bootEpoch() <= earlier.bootEpoch()) {
             throw new MlogException(
                     ErrorCode.INVALID_REQUEST,
                     "node %s has boot epoch %d but is registered with %d: an older incarnation of a broker cannot register again"

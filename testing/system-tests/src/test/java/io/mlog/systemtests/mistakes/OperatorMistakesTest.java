@@ -22,4 +22,11 @@ class OperatorMistakesTest {
 
     @Nested
     class LostObjects extends LostObjectMistakes {}
+    class Upgrade extends UpgradeMistakes {}
+
+    @Nested
+    class OldCopy extends OldCopyMistakes {}
+
+    @Nested
+    class Quorum extends QuorumMistakes {}
 }

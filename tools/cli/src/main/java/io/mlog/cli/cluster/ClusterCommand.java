@@ -43,7 +43,9 @@ public final class ClusterCommand implements Callable<Integer> {
                 ClusterCommand.class,
                 CommandTree.of(BackupCommand.class),
                 CommandTree.of(BalanceCommand.class),
+                CommandTree.of(FinishUpgradeCommand.class),
                 CommandTree.of(LeaveCommand.class),
+                CommandTree.of(RecoverCommand.class),
                 CommandTree.of(RestoreCommand.class),
                 CommandTree.of(AwaitSafeToStopCommand.class));
     }

@@ -3,20 +3,16 @@ package io.mlog.cli.cluster;
 import io.mlog.cli.terminal.BrokerOptions;
 import io.mlog.cli.terminal.OutputOption;
 import io.mlog.cli.terminal.Printable;
-import io.mlog.cli.terminal.Terminal;
 import io.mlog.client.AdminClient;
 import io.mlog.model.Plural;
 import io.mlog.protocol.RestoreCluster.Phase;
 import io.mlog.protocol.RestoreCluster;
 import java.io.BufferedReader;
 import java.io.IOException;
-import java.io.InputStreamReader;
 import java.io.PrintWriter;
-import java.nio.charset.Charset;
 import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
-import java.util.Locale;
 import java.util.OptionalLong;
 import java.util.Set;
 import java.util.concurrent.Callable;
@@ -147,22 +143,7 @@ final class RestoreCommand implements Callable<Integer> {
     }
 
     private boolean confirmed() throws IOException {
-        if (!Terminal.is(Terminal.Stream.IN)) {
-            say("nothing was changed: add --yes to confirm");
-            return false;
-        }
-        PrintWriter err = spec.commandLine().getErr();
-        err.print("Continue? [y/N] ");
-        err.flush();
-        String line =
-                new BufferedReader(new InputStreamReader(System.in, Charset.defaultCharset()))
-                        .readLine();
-        boolean agreed =
-                line != null && Set.of("y", "yes").contains(line.strip().toLowerCase(Locale.ROOT));
-        if (!agreed) {
-            say("nothing was changed");
-        }
-        return agreed;
+        return Confirmation.ask(spec.commandLine().getErr(), this::say);
     }
 
     private int follow(AdminClient admin, RestoreCluster.Response plan)

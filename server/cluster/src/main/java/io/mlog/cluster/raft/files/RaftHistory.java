@@ -16,6 +16,7 @@ import java.util.Optional;
 public final class RaftHistory {
     private MetadataImage image = MetadataImage.EMPTY;
     private long next;
+    private boolean skippedCommand;
 
     private RaftHistory() {}
 
@@ -34,6 +35,22 @@ public final class RaftHistory {
             }
         }
         return history.next == file.firstIndex() ? Optional.of(history.image) : Optional.empty();
+    }
+
+    /** The image after the last entry in the group's directory, whether or not it is committed. */
+    static MetadataImage latest(Path group) throws IOException {
+        RaftHistory history = new RaftHistory();
+        history.begin(RaftFile.in(group.resolve("sm")), Long.MAX_VALUE);
+        for (RaftFile each : RaftFile.in(group.resolve("current"))) {
+            if (each instanceof RaftFile.Log log) {
+                history.replay(log, Long.MAX_VALUE);
+            }
+        }
+        if (history.skippedCommand) {
+            throw new IOException(
+                    group + " contains commands of a newer version of mlog: use that version");
+        }
+        return history.image;
     }
 
     private void begin(List<RaftFile> files, long below) throws IOException {
@@ -68,6 +85,7 @@ public final class RaftHistory {
                             && entry.index() == next
                             && entry.index() < below) {
                         next++;
+                        skippedCommand |= entry.matter() instanceof Matter.Unknown;
                         if (entry.matter() instanceof Matter.Command(var command)) {
                             image = MetadataMachine.step(image, entry.index(), command).image();
                         }

@@ -42,12 +42,12 @@ final class RaftSession {
         return switch (RaftCall.of(frame[0])) {
             case REQUEST_VOTE -> {
                 var vote = RequestVoteRequestProto.parseFrom(request);
-                checkReceiver(vote.getServerRequest());
+                checkPeers(vote.getServerRequest());
                 yield RatisInternals.vote(division(), vote).toByteString();
             }
             case START_ELECTION -> {
                 var start = StartLeaderElectionRequestProto.parseFrom(request);
-                checkReceiver(start.getServerRequest());
+                checkPeers(start.getServerRequest());
                 yield server.startLeaderElection(start).toByteString();
             }
             case APPEND_ENTRIES -> append(AppendEntriesRequestProto.parseFrom(request));
@@ -67,7 +67,7 @@ final class RaftSession {
     }
 
     private ByteString append(AppendEntriesRequestProto request) throws IOException {
-        checkReceiver(request.getServerRequest());
+        checkPeers(request.getServerRequest());
         AppendEntriesReplyProto reply = server.appendEntries(request);
         if (reply.getResult() != AppendResult.NOT_LEADER) {
             heard(request.getServerRequest());
@@ -76,7 +76,7 @@ final class RaftSession {
     }
 
     private ByteString install(InstallSnapshotRequestProto request) throws IOException {
-        checkReceiver(request.getServerRequest());
+        checkPeers(request.getServerRequest());
         InstallSnapshotReplyProto reply = server.installSnapshot(request);
         if (reply.getResult() != InstallSnapshotResult.NOT_LEADER) {
             heard(request.getServerRequest());
@@ -109,10 +109,18 @@ final class RaftSession {
         return out.toByteString();
     }
 
-    private void checkReceiver(RaftRpcRequestProto request) throws IOException {
+    private void checkPeers(RaftRpcRequestProto request) throws IOException {
         RaftPeerId receiver = RaftPeerId.valueOf(request.getReplyId());
         if (!receiver.equals(self)) {
             throw new IOException("this is node %s and not %s".formatted(self, receiver));
+        }
+        if (!wiring.lostVoters().isEmpty()) {
+            PeerId sender = RaftIds.of(RaftPeerId.valueOf(request.getRequestorId()));
+            if (wiring.lostVoters().contains(sender)) {
+                throw new IOException(
+                        "the cluster was recovered without %s: stop that broker and wipe its data directory"
+                                .formatted(sender));
+            }
         }
     }
 }

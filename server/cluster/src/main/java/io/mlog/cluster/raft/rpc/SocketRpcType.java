@@ -1,5 +1,6 @@
 package io.mlog.cluster.raft.rpc;
 
+import java.util.Set;
 import io.mlog.model.PeerId;
 import java.lang.reflect.InvocationTargetException;
 import java.lang.reflect.Proxy;
@@ -39,6 +40,7 @@ public final class SocketRpcType implements RpcType {
     public record Wiring(
             UUID group,
             PeerId self,
+            Set<PeerId> lostVoters,
             RaftPort port,
             PeerLines lines,
             Followers followers,

@@ -34,6 +34,11 @@ public record BrokerImage(
         boolean shuttingDown,
         boolean leaving) {
 
+    /**
+     * The boot epoch after a quorum recovery gave up the broker's directory. No start exceeds it.
+     */
+    private static final long FINAL_BOOT_EPOCH = Long.MAX_VALUE;
+
     /** A broker that is not being decommissioned. */
     public BrokerImage(
             int id,
@@ -70,6 +75,28 @@ public record BrokerImage(
     /** The broker's rack. A broker without a rack counts as a rack of its own. */
     public String failureDomain() {
         return rack == null ? "/" + id : rack;
+    }
+
+    /** This broker, fenced until it registers with another data directory. */
+    public BrokerImage asLost() {
+        return new BrokerImage(
+                id,
+                nodeId,
+                directoryId,
+                FINAL_BOOT_EPOCH,
+                clientAddress,
+                rpcAddress,
+                raftAddress,
+                rack,
+                version,
+                true,
+                false,
+                leaving);
+    }
+
+    /** Whether a quorum recovery gave up the broker's data directory. */
+    public boolean isLost() {
+        return bootEpoch == FINAL_BOOT_EPOCH;
     }
 
     public BrokerImage withLeaving(boolean nowLeaving) {

@@ -1,0 +1,66 @@
+package io.mlog.core.metadata;
+
+import java.util.stream.Collectors;
+import java.util.Map;
+import io.mlog.model.PeerId;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.Test;
+import io.mlog.model.TopicPartition;
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+class RecoveryPlanTest {
+    private final Commands cluster = Commands.clusterOf(4);
+
+    private RecoveryPlan withoutBrokers2And3() {
+        return RecoveryPlan.of(
+                cluster.image(),
+                Stream.of(cluster.broker(2), cluster.broker(3))
+                        .map(broker -> new PeerId(broker.nodeId(), broker.directoryId()))
+                        .collect(Collectors.toSet()));
+    }
+
+    @Test
+    void theSurvivorLeadsWithEpochsAndProducerIdsFarAboveTheKnownOnes() {
+        cluster.withTopic(2, 3, 1);
+        RecoveryPlan plan = withoutBrokers2And3();
+        Commands recovered = Commands.from(plan.image());
+        recovered.restart(1);
+        recovered.unfence(1);
+
+        assertThat(plan.outOfSync()).isEmpty();
+        assertThat(recovered.shown("t", 0)).isEqualTo("1 isr 1 leader 1 epochs 1000001/1000001");
+        assertThat(recovered.image().nextProducerId()).isGreaterThanOrEqualTo(1_000_000_000);
+    }
+
+    @Test
+    void survivorsThatWereNotInSyncAreNamedAndTheLongestLogLeads() {
+        cluster.withTopic(Map.of("min.insync.replicas", "2"), 2, 3, 1, 4).inSync("t", 0, 2, 3);
+        RecoveryPlan plan = withoutBrokers2And3();
+        Commands recovered = Commands.from(plan.image());
+        recovered.unfence(1, 4);
+        recovered.tell(1, 0, 10);
+        recovered.tell(4, 0, 20);
+
+        assertThat(plan.outOfSync()).containsExactly(new TopicPartition("t", 0));
+        assertThat(recovered.shown("t", 0)).contains("leader 4");
+    }
+
+    @Test
+    void aPartitionWithoutASurvivingReplicaIsNamedAndStaysOffline() {
+        cluster.withTopic(2, 3);
+        RecoveryPlan plan = withoutBrokers2And3();
+
+        assertThat(plan.withoutReplica()).containsExactly(new TopicPartition("t", 0));
+        assertThat(Commands.from(plan.image()).shown("t", 0)).contains("leader none");
+    }
+
+    @Test
+    void aLostVoterRegistersOnlyWithAnotherDirectory() {
+        Commands recovered = Commands.from(withoutBrokers2And3().image());
+
+        assertThatThrownBy(() -> recovered.restart(2)).hasMessageContaining("recovered without");
+        recovered.restartOn(2, "wiped");
+        assertThat(recovered.broker(2).isLost()).isFalse();
+    }
+}

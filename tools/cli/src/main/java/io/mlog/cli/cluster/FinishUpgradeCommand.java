@@ -1,0 +1,71 @@
+package io.mlog.cli.cluster;
+
+import io.mlog.client.AdminClient;
+import io.mlog.protocol.AlterConfigs;
+import java.util.concurrent.Callable;
+import picocli.CommandLine.Command;
+import io.mlog.cli.terminal.ConnectOptions;
+import io.mlog.protocol.DescribeCluster;
+import io.mlog.model.ErrorCode;
+import java.util.List;
+import java.util.Map;
+import io.mlog.core.metadata.image.MetadataLevel;
+import picocli.CommandLine.Mixin;
+import io.mlog.model.MlogException;
+import java.util.Optional;
+import io.mlog.cli.terminal.OutputOption;
+
+/** Raises {@code max-metadata-version} to the version that the brokers support. */
+@Command(
+        name = "finish-upgrade",
+        description = {
+            "Raise a metadata version that max-metadata-version holds back.",
+            "Afterwards the brokers cannot be rolled back. The command sets max-metadata-version for all brokers, so the next upgrade is held too."
+        },
+        mixinStandardHelpOptions = true,
+        footerHeading = "%nExamples:%n",
+        footer = "  mlog cluster finish-upgrade")
+public final class FinishUpgradeCommand implements Callable<Integer> {
+    private static final String SETTING = "max-metadata-version";
+
+    @Mixin private ConnectOptions connect = new ConnectOptions();
+    @Mixin private OutputOption output = new OutputOption();
+
+    @Override
+    public Integer call() {
+        try (AdminClient admin = AdminClient.connect(connect.connection())) {
+            List<DescribeCluster.Node> nodes = admin.describeCluster().nodes();
+            int version = commonVersion(nodes);
+            set(admin, Optional.empty(), Optional.of(Integer.toString(version)));
+            nodes.forEach(node -> set(admin, Optional.of(node.id()), Optional.empty()));
+            output.tell(
+                    "%s is now %d: the controller raises the metadata version within a few seconds"
+                            .formatted(SETTING, version),
+                    "version",
+                    version);
+        }
+        return 0;
+    }
+
+    private static int commonVersion(List<DescribeCluster.Node> nodes) {
+        int newest =
+                nodes.stream()
+                        .mapToInt(node -> MetadataLevel.knownTo(node.version()))
+                        .max()
+                        .orElseThrow();
+        for (DescribeCluster.Node node : nodes) {
+            if (MetadataLevel.knownTo(node.version()) < newest) {
+                throw new MlogException(
+                        ErrorCode.UNSUPPORTED_VERSION,
+                        "%s runs %s, which does not support metadata version %d: upgrade or decommission that broker first"
+                                .formatted(node.id(), node.version(), newest));
+            }
+        }
+        return newest;
+    }
+
+    private static void set(AdminClient admin, Optional<String> node, Optional<String> value) {
+        admin.alterConfigs(
+                new AlterConfigs.Request(node, Optional.empty(), Map.of(SETTING, value)));
+    }
+}

@@ -1,0 +1,121 @@
+package io.mlog.cli.cluster;
+
+import io.mlog.core.metadata.image.BrokerImage;
+import java.util.concurrent.Callable;
+import java.io.Closeable;
+import java.util.stream.Collectors;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Model.CommandSpec;
+import io.mlog.storage.DataDirectory;
+import io.mlog.storage.DirectoryMetadata;
+import java.nio.file.Files;
+import io.mlog.storage.file.HeldLockException;
+import java.io.IOException;
+import java.util.List;
+import io.mlog.core.metadata.image.MetadataImage;
+import picocli.CommandLine.Option;
+import picocli.CommandLine.Parameters;
+import java.nio.file.Path;
+import io.mlog.model.PeerId;
+import java.io.PrintWriter;
+import io.mlog.cli.terminal.Printable;
+import io.mlog.cluster.raft.files.QuorumRecovery;
+import io.mlog.storage.file.RealFileStore;
+import io.mlog.core.metadata.RecoveryPlan;
+import picocli.CommandLine.Spec;
+import io.mlog.model.TopicPartition;
+
+/** Makes a stopped broker the only voter of its cluster. */
+@Command(
+        name = "recover",
+        description = {
+            "Make a stopped broker the only voter, after most voters are lost for good.",
+            "The command shows what may be lost, asks for confirmation, and keeps the old metadata. Stop all remaining brokers first, and run it on only one of them."
+        },
+        mixinStandardHelpOptions = true,
+        footerHeading = "%nExamples:%n",
+        footer = "  mlog cluster recover /var/lib/mlog")
+public final class RecoverCommand implements Callable<Integer> {
+    @Spec private CommandSpec spec = CommandSpec.create();
+
+    @Parameters(paramLabel = "DIR", description = "The surviving broker's data directory.")
+    private Path directory = Path.of("");
+
+    @Option(
+            names = {"-y", "--yes"},
+            description = "Do not ask for confirmation.")
+    private boolean yes;
+
+    @Override
+    public Integer call() throws IOException {
+        RealFileStore files = new RealFileStore();
+        Path identityFile = directory.resolve(DirectoryMetadata.IDENTITY);
+        if (!Files.exists(identityFile)) {
+            throw new IOException(directory + " is not a data directory: it has no identity file");
+        }
+        try (Closeable _ = files.lock(directory.resolve(DataDirectory.LOCK))) {
+            var identity = new DirectoryMetadata(files, directory).readIdentity(identityFile);
+            return recover(
+                    directory.resolve("raft"),
+                    new PeerId(identity.nodeId(), identity.directoryId()));
+        } catch (HeldLockException e) {
+            throw new IOException(directory + " is in use: stop the broker first", e);
+        }
+    }
+
+    private int recover(Path raft, PeerId self) throws IOException {
+        if (QuorumRecovery.finishInterrupted(raft)) {
+            say("Finished an interrupted recovery. Wipe the lost voters, and start this broker.");
+            return 0;
+        }
+        QuorumRecovery recovery = new QuorumRecovery(raft, self);
+        describe(self, recovery.before(), recovery.plan());
+        if (!yes && !Confirmation.ask(spec.commandLine().getErr(), this::say)) {
+            return 1;
+        }
+        say(
+                "%s is now the only voter. The old metadata is in %s."
+                        .formatted(self.nodeId(), recovery.apply()));
+        say(
+                "Start the broker, add brokers with empty data directories, and run mlog topic reassign TOPIC --replication-factor N for each topic.");
+        return 0;
+    }
+
+    private void describe(PeerId self, MetadataImage before, RecoveryPlan plan) {
+        String lost =
+                plan.image().brokers().values().stream()
+                        .filter(BrokerImage::isLost)
+                        .map(BrokerImage::nodeId)
+                        .sorted()
+                        .collect(Collectors.joining(", "));
+        say(
+                "%s becomes the only voter of cluster %s, without %s and their replicas."
+                        .formatted(self.nodeId(), before.clusterId(), lost));
+        say(
+                "Metadata changes after entry %d are lost. If the cluster continued without this broker, any partition may lack the records of that time."
+                        .formatted(before.appliedIndex()));
+        list(
+                "Partitions that may lack acknowledged records, because no surviving replica was in sync",
+                plan.outOfSync());
+        list("Partitions that stay offline, because no replica survives", plan.withoutReplica());
+        if (plan.image().level() > before.level()) {
+            say(
+                    "The metadata version rises from %d to %d, which rules out a rollback."
+                            .formatted(before.level(), plan.image().level()));
+        }
+        say(
+                "Warning: the data directories of %s must be wiped before those brokers start again. Together they may still be a majority, and would run a second cluster with the same ID."
+                        .formatted(lost));
+    }
+
+    private void list(String heading, List<TopicPartition> partitions) {
+        say(heading + ": " + partitions.size());
+        partitions.forEach(partition -> say("  " + partition));
+    }
+
+    private void say(String line) {
+        PrintWriter out = spec.commandLine().getOut();
+        out.println(Printable.of(line));
+        out.flush();
+    }
+}
