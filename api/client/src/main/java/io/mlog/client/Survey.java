@@ -1,8 +1,8 @@
 package io.mlog.client;
 
-import io.mlog.model.Plural;
 import io.mlog.client.why.GroupLag;
 import io.mlog.model.MlogException;
+import io.mlog.model.Plural;
 import io.mlog.protocol.DescribeCluster;
 import io.mlog.protocol.DescribeLoad;
 import io.mlog.protocol.Finding;

@@ -1,8 +1,8 @@
 package io.mlog.model;
 
-import java.util.stream.Stream;
-import java.util.Optional;
 import java.util.Map;
+import java.util.Optional;
+import java.util.stream.Stream;
 
 /**
  * The topics in which the cluster keeps its own state. This table decides how each is created,

@@ -1,8 +1,8 @@
 package io.mlog.model;
 
+import java.util.Set;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
-import java.util.Set;
 
 /**
  * The brokers' internal topics, which have the same names as in Kafka. Clients can read them, but

@@ -1,8 +1,8 @@
 package io.mlog.protocol;
 
+import io.mlog.model.TopicId;
 import java.util.List;
 import java.util.Optional;
-import io.mlog.model.TopicId;
 
 /**
  * Asks a broker what it has yet to upload, and starts uploads early. Brokers send it to each other.

@@ -1,6 +1,5 @@
 package io.mlog.broker;
 
-import io.mlog.broker.life.OldCopyCheck;
 import io.mlog.broker.config.BrokerConfig;
 import io.mlog.broker.config.Exposure;
 import io.mlog.broker.http.Readiness;
@@ -11,6 +10,7 @@ import io.mlog.broker.life.ClusterMembers;
 import io.mlog.broker.life.ClusterServices;
 import io.mlog.broker.life.ClusterServices.OpenMetadata;
 import io.mlog.broker.life.ClusterServices.QuorumNode;
+import io.mlog.broker.life.OldCopyCheck;
 import io.mlog.broker.life.PeerCalls;
 import io.mlog.broker.life.RemovalCheck;
 import io.mlog.cluster.raft.files.BootstrapMark;

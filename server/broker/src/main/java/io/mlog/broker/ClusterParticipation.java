@@ -1,11 +1,11 @@
 package io.mlog.broker;
 
-import io.mlog.broker.life.UpgradeHold;
 import io.mlog.broker.life.BrokerSession;
 import io.mlog.broker.life.ControlledShutdown;
 import io.mlog.broker.life.Controller;
 import io.mlog.broker.life.FencingRecordService;
 import io.mlog.broker.life.SocketProbe;
+import io.mlog.broker.life.UpgradeHold;
 import io.mlog.broker.threads.ScheduledTimer;
 import io.mlog.cluster.raft.VoterReconciler;
 import io.mlog.core.controller.WatchTimes;

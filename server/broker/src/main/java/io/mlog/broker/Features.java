@@ -1,12 +1,12 @@
 package io.mlog.broker;
 
-import java.util.concurrent.CopyOnWriteArrayList;
-import io.mlog.services.FindingReport;
 import io.mlog.core.metadata.image.MetadataImage;
 import io.mlog.metrics.Metrics;
 import io.mlog.services.Feature;
+import io.mlog.services.FindingReport;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.function.BiConsumer;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;

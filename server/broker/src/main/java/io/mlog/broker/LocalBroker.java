@@ -1,6 +1,5 @@
 package io.mlog.broker;
 
-import io.mlog.services.FindingReport;
 import io.mlog.broker.config.BrokerConfig;
 import io.mlog.broker.config.BrokerConfigs;
 import io.mlog.broker.config.LiveConfig;
@@ -18,6 +17,7 @@ import io.mlog.core.metadata.quorum.QuorumView;
 import io.mlog.model.HostPort;
 import io.mlog.services.BrokerService;
 import io.mlog.services.ConfigEntry;
+import io.mlog.services.FindingReport;
 import io.mlog.services.Health;
 import io.mlog.services.LogDirectory;
 import io.mlog.services.ProducerIdentity;

@@ -1,10 +1,5 @@
 package io.mlog.partitions;
 
-import org.slf4j.LoggerFactory;
-import org.slf4j.Logger;
-import io.mlog.model.TopicPartition;
-import java.io.IOException;
-import java.util.List;
 import io.mlog.core.metadata.command.MetadataCommand.RemoteChange;
 import io.mlog.core.metadata.image.RemoteLog;
 import io.mlog.core.metadata.image.TopicSettings;
@@ -13,13 +8,18 @@ import io.mlog.core.tiering.TierPolicy;
 import io.mlog.model.ErrorCode;
 import io.mlog.model.MlogException;
 import io.mlog.model.TopicIdPartition;
+import io.mlog.model.TopicPartition;
 import io.mlog.services.OffsetFound;
 import io.mlog.services.PartitionStatus;
 import io.mlog.storage.log.PartitionLog;
 import io.mlog.storage.log.StableReader;
+import java.io.IOException;
+import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /**
  * A replica's local log together with the partition's remote log. The local log's start offset is

@@ -2,8 +2,8 @@ package io.mlog.partitions;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.mlog.fixtures.LogLines;
 import io.mlog.core.producer.SavedProducer;
+import io.mlog.fixtures.LogLines;
 import io.mlog.fixtures.ManualTimer;
 import io.mlog.model.Acks;
 import io.mlog.model.ErrorCode;

@@ -1,10 +1,10 @@
 package io.mlog.rpc;
 
 import io.mlog.protocol.BackUpCluster;
-import io.mlog.services.BackupService;
 import io.mlog.protocol.DescribeBackup;
-import io.mlog.services.Services;
 import io.mlog.protocol.SyncUploads;
+import io.mlog.services.BackupService;
+import io.mlog.services.Services;
 
 /** BackUpCluster, DescribeBackup and SyncUploads. */
 record BackupHandler(Services services) {

@@ -1,9 +1,9 @@
 package io.mlog.rpc;
 
+import io.mlog.model.TopicIdPartition;
+import io.mlog.protocol.SyncUploads;
 import io.mlog.services.BackupService;
 import java.util.List;
-import io.mlog.protocol.SyncUploads;
-import io.mlog.model.TopicIdPartition;
 
 /** Converts the offsets in {@link SyncUploads}, for its handler and its sender. */
 public final class UploadEnds {

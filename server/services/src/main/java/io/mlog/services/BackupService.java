@@ -1,10 +1,10 @@
 package io.mlog.services;
 
-import java.util.concurrent.CompletableFuture;
+import io.mlog.model.TopicIdPartition;
 import java.util.List;
 import java.util.Optional;
 import java.util.OptionalLong;
-import io.mlog.model.TopicIdPartition;
+import java.util.concurrent.CompletableFuture;
 
 /**
  * This cluster's backup in the remote store. Any thread; does not block. Futures fail with {@link

@@ -1,9 +1,5 @@
 package io.mlog.tiering;
 
-import java.util.concurrent.atomic.AtomicBoolean;
-import io.mlog.tiering.write.UploadSchedule;
-import io.mlog.tiering.write.ObjectAudit;
-import io.mlog.tiering.write.StoredRecords;
 import io.mlog.core.metadata.command.MetadataLog;
 import io.mlog.core.metadata.image.MetadataLevel;
 import io.mlog.core.tiering.TierPolicy;
@@ -19,8 +15,12 @@ import io.mlog.tiering.objects.RemotePointers;
 import io.mlog.tiering.read.ChunkCache;
 import io.mlog.tiering.read.RemoteIndex;
 import io.mlog.tiering.read.RemoteReader;
+import io.mlog.tiering.write.ObjectAudit;
+import io.mlog.tiering.write.StoredRecords;
+import io.mlog.tiering.write.UploadSchedule;
 import io.mlog.tiering.write.Uploader;
 import java.io.IOException;
+import java.util.concurrent.atomic.AtomicBoolean;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -196,9 +196,9 @@ final class RunningTier {
                             0,
                             () -> {
                                 hurried.set(false);
-                                uploader.tick();
+                                checks.tick(uploader::tick);
                                 if (withMetadata) {
-                                    backUp();
+                                    checks.thenRun(this::backUp);
                                 }
                             });
         }

@@ -1,9 +1,5 @@
 package io.mlog.tiering;
 
-import io.mlog.tiering.write.UploadSchedule;
-import io.mlog.tiering.write.MissingObjectFindings;
-import io.mlog.services.FindingReport;
-import io.mlog.partitions.TieredLog;
 import io.mlog.core.metadata.command.MetadataCommand.RemoteChange;
 import io.mlog.core.metadata.command.MetadataLog;
 import io.mlog.core.metadata.image.MetadataImage;
@@ -15,7 +11,9 @@ import io.mlog.metrics.Samples;
 import io.mlog.model.TopicId;
 import io.mlog.model.TopicIdPartition;
 import io.mlog.partitions.RemoteTier;
+import io.mlog.partitions.TieredLog;
 import io.mlog.services.Feature;
+import io.mlog.services.FindingReport;
 import io.mlog.services.RemoteStoreStatus;
 import io.mlog.services.Timer;
 import io.mlog.storage.remote.Extent;
@@ -25,6 +23,8 @@ import io.mlog.tiering.identity.StoreGuard;
 import io.mlog.tiering.objects.RemoteObjects;
 import io.mlog.tiering.objects.RemotePointers;
 import io.mlog.tiering.read.WholeLog;
+import io.mlog.tiering.write.MissingObjectFindings;
+import io.mlog.tiering.write.UploadSchedule;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.util.Optional;
@@ -103,6 +103,10 @@ public final class Tiering implements Feature, RemoteTier {
     public long backUpTo(long index) {
         RunningTier present = running;
         if (present == null) {
+            return -1;
+        }
+        if (!present.guard.isConfirmed()) {
+            present.hurry(true);
             return -1;
         }
         long saved = present.backups.savedIndex();

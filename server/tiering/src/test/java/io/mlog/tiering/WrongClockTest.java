@@ -4,13 +4,13 @@ import static io.mlog.tiering.TieredPartition.DELETE_DELAY_MS;
 import static io.mlog.tiering.TieredPartition.UPLOAD_MS;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import org.jspecify.annotations.Nullable;
 import io.mlog.fixtures.LogLines;
 import io.mlog.records.Codec;
 import io.mlog.records.RecordBatchBuilder;
 import io.mlog.tiering.write.Uploader;
 import java.io.IOException;
 import java.util.Map;
+import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;

@@ -2,7 +2,6 @@ package io.mlog.console;
 
 import static java.util.Comparator.comparing;
 
-import java.util.HashSet;
 import io.mlog.client.LagEstimate;
 import io.mlog.client.Survey;
 import io.mlog.model.InternalTopics;
@@ -12,6 +11,7 @@ import io.mlog.protocol.DescribeLoad;
 import io.mlog.protocol.Finding;
 import io.mlog.services.Pages;
 import java.util.Comparator;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;

@@ -1,7 +1,7 @@
 package io.mlog.client.why;
 
-import io.mlog.protocol.DescribeCluster;
 import io.mlog.model.Plural;
+import io.mlog.protocol.DescribeCluster;
 import io.mlog.protocol.DescribeTopic.Candidate;
 import io.mlog.protocol.DescribeTopic.Extent;
 import io.mlog.protocol.DescribeTopic.Partition;

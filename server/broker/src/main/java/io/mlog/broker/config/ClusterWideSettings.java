@@ -1,9 +1,9 @@
 package io.mlog.broker.config;
 
 import java.util.LinkedHashMap;
+import java.util.List;
 import java.util.Map;
 import java.util.stream.Stream;
-import java.util.List;
 
 /** The settings that describe the cluster, and not one broker or its machine. */
 public final class ClusterWideSettings {

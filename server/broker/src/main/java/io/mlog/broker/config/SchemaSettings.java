@@ -1,8 +1,8 @@
 package io.mlog.broker.config;
 
-import io.mlog.model.InternalTopic;
 import static io.mlog.broker.config.SettingForms.choice;
 
+import io.mlog.model.InternalTopic;
 import java.util.List;
 import java.util.Optional;
 import java.util.regex.Pattern;

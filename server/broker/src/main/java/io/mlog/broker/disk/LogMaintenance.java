@@ -1,6 +1,5 @@
 package io.mlog.broker.disk;
 
-import io.mlog.services.FindingReport;
 import io.mlog.broker.config.StorageConfig;
 import io.mlog.broker.feature.FeatureContext;
 import io.mlog.model.MlogException;
@@ -10,6 +9,7 @@ import io.mlog.partitions.HostedPartitions;
 import io.mlog.partitions.Partition;
 import io.mlog.partitions.compaction.Compactor;
 import io.mlog.services.Feature;
+import io.mlog.services.FindingReport;
 import io.mlog.storage.DataDirectory;
 import java.io.IOException;
 import java.util.ArrayList;

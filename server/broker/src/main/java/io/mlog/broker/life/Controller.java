@@ -1,6 +1,5 @@
 package io.mlog.broker.life;
 
-import java.util.function.ToIntFunction;
 import io.mlog.core.controller.BrokerWatch;
 import io.mlog.core.controller.WatchStep;
 import io.mlog.core.controller.WatchTimes;
@@ -20,6 +19,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.function.LongSupplier;
+import java.util.function.ToIntFunction;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;

@@ -1,13 +1,13 @@
 package io.mlog.broker.life;
 
 import io.mlog.core.metadata.image.BrokerImage;
+import io.mlog.core.metadata.image.MetadataImage;
+import io.mlog.core.metadata.image.PartitionImage;
+import io.mlog.core.metadata.image.TopicImage;
 import io.mlog.storage.DataDirectory;
 import io.mlog.storage.DirectoryMetadata;
 import java.io.IOException;
 import java.util.List;
-import io.mlog.core.metadata.image.MetadataImage;
-import io.mlog.core.metadata.image.PartitionImage;
-import io.mlog.core.metadata.image.TopicImage;
 
 /**
  * Rejects an old copy of a data directory if it would become a leader without a comparison of logs.

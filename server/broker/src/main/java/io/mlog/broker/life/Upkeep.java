@@ -1,8 +1,5 @@
 package io.mlog.broker.life;
 
-import io.mlog.core.metadata.image.TopicImage;
-import io.mlog.core.metadata.image.LoweredMinIsr;
-import java.util.function.ToIntFunction;
 import io.mlog.core.controller.ElectionWait;
 import io.mlog.core.controller.MissingCopies;
 import io.mlog.core.metadata.command.CommandResult;
@@ -14,16 +11,19 @@ import io.mlog.core.metadata.command.MetadataCommand.ReassignPartitions;
 import io.mlog.core.metadata.command.MetadataCommand.Reassignment;
 import io.mlog.core.metadata.command.MetadataLog;
 import io.mlog.core.metadata.image.FromImage;
+import io.mlog.core.metadata.image.LoweredMinIsr;
 import io.mlog.core.metadata.image.MetadataImage;
 import io.mlog.core.metadata.image.MetadataLevel;
 import io.mlog.core.metadata.image.MetadataLimits;
 import io.mlog.core.metadata.image.PreferredLeaders;
+import io.mlog.core.metadata.image.TopicImage;
 import io.mlog.model.Plural;
 import io.mlog.model.TopicPartition;
 import java.util.EnumSet;
 import java.util.List;
 import java.util.Set;
 import java.util.concurrent.Executor;
+import java.util.function.ToIntFunction;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;

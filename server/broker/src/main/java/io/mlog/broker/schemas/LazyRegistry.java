@@ -1,10 +1,10 @@
 package io.mlog.broker.schemas;
 
-import io.mlog.core.metadata.image.SchemaIds;
-import io.mlog.core.metadata.image.MetadataImage;
 import io.mlog.broker.config.SchemaSettings;
 import io.mlog.broker.feature.FeatureContext;
 import io.mlog.broker.security.Security;
+import io.mlog.core.metadata.image.MetadataImage;
+import io.mlog.core.metadata.image.SchemaIds;
 import io.mlog.model.ErrorCode;
 import io.mlog.model.MlogException;
 import io.mlog.model.Principals;

@@ -1,16 +1,16 @@
 package io.mlog.broker.tiering;
 
+import io.mlog.core.metadata.image.MetadataImage;
+import io.mlog.core.metadata.image.PartitionImage;
+import io.mlog.core.metadata.image.TopicImage;
+import io.mlog.model.TopicId;
+import io.mlog.model.TopicIdPartition;
 import io.mlog.services.BackupService.End;
 import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
-import io.mlog.core.metadata.image.MetadataImage;
-import io.mlog.core.metadata.image.PartitionImage;
 import java.util.function.Predicate;
-import io.mlog.model.TopicId;
-import io.mlog.model.TopicIdPartition;
-import io.mlog.core.metadata.image.TopicImage;
 
 /**
  * What the store lacks of the records that existed at one moment. It compares offsets, so the

@@ -1,18 +1,18 @@
 package io.mlog.broker.tiering;
 
-import java.util.Comparator;
-import java.util.concurrent.CompletableFuture;
-import io.mlog.core.tiering.Coverage;
-import io.mlog.services.BackupService.End;
-import io.mlog.model.InternalTopics;
-import java.util.List;
-import io.mlog.core.metadata.image.MetadataImage;
 import io.mlog.core.metadata.command.MetadataLog;
-import java.util.Optional;
-import io.mlog.services.BackupService.Progress;
+import io.mlog.core.metadata.image.MetadataImage;
 import io.mlog.core.metadata.image.TopicImage;
+import io.mlog.core.tiering.Coverage;
+import io.mlog.model.InternalTopics;
 import io.mlog.model.TopicPartition;
+import io.mlog.services.BackupService.End;
+import io.mlog.services.BackupService.Progress;
 import io.mlog.services.BackupService.Uploads;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
 
 /**
  * Brings one {@link BackupPoint} into the store: first the records, then metadata that refers to

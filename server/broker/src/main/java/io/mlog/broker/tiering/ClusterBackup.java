@@ -1,24 +1,24 @@
 package io.mlog.broker.tiering;
 
-import io.mlog.services.BackupService;
-import java.util.concurrent.CompletableFuture;
-import io.mlog.core.tiering.Coverage;
-import io.mlog.model.ErrorCode;
-import io.mlog.services.Feature;
 import io.mlog.broker.feature.FeatureContext;
 import io.mlog.broker.life.FencingRecordService.From;
-import java.util.LinkedHashMap;
-import java.util.List;
 import io.mlog.core.metadata.image.MetadataImage;
-import io.mlog.model.MlogException;
-import java.util.Optional;
-import java.util.OptionalLong;
-import io.mlog.services.RemoteStoreStatus;
+import io.mlog.core.tiering.Coverage;
 import io.mlog.metrics.Samples;
-import java.util.SequencedMap;
-import java.util.concurrent.ThreadLocalRandom;
+import io.mlog.model.ErrorCode;
+import io.mlog.model.MlogException;
+import io.mlog.services.BackupService;
+import io.mlog.services.Feature;
+import io.mlog.services.RemoteStoreStatus;
 import io.mlog.tiering.Tiering;
 import io.mlog.tiering.TieringSettings;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Optional;
+import java.util.OptionalLong;
+import java.util.SequencedMap;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ThreadLocalRandom;
 
 /**
  * The cluster's backup as one broker sees it: its age, the order of its uploads, and the runs that

@@ -1,6 +1,5 @@
 package io.mlog.broker.tiering;
 
-import io.mlog.services.BackupService;
 import io.mlog.broker.config.RemoteSettings;
 import io.mlog.broker.config.StoreUrl;
 import io.mlog.broker.feature.FeatureContext;
@@ -12,7 +11,9 @@ import io.mlog.model.ErrorCode;
 import io.mlog.model.MlogException;
 import io.mlog.partitions.Partition;
 import io.mlog.partitions.PartitionWriter;
+import io.mlog.services.BackupService;
 import io.mlog.services.Feature;
+import io.mlog.services.FindingReport;
 import io.mlog.services.PartitionStatus;
 import io.mlog.services.RestoreService;
 import io.mlog.tiering.Tiering;
@@ -24,6 +25,7 @@ import java.security.SecureRandom;
 import java.time.InstantSource;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.RejectedExecutionException;
@@ -195,6 +197,20 @@ public final class ClusterRestore implements Feature, RestoreService {
                                 new MlogException(
                                         ErrorCode.INVALID_REQUEST,
                                         "remote-store is not set on the controller: set it on every broker")));
+    }
+
+    @Override
+    public void report(FindingReport report) {
+        // What a former controller knows about claims is out of date.
+        if (broker.log()
+                .leadership()
+                .leaderNodeId()
+                .equals(Optional.of(broker.config().node().nodeId()))) {
+            tiering.collector()
+                    .ifPresent(collector ->
+                            ClaimFindings.report(
+                                    collector.claims(), System.currentTimeMillis(), report));
+        }
     }
 
     @Override

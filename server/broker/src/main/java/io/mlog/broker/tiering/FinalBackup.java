@@ -1,13 +1,13 @@
 package io.mlog.broker.tiering;
 
+import io.mlog.services.BackupService.Progress;
+import io.mlog.services.Timer;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutionException;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
-import io.mlog.services.BackupService.Progress;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
-import io.mlog.services.Timer;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /**
  * Waits for the backup run of a clean stop, within time limits. A failure is only logged. Blocks.

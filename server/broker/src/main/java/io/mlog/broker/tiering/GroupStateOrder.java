@@ -1,15 +1,15 @@
 package io.mlog.broker.tiering;
 
-import java.util.ArrayDeque;
-import io.mlog.core.tiering.Coverage;
-import io.mlog.services.BackupService.End;
-import java.util.concurrent.Executor;
 import io.mlog.broker.feature.FeatureContext;
-import java.util.List;
 import io.mlog.core.metadata.image.MetadataImage;
-import io.mlog.core.tiering.TierPolicy;
-import io.mlog.tiering.TieringSettings;
 import io.mlog.core.metadata.image.TopicImage;
+import io.mlog.core.tiering.Coverage;
+import io.mlog.core.tiering.TierPolicy;
+import io.mlog.services.BackupService.End;
+import io.mlog.tiering.TieringSettings;
+import java.util.ArrayDeque;
+import java.util.List;
+import java.util.concurrent.Executor;
 
 /**
  * Releases committed offsets and share state for upload only after the records that were written

@@ -1,27 +1,27 @@
 package io.mlog.broker.tiering;
 
-import java.util.ArrayList;
-import io.mlog.services.BackupService;
-import java.util.concurrent.ConcurrentHashMap;
-import io.mlog.core.tiering.Coverage;
-import io.mlog.services.BackupService.End;
+import io.mlog.broker.config.RemoteSettings;
 import io.mlog.broker.feature.FeatureContext;
+import io.mlog.core.metadata.image.MetadataLevel;
+import io.mlog.core.tiering.Coverage;
+import io.mlog.core.tiering.TierPlan;
+import io.mlog.core.tiering.TierPolicy;
+import io.mlog.model.TopicIdPartition;
+import io.mlog.partitions.Partition;
+import io.mlog.partitions.PartitionWriter;
+import io.mlog.services.BackupService;
+import io.mlog.services.BackupService.End;
+import io.mlog.services.BackupService.Uploads;
+import io.mlog.services.PartitionStatus;
+import io.mlog.tiering.Tiering;
+import io.mlog.tiering.write.UploadSchedule;
+import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
-import io.mlog.core.metadata.image.MetadataLevel;
 import java.util.Objects;
 import java.util.Optional;
-import io.mlog.partitions.Partition;
-import io.mlog.services.PartitionStatus;
-import io.mlog.partitions.PartitionWriter;
-import io.mlog.broker.config.RemoteSettings;
-import io.mlog.core.tiering.TierPlan;
-import io.mlog.core.tiering.TierPolicy;
-import io.mlog.tiering.Tiering;
-import io.mlog.model.TopicIdPartition;
-import io.mlog.tiering.write.UploadSchedule;
-import io.mlog.services.BackupService.Uploads;
+import java.util.concurrent.ConcurrentHashMap;
 
 /**
  * What this broker has yet to upload, what is wanted early, and how much group state is released.

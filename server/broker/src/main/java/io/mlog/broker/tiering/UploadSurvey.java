@@ -1,18 +1,18 @@
 package io.mlog.broker.tiering;
 
-import io.mlog.services.BackupService;
-import io.mlog.core.metadata.image.BrokerImage;
-import java.util.concurrent.CompletableFuture;
-import io.mlog.services.BackupService.End;
 import io.mlog.broker.feature.FeatureContext;
-import java.util.List;
-import io.mlog.model.MlogException;
-import java.util.Optional;
 import io.mlog.broker.life.PeerCalls;
-import java.util.stream.Stream;
+import io.mlog.core.metadata.image.BrokerImage;
+import io.mlog.model.MlogException;
 import io.mlog.protocol.SyncUploads;
 import io.mlog.rpc.UploadEnds;
+import io.mlog.services.BackupService;
+import io.mlog.services.BackupService.End;
 import io.mlog.services.BackupService.Uploads;
+import java.util.List;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.stream.Stream;
 
 /** Sends SyncUploads to all brokers, and combines their responses. Any thread; does not block. */
 final class UploadSurvey {

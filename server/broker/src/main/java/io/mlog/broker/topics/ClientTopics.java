@@ -1,12 +1,12 @@
 package io.mlog.broker.topics;
 
-import io.mlog.model.InternalTopic;
-import io.mlog.core.metadata.image.TopicSettings;
 import io.mlog.core.metadata.image.MetadataImage;
 import io.mlog.core.metadata.image.MetadataLevel;
 import io.mlog.core.metadata.image.TopicConfigs;
 import io.mlog.core.metadata.image.TopicImage;
+import io.mlog.core.metadata.image.TopicSettings;
 import io.mlog.model.ErrorCode;
+import io.mlog.model.InternalTopic;
 import io.mlog.model.InternalTopics;
 import io.mlog.model.MlogException;
 import io.mlog.services.ConfigChange;

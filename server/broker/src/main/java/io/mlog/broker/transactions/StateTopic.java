@@ -1,9 +1,9 @@
 package io.mlog.broker.transactions;
 
-import io.mlog.model.InternalTopic;
 import io.mlog.core.metadata.image.MetadataImage;
 import io.mlog.core.metadata.image.PartitionImage;
 import io.mlog.core.metadata.image.TopicImage;
+import io.mlog.model.InternalTopic;
 import io.mlog.model.InternalTopics;
 import io.mlog.model.TopicPartition;
 import io.mlog.services.NewTopic;

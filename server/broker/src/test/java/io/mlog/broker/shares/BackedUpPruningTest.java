@@ -1,8 +1,9 @@
 package io.mlog.broker.shares;
 
-import org.junit.jupiter.api.Test;
 import static org.assertj.core.api.Assertions.assertThat;
+
 import io.mlog.broker.shares.BackedUpPruning.Request;
+import org.junit.jupiter.api.Test;
 
 final class BackedUpPruningTest {
     private final BackedUpPruning pruning = new BackedUpPruning();

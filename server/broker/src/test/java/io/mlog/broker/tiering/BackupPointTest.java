@@ -1,17 +1,18 @@
 package io.mlog.broker.tiering;
 
-import io.mlog.services.BackupService.End;
-import io.mlog.model.HostPort;
-import java.util.List;
-import java.util.Map;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.mlog.core.metadata.MetadataMachine;
 import io.mlog.core.metadata.command.MetadataCommand;
 import io.mlog.core.metadata.image.MetadataImage;
 import io.mlog.core.metadata.image.MetadataLevel;
-import io.mlog.core.metadata.MetadataMachine;
-import org.junit.jupiter.api.Test;
+import io.mlog.model.HostPort;
 import io.mlog.model.TopicId;
 import io.mlog.model.TopicIdPartition;
-import static org.assertj.core.api.Assertions.assertThat;
+import io.mlog.services.BackupService.End;
+import java.util.List;
+import java.util.Map;
+import org.junit.jupiter.api.Test;
 
 final class BackupPointTest {
     private static final TopicIdPartition ORDERS = new TopicIdPartition(new TopicId(1, 2), 0);

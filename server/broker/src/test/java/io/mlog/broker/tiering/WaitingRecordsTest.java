@@ -1,7 +1,8 @@
 package io.mlog.broker.tiering;
 
-import org.junit.jupiter.api.Test;
 import static org.assertj.core.api.Assertions.assertThat;
+
+import org.junit.jupiter.api.Test;
 
 final class WaitingRecordsTest {
     private final WaitingRecords records = new WaitingRecords();

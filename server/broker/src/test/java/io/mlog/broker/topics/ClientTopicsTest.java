@@ -1,6 +1,5 @@
 package io.mlog.broker.topics;
 
-import java.util.Optional;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.mlog.core.metadata.MetadataMachine;
@@ -19,6 +18,7 @@ import io.mlog.services.TopicService;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
 import org.junit.jupiter.api.Test;

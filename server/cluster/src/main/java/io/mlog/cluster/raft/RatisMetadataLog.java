@@ -1,6 +1,5 @@
 package io.mlog.cluster.raft;
 
-import io.mlog.core.controller.WatchTimes;
 import io.mlog.cluster.raft.files.LostVoters;
 import io.mlog.cluster.raft.files.PrivateFiles;
 import io.mlog.cluster.raft.files.QuorumFiles;
@@ -15,6 +14,7 @@ import io.mlog.cluster.raft.rpc.QuorumReply;
 import io.mlog.cluster.raft.rpc.RaftPort;
 import io.mlog.cluster.raft.rpc.SocketRpcType;
 import io.mlog.cluster.raft.rpc.TransportEvents;
+import io.mlog.core.controller.WatchTimes;
 import io.mlog.core.metadata.codec.CommandCodec;
 import io.mlog.core.metadata.command.CommandAdmission;
 import io.mlog.core.metadata.command.CommandResult;

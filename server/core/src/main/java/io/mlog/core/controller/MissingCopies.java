@@ -1,11 +1,11 @@
 package io.mlog.core.controller;
 
-import io.mlog.model.InternalTopic;
 import io.mlog.core.metadata.balance.ReplicaMoves;
 import io.mlog.core.metadata.command.MetadataCommand.Reassignment;
 import io.mlog.core.metadata.image.MetadataImage;
 import io.mlog.core.metadata.image.PartitionImage;
 import io.mlog.core.metadata.image.TopicImage;
+import io.mlog.model.InternalTopic;
 import io.mlog.model.TopicPartition;
 import java.util.LinkedHashMap;
 import java.util.List;

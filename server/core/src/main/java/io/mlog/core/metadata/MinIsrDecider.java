@@ -1,15 +1,15 @@
 package io.mlog.core.metadata;
 
+import io.mlog.core.metadata.image.LoweredMinIsr;
+import io.mlog.core.metadata.image.MetadataImage;
+import io.mlog.core.metadata.image.MetadataLevel;
+import io.mlog.core.metadata.image.MetadataRecord;
 import io.mlog.core.metadata.image.TopicConfigs;
 import io.mlog.core.metadata.image.TopicImage;
-import io.mlog.core.metadata.image.LoweredMinIsr;
-import java.util.Objects;
 import java.util.ArrayList;
-import java.util.Map;
-import io.mlog.core.metadata.image.MetadataRecord;
-import io.mlog.core.metadata.image.MetadataLevel;
-import io.mlog.core.metadata.image.MetadataImage;
 import java.util.List;
+import java.util.Map;
+import java.util.Objects;
 
 /** Marks a {@code min.insync.replicas} that mlog lowers, and restores marked values. */
 final class MinIsrDecider {

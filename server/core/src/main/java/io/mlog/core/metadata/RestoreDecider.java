@@ -1,6 +1,5 @@
 package io.mlog.core.metadata;
 
-import io.mlog.model.InternalTopic;
 import io.mlog.core.metadata.command.MetadataCommand.CreateTopic;
 import io.mlog.core.metadata.command.MetadataCommand.Restore;
 import io.mlog.core.metadata.command.RestoreStep;
@@ -14,6 +13,7 @@ import io.mlog.core.metadata.image.RestoreState;
 import io.mlog.core.metadata.image.TopicConfigs;
 import io.mlog.core.metadata.image.TopicImage;
 import io.mlog.model.ErrorCode;
+import io.mlog.model.InternalTopic;
 import io.mlog.model.InternalTopics;
 import io.mlog.model.MlogException;
 import io.mlog.model.Plural;

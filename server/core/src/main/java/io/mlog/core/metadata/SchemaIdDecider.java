@@ -1,9 +1,9 @@
 package io.mlog.core.metadata;
 
 import io.mlog.core.metadata.command.MetadataCommand;
-import io.mlog.core.metadata.image.MetadataRecord;
-import io.mlog.core.metadata.image.MetadataLevel;
 import io.mlog.core.metadata.image.MetadataImage;
+import io.mlog.core.metadata.image.MetadataLevel;
+import io.mlog.core.metadata.image.MetadataRecord;
 import java.util.List;
 
 /** Decides which schema IDs count as used. */

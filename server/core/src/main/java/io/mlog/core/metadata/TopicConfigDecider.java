@@ -1,6 +1,5 @@
 package io.mlog.core.metadata;
 
-import java.util.Objects;
 import io.mlog.core.metadata.command.MetadataCommand.ReplaceTopicConfigs;
 import io.mlog.core.metadata.command.MetadataCommand.SetTopicConfigs;
 import io.mlog.core.metadata.image.LiveBrokers;
@@ -16,6 +15,7 @@ import io.mlog.model.MlogException;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.TreeMap;
 import java.util.TreeSet;
 

@@ -1,9 +1,9 @@
 package io.mlog.core.tiering;
 
-import io.mlog.model.InternalTopics;
-import java.util.Map;
 import io.mlog.core.metadata.image.TopicImage;
 import io.mlog.core.metadata.image.TopicSettings;
+import io.mlog.model.InternalTopics;
+import java.util.Map;
 
 /** The part that a topic has in the cluster's backup. */
 public enum Coverage {

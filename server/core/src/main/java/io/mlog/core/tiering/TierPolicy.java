@@ -1,9 +1,9 @@
 package io.mlog.core.tiering;
 
-import io.mlog.model.InternalTopic;
-import java.util.Optional;
 import io.mlog.core.metadata.image.TopicSettings;
+import io.mlog.model.InternalTopic;
 import io.mlog.model.InternalTopics;
+import java.util.Optional;
 
 /**
  * How one topic uses the remote store on one broker.

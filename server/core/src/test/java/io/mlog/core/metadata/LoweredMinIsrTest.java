@@ -1,19 +1,20 @@
 package io.mlog.core.metadata;
 
-import io.mlog.core.metadata.image.MetadataLevel;
-import io.mlog.model.TopicPartition;
-import io.mlog.model.TopicId;
-import io.mlog.core.metadata.image.RemoteLog;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.mlog.core.metadata.codec.ImageCodec;
+import io.mlog.core.metadata.command.MetadataCommand;
 import io.mlog.core.metadata.command.RestoreStep;
 import io.mlog.core.metadata.image.ConfigEdit;
 import io.mlog.core.metadata.image.LoweredMinIsr;
+import io.mlog.core.metadata.image.MetadataLevel;
+import io.mlog.core.metadata.image.RemoteLog;
 import io.mlog.core.metadata.image.SchemaIds;
-import io.mlog.core.metadata.codec.ImageCodec;
-import io.mlog.core.metadata.command.MetadataCommand;
+import io.mlog.model.TopicId;
+import io.mlog.model.TopicPartition;
 import java.nio.ByteBuffer;
 import java.util.List;
 import java.util.Map;
-import static org.assertj.core.api.Assertions.assertThat;
 import org.junit.jupiter.api.Test;
 
 class LoweredMinIsrTest {

@@ -1,13 +1,14 @@
 package io.mlog.core.metadata;
 
-import java.util.stream.Collectors;
-import java.util.Map;
-import io.mlog.model.PeerId;
-import java.util.stream.Stream;
-import org.junit.jupiter.api.Test;
-import io.mlog.model.TopicPartition;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import io.mlog.model.PeerId;
+import io.mlog.model.TopicPartition;
+import java.util.Map;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.Test;
 
 class RecoveryPlanTest {
     private final Commands cluster = Commands.clusterOf(4);

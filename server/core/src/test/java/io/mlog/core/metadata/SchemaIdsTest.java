@@ -1,8 +1,9 @@
 package io.mlog.core.metadata;
 
+import static org.assertj.core.api.Assertions.assertThat;
+
 import io.mlog.core.metadata.image.SchemaIds;
 import java.util.Map;
-import static org.assertj.core.api.Assertions.assertThat;
 import org.junit.jupiter.api.Test;
 
 class SchemaIdsTest {

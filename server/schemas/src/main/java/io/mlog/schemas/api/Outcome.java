@@ -1,10 +1,10 @@
 package io.mlog.schemas.api;
 
-import java.util.Map;
 import com.fasterxml.jackson.databind.JsonNode;
 import io.mlog.protocol.NewRecord;
 import io.mlog.schemas.state.Subject;
 import java.util.List;
+import java.util.Map;
 
 /**
  * The result of a request that succeeds.

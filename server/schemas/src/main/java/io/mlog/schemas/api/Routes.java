@@ -1,6 +1,5 @@
 package io.mlog.schemas.api;
 
-import java.util.function.ToIntFunction;
 import io.mlog.schemas.state.LogKey;
 import io.mlog.schemas.state.ParsedSchemas;
 import io.mlog.schemas.state.RegistryException;
@@ -12,6 +11,7 @@ import java.util.List;
 import java.util.function.Function;
 import java.util.function.LongSupplier;
 import java.util.function.Supplier;
+import java.util.function.ToIntFunction;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 

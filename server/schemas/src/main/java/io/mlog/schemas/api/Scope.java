@@ -1,6 +1,5 @@
 package io.mlog.schemas.api;
 
-import java.util.function.ToIntFunction;
 import io.mlog.schemas.state.LogKey;
 import io.mlog.schemas.state.ParsedSchemas;
 import io.mlog.schemas.state.RegistryException;
@@ -12,6 +11,7 @@ import io.mlog.services.MemoryBudget;
 import io.mlog.services.MemoryKind;
 import java.util.List;
 import java.util.function.LongSupplier;
+import java.util.function.ToIntFunction;
 
 /** One request with everything that deciding it needs. */
 record Scope(

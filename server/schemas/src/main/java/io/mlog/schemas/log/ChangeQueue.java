@@ -1,13 +1,13 @@
 package io.mlog.schemas.log;
 
-import io.mlog.model.TopicId;
-import java.util.Map;
 import io.mlog.model.MlogException;
+import io.mlog.model.TopicId;
 import io.mlog.schemas.api.Outcome;
 import io.mlog.schemas.state.RegistryException;
 import io.mlog.schemas.state.RegistryException.Code;
 import io.mlog.services.RegistryApi;
 import java.util.ArrayDeque;
+import java.util.Map;
 import java.util.Queue;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Consumer;

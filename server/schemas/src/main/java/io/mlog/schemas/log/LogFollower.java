@@ -1,7 +1,5 @@
 package io.mlog.schemas.log;
 
-import java.util.HashMap;
-import java.util.Map;
 import io.mlog.model.ErrorCode;
 import io.mlog.model.MlogException;
 import io.mlog.model.TopicId;
@@ -10,6 +8,8 @@ import io.mlog.schemas.state.LogRecords;
 import io.mlog.schemas.state.RegistryException;
 import io.mlog.schemas.state.RegistryException.Code;
 import io.mlog.schemas.state.RegistryState;
+import java.util.HashMap;
+import java.util.Map;
 import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
 import org.jspecify.annotations.Nullable;

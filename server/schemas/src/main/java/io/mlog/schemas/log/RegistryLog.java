@@ -1,11 +1,11 @@
 package io.mlog.schemas.log;
 
-import java.util.Map;
 import io.mlog.model.TopicId;
 import io.mlog.protocol.FetchedRecord;
 import io.mlog.protocol.NewRecord;
 import io.mlog.services.RegistryApi;
 import java.util.List;
+import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 
 /**

@@ -1,8 +1,8 @@
 package io.mlog.storage.log;
 
-import org.slf4j.LoggerFactory;
-import org.slf4j.Logger;
 import io.mlog.storage.segment.Segment;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /**
  * Drops segments that are too old or too many, and closes the active one when its time has come.

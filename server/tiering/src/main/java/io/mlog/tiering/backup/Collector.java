@@ -281,7 +281,10 @@ public final class Collector {
                 delete(backup.key());
             }
         }
-        return backups.isEmpty() ? before : claimants.find(now);
+        List<Claimant> after = backups.isEmpty() ? before : claimants.find(now);
+        // A store whose mount has vanished lists no claims.
+        objects.confirm();
+        return after;
     }
 
     private void plan(TopicId id, MetadataImage horizon, List<Claimant> others, Queue<Work> work) {

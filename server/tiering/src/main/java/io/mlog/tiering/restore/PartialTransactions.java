@@ -1,10 +1,10 @@
 package io.mlog.tiering.restore;
 
+import io.mlog.core.producer.SavedProducer;
+import io.mlog.model.TopicPartition;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
-import io.mlog.core.producer.SavedProducer;
-import io.mlog.model.TopicPartition;
 import java.util.TreeMap;
 
 /**

@@ -1,12 +1,12 @@
 package io.mlog.tiering.restore;
 
-import io.mlog.core.metadata.image.MetadataLevel;
 import io.mlog.core.metadata.MetadataMachine;
 import io.mlog.core.metadata.codec.CommandCodec;
 import io.mlog.core.metadata.command.CommandResult;
 import io.mlog.core.metadata.command.MetadataCommand;
 import io.mlog.core.metadata.command.RestoreStep;
 import io.mlog.core.metadata.image.MetadataImage;
+import io.mlog.core.metadata.image.MetadataLevel;
 import io.mlog.core.metadata.image.RemoteLog;
 import io.mlog.core.metadata.image.TopicImage;
 import io.mlog.model.ErrorCode;

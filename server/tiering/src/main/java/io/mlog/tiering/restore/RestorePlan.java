@@ -1,21 +1,21 @@
 package io.mlog.tiering.restore;
 
-import io.mlog.core.metadata.image.MetadataLevel;
-import io.mlog.core.tiering.Coverage;
-import io.mlog.core.metadata.command.MetadataCommand;
-import io.mlog.model.InternalTopic;
 import io.mlog.core.access.AccessImage;
+import io.mlog.core.metadata.command.MetadataCommand;
 import io.mlog.core.metadata.command.MetadataCommand.Restore;
 import io.mlog.core.metadata.command.RestoreStep;
 import io.mlog.core.metadata.image.ConfigOwner;
 import io.mlog.core.metadata.image.MetadataImage;
+import io.mlog.core.metadata.image.MetadataLevel;
 import io.mlog.core.metadata.image.PartitionImage;
 import io.mlog.core.metadata.image.RemoteLog;
 import io.mlog.core.metadata.image.RestoreState;
 import io.mlog.core.metadata.image.TopicImage;
 import io.mlog.core.metadata.image.TopicSettings;
+import io.mlog.core.tiering.Coverage;
 import io.mlog.core.tiering.TierPolicy;
 import io.mlog.model.ErrorCode;
+import io.mlog.model.InternalTopic;
 import io.mlog.model.MlogException;
 import io.mlog.model.Plural;
 import io.mlog.model.TopicId;

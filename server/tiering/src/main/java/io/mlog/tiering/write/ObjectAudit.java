@@ -1,10 +1,10 @@
 package io.mlog.tiering.write;
 
-import io.mlog.partitions.PartitionWriter;
 import io.mlog.core.metadata.image.RemoteLog;
 import io.mlog.model.MlogException;
 import io.mlog.partitions.HostedPartitions;
 import io.mlog.partitions.Partition;
+import io.mlog.partitions.PartitionWriter;
 import io.mlog.services.Timer;
 import java.io.IOException;
 import java.util.ArrayDeque;

@@ -1,6 +1,5 @@
 package io.mlog.tiering.write;
 
-import java.util.List;
 import io.mlog.core.metadata.image.RemoteLog;
 import io.mlog.core.tiering.Rewrite;
 import io.mlog.core.tiering.TierPlan;
@@ -8,6 +7,7 @@ import io.mlog.core.tiering.TierPolicy;
 import io.mlog.partitions.Partition;
 import io.mlog.partitions.TieredLog;
 import io.mlog.storage.log.PartitionLog;
+import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**

@@ -1,9 +1,7 @@
 package io.mlog.tiering.write;
 
-import io.mlog.core.metadata.image.MetadataLevel;
-import io.mlog.partitions.TieredLog;
-import java.util.Collections;
 import io.mlog.core.metadata.command.MetadataCommand.RemoteChange;
+import io.mlog.core.metadata.image.MetadataLevel;
 import io.mlog.core.metadata.image.RemoteLog;
 import io.mlog.core.tiering.Rewrite;
 import io.mlog.core.tiering.TierPlan;
@@ -16,6 +14,7 @@ import io.mlog.model.TopicIdPartition;
 import io.mlog.partitions.HostedPartitions;
 import io.mlog.partitions.Partition;
 import io.mlog.partitions.PartitionWriter;
+import io.mlog.partitions.TieredLog;
 import io.mlog.services.Timer;
 import io.mlog.tiering.objects.RemoteObjects;
 import io.mlog.tiering.objects.RemotePointers;
@@ -23,6 +22,7 @@ import java.io.IOException;
 import java.time.InstantSource;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.Comparator;
 import java.util.HashMap;
 import java.util.List;

@@ -1,11 +1,12 @@
 package io.mlog.tiering.restore;
 
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.mlog.core.producer.SavedProducer;
+import io.mlog.model.TopicPartition;
 import java.util.List;
 import java.util.Optional;
-import io.mlog.core.producer.SavedProducer;
 import org.junit.jupiter.api.Test;
-import io.mlog.model.TopicPartition;
-import static org.assertj.core.api.Assertions.assertThat;
 
 class PartialTransactionsTest {
     private final PartialTransactions found = new PartialTransactions();

@@ -1,35 +1,36 @@
 package io.mlog.systemtests.mistakes;
 
+import static org.assertj.core.api.Assertions.assertThat;
+
 import io.mlog.fixtures.Await;
-import org.apache.kafka.clients.producer.KafkaProducer;
-import org.junit.jupiter.api.AfterEach;
-import java.util.ArrayList;
-import io.mlog.systemtests.restore.BackupStore;
-import org.junit.jupiter.api.BeforeEach;
 import io.mlog.systemtests.harness.BrokerProcess;
-import java.util.concurrent.Callable;
 import io.mlog.systemtests.harness.ClusterProcesses;
-import java.time.Duration;
-import java.util.concurrent.Executors;
-import java.nio.file.Files;
-import java.io.IOException;
+import io.mlog.systemtests.harness.Commands;
 import io.mlog.systemtests.harness.KafkaClients;
 import io.mlog.systemtests.harness.Launch;
+import io.mlog.systemtests.harness.Ran;
+import io.mlog.systemtests.restore.BackupStore;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
+import java.util.concurrent.Callable;
+import java.util.concurrent.Executors;
+import org.apache.kafka.clients.admin.Admin;
+import org.apache.kafka.clients.admin.NewTopic;
 import org.apache.kafka.clients.consumer.ConsumerGroupMetadata;
 import org.apache.kafka.clients.consumer.OffsetAndMetadata;
-import java.nio.file.Path;
-import io.mlog.systemtests.harness.Ran;
-import java.util.Set;
-import org.junit.jupiter.api.io.TempDir;
-import org.junit.jupiter.api.Test;
-import static org.assertj.core.api.Assertions.assertThat;
-import org.apache.kafka.common.TopicPartition;
-import org.apache.kafka.clients.admin.NewTopic;
-import org.apache.kafka.clients.admin.Admin;
+import org.apache.kafka.clients.producer.KafkaProducer;
 import org.apache.kafka.clients.producer.ProducerRecord;
-import io.mlog.systemtests.harness.Commands;
+import org.apache.kafka.common.TopicPartition;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
 
 /** An operator gives up a cluster's disks, and relies on its backup. */
 abstract class BackupMistakes {

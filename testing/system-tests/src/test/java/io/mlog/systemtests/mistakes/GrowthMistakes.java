@@ -1,22 +1,23 @@
 package io.mlog.systemtests.mistakes;
 
-import org.apache.kafka.clients.admin.NewTopic;
-import org.apache.kafka.clients.admin.Admin;
-import io.mlog.model.TopicPartition;
-import io.mlog.fixtures.Await;
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
 import io.mlog.client.AdminClient;
-import io.mlog.systemtests.harness.Folders;
+import io.mlog.fixtures.Await;
+import io.mlog.model.TopicPartition;
 import io.mlog.systemtests.harness.BrokerProcess;
 import io.mlog.systemtests.harness.ClusterProcesses;
+import io.mlog.systemtests.harness.Folders;
+import java.nio.file.Path;
 import java.time.Duration;
-import java.util.Optional;
 import java.util.List;
 import java.util.Map;
-import java.nio.file.Path;
-import static org.assertj.core.api.Assertions.assertThatThrownBy;
-import static org.assertj.core.api.Assertions.assertThat;
-import org.junit.jupiter.api.io.TempDir;
+import java.util.Optional;
+import org.apache.kafka.clients.admin.Admin;
+import org.apache.kafka.clients.admin.NewTopic;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
 
 /** Mistakes with internal topics, and with a cluster that began as one broker. */
 abstract class GrowthMistakes {

@@ -12,16 +12,26 @@ import org.junit.jupiter.api.Timeout;
 class OperatorMistakesTest {
     @Nested
     class Backups extends BackupMistakes {}
+
+    @Nested
     class WrongStore extends WrongStoreMistakes {}
+
+    @Nested
     class Growth extends GrowthMistakes {}
+
+    @Nested
     class Settings extends SettingsMistakes {}
 
     @Nested
     class Healthy extends NoMistakes {}
+
+    @Nested
     class Queues extends QueueMistakes {}
 
     @Nested
     class LostObjects extends LostObjectMistakes {}
+
+    @Nested
     class Upgrade extends UpgradeMistakes {}
 
     @Nested
@@ -29,4 +39,7 @@ class OperatorMistakesTest {
 
     @Nested
     class Quorum extends QuorumMistakes {}
+
+    @Nested
+    class Claims extends ClaimMistakes {}
 }

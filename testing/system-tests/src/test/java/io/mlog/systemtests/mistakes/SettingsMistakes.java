@@ -2,8 +2,6 @@ package io.mlog.systemtests.mistakes;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.mlog.systemtests.harness.Launch;
-import java.util.ArrayList;
 import io.mlog.client.AdminClient;
 import io.mlog.fixtures.Await;
 import io.mlog.model.TopicPartition;
@@ -12,9 +10,11 @@ import io.mlog.protocol.ListOffsets;
 import io.mlog.systemtests.harness.BrokerProcess;
 import io.mlog.systemtests.harness.ClusterProcesses;
 import io.mlog.systemtests.harness.KafkaClients;
+import io.mlog.systemtests.harness.Launch;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.stream.IntStream;

@@ -1,18 +1,19 @@
 package io.mlog.systemtests.mistakes;
 
-import java.util.ArrayList;
-import java.nio.ByteBuffer;
-import java.util.concurrent.Future;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.mlog.systemtests.harness.KafkaClients;
+import java.net.URI;
 import java.net.http.HttpClient;
 import java.net.http.HttpRequest;
 import java.net.http.HttpResponse;
-import java.util.stream.IntStream;
-import io.mlog.systemtests.harness.KafkaClients;
+import java.nio.ByteBuffer;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.concurrent.Future;
+import java.util.stream.IntStream;
 import org.apache.kafka.clients.producer.ProducerRecord;
-import java.net.URI;
-import static org.assertj.core.api.Assertions.assertThat;
 
 /** Writes numbered records and schemas through one broker, and reads them back. */
 record Workload(String address) {

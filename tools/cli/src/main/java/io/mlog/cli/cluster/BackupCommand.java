@@ -1,19 +1,19 @@
 package io.mlog.cli.cluster;
 
-import io.mlog.protocol.DescribeBackup;
-import io.mlog.client.AdminClient;
-import io.mlog.protocol.BackUpCluster;
 import io.mlog.cli.terminal.BrokerOptions;
-import java.util.concurrent.Callable;
-import picocli.CommandLine.Command;
-import picocli.CommandLine.Model.CommandSpec;
-import picocli.CommandLine.Mixin;
-import picocli.CommandLine.Option;
 import io.mlog.cli.terminal.OutputOption;
+import io.mlog.client.AdminClient;
 import io.mlog.model.Plural;
+import io.mlog.protocol.BackUpCluster;
+import io.mlog.protocol.DescribeBackup;
 import java.io.PrintWriter;
-import picocli.CommandLine.Spec;
+import java.util.concurrent.Callable;
 import java.util.concurrent.TimeUnit;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Model.CommandSpec;
+import picocli.CommandLine.Option;
+import picocli.CommandLine.Spec;
 
 /** Brings the backup in the remote store up to date. */
 @Command(

@@ -1,14 +1,14 @@
 package io.mlog.cli.cluster;
 
-import io.mlog.model.MlogException;
-import java.util.Optional;
-import io.mlog.protocol.DescribeBackup;
 import io.mlog.cli.terminal.CommandTree;
 import io.mlog.cli.terminal.ConnectOptions;
 import io.mlog.cli.terminal.Output;
 import io.mlog.client.AdminClient;
+import io.mlog.model.MlogException;
+import io.mlog.protocol.DescribeBackup;
 import io.mlog.protocol.DescribeCluster;
 import java.io.PrintWriter;
+import java.util.Optional;
 import java.util.concurrent.Callable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;

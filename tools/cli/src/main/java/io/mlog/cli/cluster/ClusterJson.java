@@ -1,11 +1,11 @@
 package io.mlog.cli.cluster;
 
-import java.util.Optional;
 import io.mlog.protocol.DescribeBackup;
 import io.mlog.protocol.DescribeCluster;
 import io.mlog.services.text.JsonText;
 import java.util.LinkedHashMap;
 import java.util.Map;
+import java.util.Optional;
 
 /** The description of a cluster for scripts: the fields of the JSON RPC with the same names. */
 final class ClusterJson {

@@ -1,13 +1,13 @@
 package io.mlog.cli.cluster;
 
+import io.mlog.cli.terminal.Terminal;
 import java.io.BufferedReader;
-import java.nio.charset.Charset;
 import java.io.IOException;
 import java.io.InputStreamReader;
-import java.util.Locale;
 import java.io.PrintWriter;
+import java.nio.charset.Charset;
+import java.util.Locale;
 import java.util.Set;
-import io.mlog.cli.terminal.Terminal;
 import java.util.function.Consumer;
 
 /** Asks the operator at the terminal whether to continue. */

@@ -1,19 +1,19 @@
 package io.mlog.cli.cluster;
 
-import io.mlog.client.AdminClient;
-import io.mlog.protocol.AlterConfigs;
-import java.util.concurrent.Callable;
-import picocli.CommandLine.Command;
 import io.mlog.cli.terminal.ConnectOptions;
-import io.mlog.protocol.DescribeCluster;
+import io.mlog.cli.terminal.OutputOption;
+import io.mlog.client.AdminClient;
+import io.mlog.core.metadata.image.MetadataLevel;
 import io.mlog.model.ErrorCode;
+import io.mlog.model.MlogException;
+import io.mlog.protocol.AlterConfigs;
+import io.mlog.protocol.DescribeCluster;
 import java.util.List;
 import java.util.Map;
-import io.mlog.core.metadata.image.MetadataLevel;
-import picocli.CommandLine.Mixin;
-import io.mlog.model.MlogException;
 import java.util.Optional;
-import io.mlog.cli.terminal.OutputOption;
+import java.util.concurrent.Callable;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
 
 /** Raises {@code max-metadata-version} to the version that the brokers support. */
 @Command(

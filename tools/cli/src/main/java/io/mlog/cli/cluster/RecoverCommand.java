@@ -1,29 +1,29 @@
 package io.mlog.cli.cluster;
 
+import io.mlog.cli.terminal.Printable;
+import io.mlog.cluster.raft.files.QuorumRecovery;
+import io.mlog.core.metadata.RecoveryPlan;
 import io.mlog.core.metadata.image.BrokerImage;
-import java.util.concurrent.Callable;
+import io.mlog.core.metadata.image.MetadataImage;
+import io.mlog.model.PeerId;
+import io.mlog.model.TopicPartition;
+import io.mlog.storage.DataDirectory;
+import io.mlog.storage.DirectoryMetadata;
+import io.mlog.storage.file.HeldLockException;
+import io.mlog.storage.file.RealFileStore;
 import java.io.Closeable;
+import java.io.IOException;
+import java.io.PrintWriter;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.concurrent.Callable;
 import java.util.stream.Collectors;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Model.CommandSpec;
-import io.mlog.storage.DataDirectory;
-import io.mlog.storage.DirectoryMetadata;
-import java.nio.file.Files;
-import io.mlog.storage.file.HeldLockException;
-import java.io.IOException;
-import java.util.List;
-import io.mlog.core.metadata.image.MetadataImage;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
-import java.nio.file.Path;
-import io.mlog.model.PeerId;
-import java.io.PrintWriter;
-import io.mlog.cli.terminal.Printable;
-import io.mlog.cluster.raft.files.QuorumRecovery;
-import io.mlog.storage.file.RealFileStore;
-import io.mlog.core.metadata.RecoveryPlan;
 import picocli.CommandLine.Spec;
-import io.mlog.model.TopicPartition;
 
 /** Makes a stopped broker the only voter of its cluster. */
 @Command(

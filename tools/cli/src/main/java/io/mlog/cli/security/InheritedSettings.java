@@ -1,16 +1,16 @@
 package io.mlog.cli.security;
 
-import java.util.stream.Collectors;
-import io.mlog.broker.config.Setting;
-import io.mlog.broker.config.ConfigFile;
 import io.mlog.broker.config.ClusterWideSettings;
+import io.mlog.broker.config.ConfigFile;
+import io.mlog.broker.config.Setting;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
-import java.util.Map;
 import java.util.List;
+import java.util.Map;
+import java.util.stream.Collectors;
 
 /**
  * The cluster-wide settings that a new broker takes over from the files of the existing brokers.

@@ -1,6 +1,5 @@
 package io.mlog.cli.topic;
 
-import io.mlog.protocol.DescribeCluster;
 import io.mlog.cli.terminal.ConnectOptions;
 import io.mlog.cli.terminal.Names;
 import io.mlog.cli.terminal.OutputOption;
@@ -9,6 +8,7 @@ import io.mlog.client.AdminClient;
 import io.mlog.client.why.Candidates;
 import io.mlog.client.why.DamagedLeader;
 import io.mlog.model.ErrorCode;
+import io.mlog.protocol.DescribeCluster;
 import io.mlog.protocol.DescribeTopic;
 import io.mlog.protocol.ElectLeaders;
 import java.io.PrintWriter;

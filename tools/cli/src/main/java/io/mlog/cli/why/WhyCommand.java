@@ -1,16 +1,16 @@
 package io.mlog.cli.why;
 
-import io.mlog.client.Survey;
-import java.util.ArrayList;
 import io.mlog.cli.terminal.ConnectOptions;
 import io.mlog.cli.terminal.OutputOption;
 import io.mlog.cli.terminal.Printable;
 import io.mlog.client.AdminClient;
 import io.mlog.client.Inspector;
+import io.mlog.client.Survey;
 import io.mlog.model.ErrorCode;
 import io.mlog.model.MlogException;
 import io.mlog.model.TopicPartition;
 import io.mlog.protocol.Finding;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
 import java.util.concurrent.Callable;

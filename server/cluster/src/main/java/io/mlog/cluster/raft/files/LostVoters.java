@@ -1,14 +1,14 @@
 package io.mlog.cluster.raft.files;
 
-import java.util.stream.Collectors;
-import java.nio.file.Files;
 import io.mlog.model.HostPort;
-import java.io.IOException;
-import java.util.Map;
-import java.nio.file.Path;
 import io.mlog.model.PeerId;
-import java.util.Set;
+import java.io.IOException;
 import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.Map;
+import java.util.Set;
+import java.util.stream.Collectors;
 
 /**
  * The voters that a {@link QuorumRecovery} on this node gave up. They can still elect a controller

@@ -1,26 +1,26 @@
 package io.mlog.cluster.raft.files;
 
-import java.util.ArrayList;
-import io.mlog.core.metadata.image.BrokerImage;
-import java.nio.ByteBuffer;
-import org.apache.ratis.thirdparty.com.google.protobuf.ByteString;
-import java.util.Comparator;
-import java.nio.file.Files;
-import java.util.HashSet;
-import java.io.IOException;
+import io.mlog.core.metadata.RecoveryPlan;
 import io.mlog.core.metadata.codec.ImageCodec;
-import java.util.List;
-import org.apache.ratis.proto.RaftProtos.LogEntryProto;
+import io.mlog.core.metadata.image.BrokerImage;
 import io.mlog.core.metadata.image.MetadataImage;
-import java.nio.file.Path;
 import io.mlog.model.PeerId;
+import java.io.IOException;
+import java.nio.ByteBuffer;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.nio.file.StandardCopyOption;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Set;
+import java.util.stream.Stream;
+import org.apache.ratis.proto.RaftProtos.LogEntryProto;
 import org.apache.ratis.proto.RaftProtos.RaftConfigurationProto;
 import org.apache.ratis.proto.RaftProtos.RaftPeerProto;
 import org.apache.ratis.proto.RaftProtos.RaftPeerRole;
-import io.mlog.core.metadata.RecoveryPlan;
-import java.util.Set;
-import java.nio.file.StandardCopyOption;
-import java.util.stream.Stream;
+import org.apache.ratis.thirdparty.com.google.protobuf.ByteString;
 import org.apache.ratis.util.MD5FileUtil;
 
 /**

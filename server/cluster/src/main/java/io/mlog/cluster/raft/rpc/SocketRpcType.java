@@ -1,9 +1,9 @@
 package io.mlog.cluster.raft.rpc;
 
-import java.util.Set;
 import io.mlog.model.PeerId;
 import java.lang.reflect.InvocationTargetException;
 import java.lang.reflect.Proxy;
+import java.util.Set;
 import java.util.UUID;
 import org.apache.ratis.conf.Parameters;
 import org.apache.ratis.rpc.RpcFactory;

@@ -1,19 +1,19 @@
 package io.mlog.core.metadata.codec;
 
-import io.mlog.core.metadata.image.LoweredMinIsr;
-import io.mlog.core.metadata.image.SchemaIds;
 import io.mlog.core.access.AccessImage;
 import io.mlog.core.metadata.image.AssignmentOrigin;
 import io.mlog.core.metadata.image.BalanceGoal;
 import io.mlog.core.metadata.image.BalanceImage;
 import io.mlog.core.metadata.image.BrokerImage;
 import io.mlog.core.metadata.image.ConfigOwner;
+import io.mlog.core.metadata.image.LoweredMinIsr;
 import io.mlog.core.metadata.image.MetadataFormatException;
 import io.mlog.core.metadata.image.MetadataImage;
 import io.mlog.core.metadata.image.MetadataLevel;
 import io.mlog.core.metadata.image.PartitionImage;
 import io.mlog.core.metadata.image.RemoteImage;
 import io.mlog.core.metadata.image.ReplicaLog;
+import io.mlog.core.metadata.image.SchemaIds;
 import io.mlog.core.metadata.image.TopicImage;
 import java.nio.ByteBuffer;
 import java.util.List;

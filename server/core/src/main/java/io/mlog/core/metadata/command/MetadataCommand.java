@@ -1,6 +1,5 @@
 package io.mlog.core.metadata.command;
 
-import io.mlog.core.metadata.image.SchemaIds;
 import io.mlog.core.access.AccessEdit;
 import io.mlog.core.metadata.image.BalanceGoal;
 import io.mlog.core.metadata.image.BalanceProgress;
@@ -9,6 +8,7 @@ import io.mlog.core.metadata.image.ConfigOwner;
 import io.mlog.core.metadata.image.MetadataLevel;
 import io.mlog.core.metadata.image.RemoteLog;
 import io.mlog.core.metadata.image.ReplicaLog;
+import io.mlog.core.metadata.image.SchemaIds;
 import io.mlog.core.metadata.image.StoreIdentity;
 import io.mlog.core.replication.IsrProposal;
 import io.mlog.model.HostPort;

@@ -1,8 +1,8 @@
 package io.mlog.core.metadata.image;
 
 import java.util.List;
-import java.util.TreeMap;
 import java.util.Map;
+import java.util.TreeMap;
 
 /**
  * The topics whose {@code min.insync.replicas} mlog has lowered so that they accept writes. A value

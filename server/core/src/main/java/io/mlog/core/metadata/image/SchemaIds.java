@@ -1,7 +1,7 @@
 package io.mlog.core.metadata.image;
 
-import java.util.TreeMap;
 import java.util.Map;
+import java.util.TreeMap;
 
 /**
  * The schema IDs that may be in use. The metadata keeps them, so that they are not assigned again
