@@ -145,7 +145,11 @@ final class SegmentCheck {
 
     /** The checksum does not cover the epoch, so it is compared with the checkpoint. */
     private void checkEpoch(BatchWalk walk) throws CorruptBatchException {
-        int expected = epochs == null ? walk.leaderEpoch() : epochs.epochAt(walk.baseOffset());
+        // The checkpoint drops the epochs of deleted records, which may still be in the segment.
+        if (epochs == null || walk.baseOffset() < epochs.first().offset()) {
+            return;
+        }
+        int expected = epochs.epochAt(walk.baseOffset());
         if (walk.leaderEpoch() != expected) {
             throw new CorruptBatchException(
                     new Damage(

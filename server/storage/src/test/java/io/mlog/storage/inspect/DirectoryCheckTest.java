@@ -48,6 +48,21 @@ class DirectoryCheckTest {
     }
 
     @Test
+    void deletedRecordsOfAForgottenLeaderEpochAreNotCorruption() throws IOException {
+        try (Disk disk = Disk.small()) {
+            disk.append(0, "a");
+            disk.stopCleanlyAndReopen();
+            disk.append(1, "b");
+            disk.append(1, "c");
+            disk.log.advanceLogStart(2);
+            disk.append(1, "d");
+            disk.stopCleanly();
+
+            assertThat(Heard.checking(disk).findings).isEmpty();
+        }
+    }
+
+    @Test
     void noFlippedBitInAnyFileStaysHidden() throws IOException {
         try (Disk disk = stopped()) {
             int flips = 0;
