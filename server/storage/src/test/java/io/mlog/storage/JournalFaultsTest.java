@@ -52,6 +52,25 @@ class JournalFaultsTest {
         }
     }
 
+    @ParameterizedTest
+    @ValueSource(ints = {0, BLOCK})
+    void aTruncatedFileIsReportedAlthoughNoRoundFollows(int size) throws IOException {
+        try (JournaledDisk journaled = JournaledDisk.withLargeSegments()) {
+            Disk disk = journaled.disk;
+            journaled.produce(3);
+            losePower(disk);
+            try (var file = disk.store.open(journaled.files().getFirst(), FileStore.Open.WRITE)) {
+                file.truncate(size);
+            }
+
+            assertThat(Heard.checking(disk).findings).hasSize(1);
+            disk.reopen();
+
+            assertThat(disk.directory.hadCorruptJournal()).isTrue();
+            assertThat(disk.readAll()).isEqualTo(Disk.expected(0, size / BLOCK));
+        }
+    }
+
     /** Four rounds fill a file, so these are a file's first, middle and last rounds. */
     @ParameterizedTest
     @ValueSource(ints = {0, 1, 3, 4, 7})

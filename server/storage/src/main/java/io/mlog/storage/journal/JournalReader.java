@@ -2,6 +2,8 @@ package io.mlog.storage.journal;
 
 import io.mlog.storage.file.Damage;
 import io.mlog.storage.file.DamagedFileException;
+import io.mlog.storage.file.FileStore;
+import io.mlog.storage.file.StoreFile;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.file.NoSuchFileException;
@@ -77,6 +79,39 @@ public final class JournalReader {
             if (number >= first && (inUse || startsWithRound(state, number))) {
                 readFile(state, number, number == first ? Address.position(state.head()) : 0);
             }
+        }
+        checkSizes(numbers, first);
+    }
+
+    /**
+     * Finds a truncation that no later round reveals. All files have one size, except that a crash
+     * may have interrupted the creation of the last one before its first use.
+     */
+    private void checkSizes(List<Integer> numbers, int first) throws IOException {
+        int last = Address.file(end);
+        long expected = RoundHeader.BLOCK_BYTES;
+        for (int number : numbers) {
+            if (number >= first) {
+                expected = Math.max(expected, sizeOf(number));
+            }
+        }
+        for (int number : numbers) {
+            if (number == last || (number == last + 1 && number != numbers.getLast())) {
+                long size = sizeOf(number);
+                if (size < expected) {
+                    listener.corrupt(
+                            damage(
+                                    Address.of(number, (int) size),
+                                    "at least " + expected + " bytes",
+                                    size + " bytes"));
+                }
+            }
+        }
+    }
+
+    private long sizeOf(int number) throws IOException {
+        try (StoreFile file = directory.store().open(directory.file(number), FileStore.Open.READ)) {
+            return file.size();
         }
     }
 
