@@ -94,7 +94,9 @@ record RestoreHandler(Services services) {
                                             ResourceType.CLUSTER, ResourceType.CLUSTER_NAME),
                                     services.restore().release(request.cluster())),
                     _ -> new ReleaseClaim.Response());
-}}
+        }
+    }
+
     private void adopt(Call call) {
         if (!ControllerRedirect.sent(services, call, "the adoption of a store")) {
             call.answerWhenDone(

@@ -26,6 +26,7 @@ public interface RestoreService {
 
     /** The backup of this cluster, from which another one can be restored. */
     BackupService backup();
+
     /** Continues with this broker's store and this cluster's history, instead of a restore. */
     CompletableFuture<Void> adoptStore();
 

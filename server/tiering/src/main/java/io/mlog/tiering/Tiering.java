@@ -82,7 +82,8 @@ public final class Tiering implements Feature, RemoteTier {
     /** Empty while this broker uses no remote store. */
     public Optional<Collector> collector() {
         return Optional.ofNullable(running).map(tier -> tier.collector);
-}
+    }
+
     /** Sets the schedule of uploads. Call it before the first image is published. */
     public void scheduleBy(UploadSchedule uploads) {
         schedule = uploads;

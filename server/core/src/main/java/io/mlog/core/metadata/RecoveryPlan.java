@@ -14,64 +14,101 @@ import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Set;
+
 /**
- * The metadata with which a cluster continues after it has lost the majority of its voters. The lost voters may have committed changes that the survivor never received, so epochs and IDs continue far above the known ones.
+ * The metadata with which a cluster continues after it has lost the majority of its voters. The
+ * lost voters may have committed changes that the survivor never received, so epochs and IDs
+ * continue far above the known ones.
  *
  * @param outOfSync partitions whose surviving replicas may lack acknowledged records
  * @param withoutReplica partitions that only the lost brokers had; they stay offline
  */
-public record RecoveryPlan(MetadataImage image, List<TopicPartition> outOfSync, List<TopicPartition> withoutReplica) {
-private static final int SKIPPED_EPOCHS = 1_000_000;
-private static final long SKIPPED_PRODUCER_IDS = 1_000_000_000;
+public record RecoveryPlan(
+        MetadataImage image, List<TopicPartition> outOfSync, List<TopicPartition> withoutReplica) {
+    private static final int SKIPPED_EPOCHS = 1_000_000;
+    private static final long SKIPPED_PRODUCER_IDS = 1_000_000_000;
 
-/** Plans the recovery from the survivor's last image. */
-public static RecoveryPlan of(MetadataImage before, Set<PeerId> lostVoters) {
-List<MetadataRecord> records = new ArrayList<>();
-records.add(new MetadataRecord.LevelRaised(Math.max(before.level(), MetadataLevel.SAFEGUARDS)));
-records.add(new MetadataRecord.ProducerIdsAllocated(before.nextProducerId() + SKIPPED_PRODUCER_IDS));
-records.add(new MetadataRecord.SchemaIdsChanged(before.schemaIds().afterLoss()));
-Set<Integer> surviving = new HashSet<>();
-for (BrokerImage broker : before.brokers().values()) {
-if (lostVoters.contains(new PeerId(broker.nodeId(), broker.directoryId()))) {
-records.add(new MetadataRecord.BrokerRegistered(broker.asLost()));
-} else {
-surviving.add(broker.id());
-records.add(new MetadataRecord.BrokerStateChange(broker.id(), true, false));
-}
-}
-List<TopicPartition> outOfSync = new ArrayList<>();
-List<TopicPartition> withoutReplica = new ArrayList<>();
-for (TopicImage topic : before.topicsInOrder()) {
-int fewestReplicas = Integer.MAX_VALUE;
-for (PartitionImage partition : topic.partitions()) {
-TopicPartition name = new TopicPartition(topic.name(), partition.partition());
-int epoch = Math.addExact(partition.partitionEpoch(), SKIPPED_EPOCHS);
-records.add(new MetadataRecord.LeaderChange(name, PartitionImage.NO_LEADER, Math.addExact(partition.leaderEpoch(), SKIPPED_EPOCHS), epoch));
-List<Integer> replicas = partition.replicas().stream().filter(surviving::contains).toList();
-if (replicas.isEmpty()) { withoutReplica.add(name); continue; }
-List<Integer> candidates = partition.lastSet().stream().filter(surviving::contains).toList();
-if (candidates.isEmpty() || partition.lostDirectory() != null) { outOfSync.add(name); candidates = replicas; }
-records.addAll(shrink(name, partition, replicas, candidates, epoch));
-fewestReplicas = Math.min(fewestReplicas, replicas.size());
-}
-records.addAll(lowerMinIsr(before, topic, fewestReplicas));
-}
-return new RecoveryPlan(ImageReplay.replay(before, records), List.copyOf(outOfSync), List.copyOf(withoutReplica));
-}
+    /** Plans the recovery from the survivor's last image. */
+    public static RecoveryPlan of(MetadataImage before, Set<PeerId> lostVoters) {
+        List<MetadataRecord> records = new ArrayList<>();
+        records.add(
+                new MetadataRecord.LevelRaised(Math.max(before.level(), MetadataLevel.SAFEGUARDS)));
+        records.add(
+                new MetadataRecord.ProducerIdsAllocated(
+                        before.nextProducerId() + SKIPPED_PRODUCER_IDS));
+        records.add(new MetadataRecord.SchemaIdsChanged(before.schemaIds().afterLoss()));
+        Set<Integer> surviving = new HashSet<>();
+        for (BrokerImage broker : before.brokers().values()) {
+            if (lostVoters.contains(new PeerId(broker.nodeId(), broker.directoryId()))) {
+                records.add(new MetadataRecord.BrokerRegistered(broker.asLost()));
+            } else {
+                surviving.add(broker.id());
+                records.add(new MetadataRecord.BrokerStateChange(broker.id(), true, false));
+            }
+        }
+        List<TopicPartition> outOfSync = new ArrayList<>();
+        List<TopicPartition> withoutReplica = new ArrayList<>();
+        for (TopicImage topic : before.topicsInOrder()) {
+            int fewestReplicas = Integer.MAX_VALUE;
+            for (PartitionImage partition : topic.partitions()) {
+                TopicPartition name = new TopicPartition(topic.name(), partition.partition());
+                int epoch = Math.addExact(partition.partitionEpoch(), SKIPPED_EPOCHS);
+                records.add(
+                        new MetadataRecord.LeaderChange(
+                                name,
+                                PartitionImage.NO_LEADER,
+                                Math.addExact(partition.leaderEpoch(), SKIPPED_EPOCHS),
+                                epoch));
+                List<Integer> replicas =
+                        partition.replicas().stream().filter(surviving::contains).toList();
+                if (replicas.isEmpty()) {
+                    withoutReplica.add(name);
+                    continue;
+                }
+                List<Integer> candidates =
+                        partition.lastSet().stream().filter(surviving::contains).toList();
+                if (candidates.isEmpty() || partition.lostDirectory() != null) {
+                    outOfSync.add(name);
+                    candidates = replicas;
+                }
+                records.addAll(shrink(name, partition, replicas, candidates, epoch));
+                fewestReplicas = Math.min(fewestReplicas, replicas.size());
+            }
+            records.addAll(lowerMinIsr(before, topic, fewestReplicas));
+        }
+        return new RecoveryPlan(
+                ImageReplay.replay(before, records),
+                List.copyOf(outOfSync),
+                List.copyOf(withoutReplica));
+    }
 
-/** Several candidates are made eligible, so that the one with the longest log is elected. */
-private static List<MetadataRecord> shrink(TopicPartition name, PartitionImage partition, List<Integer> replicas, List<Integer> candidates, int epoch) {
-return List.of(new MetadataRecord.ReplicasChange(name, replicas, List.of(), List.of(), epoch),
-new MetadataRecord.IsrUpdate(name, candidates.subList(0, 1), null, epoch),
-new MetadataRecord.CandidatesChange(name, candidates.subList(1, candidates.size()), List.of(), epoch),
-new MetadataRecord.OriginChange(name, partition.origin().atRest(), epoch));
-}
+    /** Several candidates are made eligible, so that the one with the longest log is elected. */
+    private static List<MetadataRecord> shrink(
+            TopicPartition name,
+            PartitionImage partition,
+            List<Integer> replicas,
+            List<Integer> candidates,
+            int epoch) {
+        return List.of(
+                new MetadataRecord.ReplicasChange(name, replicas, List.of(), List.of(), epoch),
+                new MetadataRecord.IsrUpdate(name, candidates.subList(0, 1), null, epoch),
+                new MetadataRecord.CandidatesChange(
+                        name, candidates.subList(1, candidates.size()), List.of(), epoch),
+                new MetadataRecord.OriginChange(name, partition.origin().atRest(), epoch));
+    }
 
-/** Below min ISR the high watermark would not advance over the survivor's last records. */
-private static List<MetadataRecord> lowerMinIsr(MetadataImage image, TopicImage topic, int replicas) {
-int minIsr = topic.minInsyncReplicas(replicas);
-if (minIsr <= replicas) { return List.of(); }
-return List.of(new MetadataRecord.ConfigChanged(topic.name(), TopicConfigs.MIN_INSYNC_REPLICAS, Integer.toString(replicas)),
-new MetadataRecord.MinIsrMarked(topic.name(), image.loweredMinIsr().wanted().getOrDefault(topic.name(), minIsr)));
-}
+    /** Below min ISR the high watermark would not advance over the survivor's last records. */
+    private static List<MetadataRecord> lowerMinIsr(
+            MetadataImage image, TopicImage topic, int replicas) {
+        int minIsr = topic.minInsyncReplicas(replicas);
+        if (minIsr <= replicas) {
+            return List.of();
+        }
+        return List.of(
+                new MetadataRecord.ConfigChanged(
+                        topic.name(), TopicConfigs.MIN_INSYNC_REPLICAS, Integer.toString(replicas)),
+                new MetadataRecord.MinIsrMarked(
+                        topic.name(),
+                        image.loweredMinIsr().wanted().getOrDefault(topic.name(), minIsr)));
+    }
 }

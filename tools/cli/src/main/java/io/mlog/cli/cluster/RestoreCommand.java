@@ -7,7 +7,6 @@ import io.mlog.client.AdminClient;
 import io.mlog.model.Plural;
 import io.mlog.protocol.RestoreCluster;
 import io.mlog.protocol.RestoreCluster.Phase;
-import java.io.BufferedReader;
 import java.io.IOException;
 import java.io.PrintWriter;
 import java.util.ArrayList;
