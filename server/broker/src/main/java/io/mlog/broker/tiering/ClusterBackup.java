@@ -77,7 +77,7 @@ public final class ClusterBackup implements Feature, BackupService {
         long id = ThreadLocalRandom.current().nextLong(1, RUN_IDS);
         BackupRun run = new BackupRun(id, broker.log(), survey, settings.schemasTopic());
         if (runs.size() == MOST_RUNS) {
-            runs.pollFirstEntry();
+            runs.remove(runs.keySet().iterator().next());
         }
         runs.put(id, run);
         return run;
