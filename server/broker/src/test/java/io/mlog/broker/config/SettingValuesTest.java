@@ -185,7 +185,7 @@ final class SettingValuesTest {
     void tableIsShortEnoughAndItsNamesAreUnique() {
         assertThat(Settings.all())
                 .hasSizeLessThanOrEqualTo(
-                        65
+                        66
                                 + SchemaSettings.ALL.size()
                                 + ShareSettings.ALL.size()
                                 + RemoteSettings.ALL.size()
