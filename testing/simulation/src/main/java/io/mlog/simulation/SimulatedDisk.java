@@ -113,13 +113,13 @@ final class SimulatedDisk {
         }
     }
 
-    /** Otherwise the replay would repair the segments. */
+    /** Otherwise the replay would repair the segments. Unlike a truncation, zeros go unnoticed. */
     private void eraseJournal() throws IOException {
         Path journal = DATA.resolve(JournalDirectory.NAME);
         for (Path path : files.isDirectory(journal) ? files.list(journal) : List.<Path>of()) {
             if (JournalDirectory.number(path).isPresent()) {
                 try (StoreFile file = files.open(path, FileStore.Open.WRITE)) {
-                    file.truncate(0);
+                    file.write(ByteBuffer.allocate((int) file.size()), 0);
                 }
             }
         }
