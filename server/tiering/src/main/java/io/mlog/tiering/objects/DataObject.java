@@ -134,7 +134,7 @@ public final class DataObject implements ObjectStore.Content {
                 nowMs);
     }
 
-    /** Stores the object in place of a lost one. Returns false if it differs from that one. */
+    /** Stores the object to replace a lost one. Returns false if it differs from that one. */
     public boolean uploadAs(TopicPartition name, TopicIdPartition id, Extent lost)
             throws IOException {
         scan.endChunk();
