@@ -115,6 +115,8 @@ final class SimulatedDisk {
 
     /** Otherwise the replay would repair the segments. Unlike a truncation, zeros go unnoticed. */
     private void eraseJournal() throws IOException {
+        long capacityBytes = files.faults().capacityBytes();
+        files.faults().capacityBytes(Long.MAX_VALUE); // Damage needs no free space.
         Path journal = DATA.resolve(JournalDirectory.NAME);
         for (Path path : files.isDirectory(journal) ? files.list(journal) : List.<Path>of()) {
             if (JournalDirectory.number(path).isPresent()) {
@@ -123,6 +125,7 @@ final class SimulatedDisk {
                 }
             }
         }
+        files.faults().capacityBytes(capacityBytes);
         files.syncAll();
     }
 

@@ -27,7 +27,7 @@ public final class DiskFaults {
         capacityBytes = bytes;
     }
 
-    long capacityBytes() {
+    public long capacityBytes() {
         return capacityBytes;
     }
 
