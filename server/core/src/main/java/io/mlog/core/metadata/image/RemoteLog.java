@@ -1,8 +1,13 @@
 package io.mlog.core.metadata.image;
 
+import io.mlog.model.OffsetGap;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.List;
+
 /**
- * The part of a partition that is in the remote store: a pointer of fixed size to the manifest that
- * lists its objects. The start never falls, and the end only when tiering is disabled for the
+ * The part of a partition that is in the remote store: a pointer of bounded size to the manifest
+ * that lists its objects. The start never falls, and the end only when tiering is disabled for the
  * topic.
  *
  * @param start the first offset that is not deleted; also applies to the local logs
@@ -12,6 +17,8 @@ package io.mlog.core.metadata.image;
  * @param maxTimestampMs no uploaded record has a larger timestamp
  * @param uploadedMs time of the last upload, in ms since the epoch
  * @param oldest lets retention decide without reading the manifest
+ * @param gaps the offsets that restores have skipped, in ascending order. They outlive the objects,
+ *     because local logs and committed offsets may still span them. From metadata version 11.
  */
 public record RemoteLog(
         long start,
@@ -21,10 +28,31 @@ public record RemoteLog(
         long maxTimestampMs,
         long uploadedMs,
         Version version,
-        Oldest oldest) {
+        Oldest oldest,
+        List<OffsetGap> gaps) {
+    /** Older gaps are forgotten, and then count as records. */
+    public static final int MAX_GAPS = 16;
+
     /** Of a partition that has never uploaded anything. */
     public static final RemoteLog NONE =
             new RemoteLog(0, 0, -1, 0, -1, 0, new Version(0, -1, 0), Oldest.NONE);
+
+    public RemoteLog {
+        gaps = List.copyOf(gaps);
+    }
+
+    /** A log without gaps. */
+    public RemoteLog(
+            long start,
+            long end,
+            int lastEpoch,
+            long bytes,
+            long maxTimestampMs,
+            long uploadedMs,
+            Version version,
+            Oldest oldest) {
+        this(start, end, lastEpoch, bytes, maxTimestampMs, uploadedMs, version, oldest, List.of());
+    }
 
     /**
      * One attempt to change a remote log. It names the manifest and the other objects of that
@@ -68,7 +96,31 @@ public record RemoteLog(
                         maxTimestampMs,
                         uploadedMs,
                         version,
-                        oldest);
+                        oldest,
+                        gaps);
+    }
+
+    public RemoteLog withGaps(List<OffsetGap> newGaps) {
+        return new RemoteLog(
+                start, end, lastEpoch, bytes, maxTimestampMs, uploadedMs, version, oldest, newGaps);
+    }
+
+    /** With one more gap, which absorbs the gaps that it touches. */
+    public RemoteLog skipping(OffsetGap gap) {
+        List<OffsetGap> all = new ArrayList<>();
+        long from = gap.from();
+        long to = gap.to();
+        for (OffsetGap each : gaps) {
+            if (each.to() < gap.from() || each.from() > gap.to()) {
+                all.add(each);
+            } else {
+                from = Math.min(from, each.from());
+                to = Math.max(to, each.to());
+            }
+        }
+        all.add(new OffsetGap(from, to));
+        all.sort(Comparator.comparingLong(OffsetGap::from));
+        return withGaps(all.subList(Math.max(0, all.size() - MAX_GAPS), all.size()));
     }
 
     /**
@@ -77,6 +129,14 @@ public record RemoteLog(
      */
     public RemoteLog cleared() {
         return new RemoteLog(
-                start, start, -1, 0, -1, 0, new Version(version.sequence + 1, -1, 0), Oldest.NONE);
+                start,
+                start,
+                -1,
+                0,
+                -1,
+                0,
+                new Version(version.sequence + 1, -1, 0),
+                Oldest.NONE,
+                gaps);
     }
 }
