@@ -33,6 +33,7 @@ final class CommandDispatcher {
                             ProducerIdDecider.allocate(image, c);
                     case MetadataCommand.RaiseSchemaIds c -> SchemaIdDecider.raise(image, c);
                     case MetadataCommand.RestoreMinIsr _ -> MinIsrDecider.restore(image);
+                    case MetadataCommand.SetMissedOffsets c -> MissedOffsetsDecider.set(image, c);
                     case MetadataCommand.UnfenceBroker c -> FencingDecider.unfence(image, c);
                     case MetadataCommand.FenceBroker c -> FencingDecider.fence(image, c);
                     case MetadataCommand.BeginShutdown c -> FencingDecider.beginShutdown(image, c);

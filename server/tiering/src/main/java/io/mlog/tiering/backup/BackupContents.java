@@ -66,7 +66,8 @@ public record BackupContents(MetadataImage image, int users, ByteBuffer encrypte
                 image.balance(),
                 image.remote(),
                 image.schemaIds(),
-                image.loweredMinIsr());
+                image.loweredMinIsr(),
+                image.missedOffsets());
     }
 
     /** Whether the cluster had users, but no key with which to store them. */

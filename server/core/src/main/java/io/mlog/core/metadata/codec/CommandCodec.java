@@ -59,6 +59,7 @@ public final class CommandCodec {
     private static final int ALLOCATE_PRODUCER_IDS = 8;
     private static final int RAISE_SCHEMA_IDS = 45;
     private static final int RESTORE_MIN_ISR = 46;
+    private static final int SET_MISSED_OFFSETS = 50;
 
     /** Stored committed group offsets in the metadata. */
     private static final int COMMIT_GROUP_OFFSETS = 9;
@@ -151,6 +152,11 @@ public final class CommandCodec {
                 SafeguardFields.put(c.ids(), out);
             }
             case MetadataCommand.RestoreMinIsr _ -> out.putByte(RESTORE_MIN_ISR);
+            case MetadataCommand.SetMissedOffsets c -> {
+                out.putByte(SET_MISSED_OFFSETS);
+                out.putText(c.group());
+                out.putOptional(c.offsets(), offsets -> SafeguardFields.put(offsets, out));
+            }
             case AllocateProducerIds c -> {
                 out.putByte(ALLOCATE_PRODUCER_IDS);
                 out.putInt(c.count());
@@ -275,6 +281,10 @@ public final class CommandCodec {
                     case RAISE_SCHEMA_IDS ->
                             new MetadataCommand.RaiseSchemaIds(SafeguardFields.takeSchemaIds(in));
                     case RESTORE_MIN_ISR -> new MetadataCommand.RestoreMinIsr();
+                    case SET_MISSED_OFFSETS ->
+                            new MetadataCommand.SetMissedOffsets(
+                                    in.takeText(),
+                                    in.takeOptional(() -> SafeguardFields.takeMissedOffsets(in)));
                     case ALLOCATE_PRODUCER_IDS -> new AllocateProducerIds(in.takeInt());
                     case COMMIT_GROUP_OFFSETS -> {
                         in.takeText();

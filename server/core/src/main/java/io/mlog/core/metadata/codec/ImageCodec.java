@@ -10,6 +10,7 @@ import io.mlog.core.metadata.image.LoweredMinIsr;
 import io.mlog.core.metadata.image.MetadataFormatException;
 import io.mlog.core.metadata.image.MetadataImage;
 import io.mlog.core.metadata.image.MetadataLevel;
+import io.mlog.core.metadata.image.MissedOffsets;
 import io.mlog.core.metadata.image.PartitionImage;
 import io.mlog.core.metadata.image.RemoteImage;
 import io.mlog.core.metadata.image.ReplicaLog;
@@ -158,6 +159,12 @@ public final class ImageCodec {
         if (image.level() >= MetadataLevel.SAFEGUARDS) {
             SafeguardFields.put(image.schemaIds(), out);
             SafeguardFields.put(image.loweredMinIsr(), out);
+            out.putMap(
+                    image.missedOffsets(),
+                    (group, offsets) -> {
+                        out.putText(group);
+                        SafeguardFields.put(offsets, out);
+                    });
         }
         return out.bytes();
     }
@@ -195,6 +202,13 @@ public final class ImageCodec {
         SchemaIds schemaIds = safeguards ? SafeguardFields.takeSchemaIds(in) : SchemaIds.NONE;
         LoweredMinIsr loweredMinIsr =
                 safeguards ? SafeguardFields.takeLoweredMinIsr(in) : LoweredMinIsr.NONE;
+        Map<String, MissedOffsets> missedOffsets =
+                safeguards
+                        ? in.takeMap(
+                                LEAST_OFFSET_BYTES,
+                                in::takeText,
+                                () -> SafeguardFields.takeMissedOffsets(in))
+                        : Map.of();
         in.end();
         return new MetadataImage(
                 appliedIndex,
@@ -211,7 +225,8 @@ public final class ImageCodec {
                 balance,
                 remote,
                 schemaIds,
-                loweredMinIsr);
+                loweredMinIsr,
+                missedOffsets);
     }
 
     /** A group has a name, and by partition an offset and the time of its commit. */

@@ -1,12 +1,14 @@
 package io.mlog.core.metadata.codec;
 
 import io.mlog.core.metadata.image.LoweredMinIsr;
+import io.mlog.core.metadata.image.MissedOffsets;
 import io.mlog.core.metadata.image.SchemaIds;
 import java.util.Map;
 
 /**
  * The fields of schema IDs and of lowered {@code min.insync.replicas}. Both are maps from a text to
- * 4 bytes; the schema IDs begin with their floor (4 bytes).
+ * 4 bytes; the schema IDs begin with their floor (4 bytes). Missed offsets are a partition and two
+ * offsets (8 bytes each).
  */
 final class SafeguardFields {
     private SafeguardFields() {}
@@ -18,6 +20,16 @@ final class SafeguardFields {
 
     static void put(LoweredMinIsr lowered, FieldWriter out) {
         putNumbers(lowered.wanted(), out);
+    }
+
+    static void put(MissedOffsets offsets, FieldWriter out) {
+        out.putPartition(offsets.partition());
+        out.putLong(offsets.firstOffset());
+        out.putLong(offsets.lastOffset());
+    }
+
+    static MissedOffsets takeMissedOffsets(FieldReader in) {
+        return new MissedOffsets(in.takePartition(), in.takeLong(), in.takeLong());
     }
 
     static SchemaIds takeSchemaIds(FieldReader in) {

@@ -6,6 +6,7 @@ import io.mlog.core.metadata.image.BalanceProgress;
 import io.mlog.core.metadata.image.ConfigEdit;
 import io.mlog.core.metadata.image.ConfigOwner;
 import io.mlog.core.metadata.image.MetadataLevel;
+import io.mlog.core.metadata.image.MissedOffsets;
 import io.mlog.core.metadata.image.RemoteLog;
 import io.mlog.core.metadata.image.ReplicaLog;
 import io.mlog.core.metadata.image.SchemaIds;
@@ -446,6 +447,10 @@ public sealed interface MetadataCommand {
      * Restores each {@code min.insync.replicas} that mlog lowered, if enough replicas are in sync.
      */
     record RestoreMinIsr() implements MetadataCommand {}
+
+    /** Records the first loss of a share group, if there is room. Null acknowledges the loss. */
+    record SetMissedOffsets(String group, @Nullable MissedOffsets offsets)
+            implements MetadataCommand {}
 
     /**
      * Changes users, ACLs and quotas.

@@ -38,6 +38,7 @@ public final class ImageReplay {
     private long nextProducerId;
     private SchemaIds schemaIds;
     private final CopyOnWriteMap<String, Integer> loweredMinIsr;
+    private final CopyOnWriteMap<String, MissedOffsets> missedOffsets;
     private AccessImage access;
     private BalanceImage balance;
     private final RemoteDraft remote;
@@ -55,6 +56,7 @@ public final class ImageReplay {
         nextProducerId = before.nextProducerId();
         schemaIds = before.schemaIds();
         loweredMinIsr = new CopyOnWriteMap<>(before.loweredMinIsr().wanted());
+        missedOffsets = new CopyOnWriteMap<>(before.missedOffsets());
         access = before.access();
         balance = before.balance();
         remote = new RemoteDraft(before.remote());
@@ -128,6 +130,13 @@ public final class ImageReplay {
                     loweredMinIsr.put(mark.topic(), mark.wanted());
                 }
             }
+            case MetadataRecord.MissedOffsetsChanged changed -> {
+                if (changed.offsets() == null) {
+                    missedOffsets.remove(changed.group());
+                } else {
+                    missedOffsets.put(changed.group(), changed.offsets());
+                }
+            }
             case ConfigsReplaced replaced -> {
                 if (replaced.configs().isEmpty()) {
                     configs.remove(replaced.owner());
@@ -155,7 +164,8 @@ public final class ImageReplay {
                 balance,
                 remote.image(),
                 schemaIds,
-                new LoweredMinIsr(loweredMinIsr.map()));
+                new LoweredMinIsr(loweredMinIsr.map()),
+                missedOffsets.map());
     }
 
     private BrokerImage broker(int id) {

@@ -23,6 +23,7 @@ import java.util.Optional;
  * @param nextProducerId first producer id that was not given out
  * @param configs configs of brokers and groups that were set while they run; none is empty
  * @param access users, ACLs and quotas
+ * @param missedOffsets the first unacknowledged loss of each share group
  */
 public record MetadataImage(
         long appliedIndex,
@@ -39,7 +40,8 @@ public record MetadataImage(
         BalanceImage balance,
         RemoteImage remote,
         SchemaIds schemaIds,
-        LoweredMinIsr loweredMinIsr) {
+        LoweredMinIsr loweredMinIsr,
+        Map<String, MissedOffsets> missedOffsets) {
     /** Nothing applied yet. Broker ids start at 1. */
     public static final MetadataImage EMPTY =
             new MetadataImage(
@@ -50,6 +52,7 @@ public record MetadataImage(
         topicNames = Map.copyOf(topicNames);
         brokers = Map.copyOf(brokers);
         configs = Map.copyOf(configs);
+        missedOffsets = Map.copyOf(missedOffsets);
     }
 
     /** An image without any state of the balancer or the remote store. */
@@ -80,7 +83,8 @@ public record MetadataImage(
                 BalanceImage.EMPTY,
                 RemoteImage.EMPTY,
                 SchemaIds.NONE,
-                LoweredMinIsr.NONE);
+                LoweredMinIsr.NONE,
+                Map.of());
     }
 
     /** The configs that were set for this owner. */
@@ -152,6 +156,7 @@ public record MetadataImage(
                 balance,
                 remote,
                 schemaIds,
-                loweredMinIsr);
+                loweredMinIsr,
+                missedOffsets);
     }
 }

@@ -153,6 +153,10 @@ public sealed interface MetadataRecord {
      */
     record MinIsrMarked(String topic, @Nullable Integer wanted) implements MetadataRecord {}
 
+    /** A share group has lost records. Null means that the loss was acknowledged. */
+    record MissedOffsetsChanged(String group, @Nullable MissedOffsets offsets)
+            implements MetadataRecord {}
+
     /** Users, ACLs or quotas changed. */
     record AccessChanged(List<AccessEdit> edits) implements MetadataRecord {}
 }
