@@ -20,6 +20,7 @@ final class RemoteFields {
     private static final int UPLOADED = 1;
     private static final int REBUILT = 2;
     private static final int RELEASED = 3;
+    private static final int BACKLOG_BYTES = 3 * Long.BYTES + Integer.BYTES;
     private static final int LEAST_TOPIC_BYTES = 2 * Long.BYTES + Integer.BYTES;
     private static final Comparator<TopicId> BY_BITS =
             Comparator.comparingLong(TopicId::mostSignificantBits)
@@ -42,6 +43,7 @@ final class RemoteFields {
         out.putOptional(remote.restore().orElse(null), state -> RestoreFields.put(state, out));
         if (level >= MetadataLevel.SAFEGUARDS) {
             put(remote.identity(), out);
+            putBacklogs(remote.backlogs(), out);
         }
     }
 
@@ -57,7 +59,8 @@ final class RemoteFields {
                                                 in::takeInt,
                                                 () -> takeLog(in)))),
                 Optional.ofNullable(in.takeOptional(() -> RestoreFields.takeState(in))),
-                level >= MetadataLevel.SAFEGUARDS ? takeIdentity(in) : StoreIdentity.NONE);
+                level >= MetadataLevel.SAFEGUARDS ? takeIdentity(in) : StoreIdentity.NONE,
+                level >= MetadataLevel.SAFEGUARDS ? takeBacklogs(in) : Map.of());
     }
 
     static void put(StoreIdentity identity, FieldWriter out) {
@@ -69,6 +72,22 @@ final class RemoteFields {
 
     static StoreIdentity takeIdentity(FieldReader in) {
         return new StoreIdentity(in.takeLong(), in.takeLong(), in.takeLong(), in.takeFlag());
+    }
+
+    static void putBacklogs(Map<TopicIdPartition, Long> backlogs, FieldWriter out) {
+        Comparator<TopicIdPartition> order =
+                Comparator.comparing(TopicIdPartition::topicId, BY_BITS)
+                        .thenComparingInt(TopicIdPartition::partition);
+        out.putList(
+                backlogs.entrySet().stream().sorted(Map.Entry.comparingByKey(order)).toList(),
+                backlog -> {
+                    out.putPartitionId(backlog.getKey());
+                    out.putLong(backlog.getValue());
+                });
+    }
+
+    static Map<TopicIdPartition, Long> takeBacklogs(FieldReader in) {
+        return in.takeMap(BACKLOG_BYTES, in::takePartitionId, in::takeLong);
     }
 
     static void put(CommitRemote command, FieldWriter out) {

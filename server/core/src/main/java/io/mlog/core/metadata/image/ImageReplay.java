@@ -117,6 +117,7 @@ public final class ImageReplay {
                 remote.remove(deleted.id());
             }
             case MetadataRecord.StoreIdentityChanged changed -> remote.put(changed.identity());
+            case MetadataRecord.BacklogChanged changed -> remote.put(changed);
             case MetadataRecord.RemoteLogChanged changed ->
                     remote.put(changed.partition(), changed.log());
             case MetadataRecord.RestoreChanged changed -> remote.put(changed.state());

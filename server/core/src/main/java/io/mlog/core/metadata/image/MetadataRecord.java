@@ -51,6 +51,9 @@ public sealed interface MetadataRecord {
     /** The remote store was adopted, marked or contested. */
     record StoreIdentityChanged(StoreIdentity identity) implements MetadataRecord {}
 
+    /** An entry of {@link RemoteImage#backlogs} is set, or removed if the index is 0. */
+    record BacklogChanged(TopicIdPartition partition, long sinceIndex) implements MetadataRecord {}
+
     /** A restore began or finished, or its source was taken over. */
     record RestoreChanged(RestoreState state) implements MetadataRecord {}
 

@@ -10,11 +10,13 @@ import java.util.Optional;
 final class RemoteDraft {
     private final RemoteImage before;
     private final Map<TopicId, Map<Integer, RemoteLog>> changed = new HashMap<>();
+    private final Map<TopicIdPartition, Long> backlogs;
     private Optional<RestoreState> restore;
     private StoreIdentity identity;
 
     RemoteDraft(RemoteImage before) {
         this.before = before;
+        this.backlogs = new HashMap<>(before.backlogs());
         this.restore = before.restore();
         this.identity = before.identity();
     }
@@ -32,7 +34,14 @@ final class RemoteDraft {
                 .put(partition.partition(), log);
     }
 
+    void put(MetadataRecord.BacklogChanged change) {
+        backlogs.compute(
+                change.partition(),
+                (_, _) -> change.sinceIndex() == 0 ? null : change.sinceIndex());
+    }
+
     void remove(TopicId topic) {
+        backlogs.keySet().removeIf(partition -> partition.topicId().equals(topic));
         if (before.logs().containsKey(topic)) {
             changed.put(topic, new HashMap<>());
         }
@@ -40,6 +49,7 @@ final class RemoteDraft {
 
     RemoteImage image() {
         if (changed.isEmpty()
+                && backlogs.equals(before.backlogs())
                 && restore.equals(before.restore())
                 && identity.equals(before.identity())) {
             return before;
@@ -48,6 +58,6 @@ final class RemoteDraft {
         changed.forEach((topic, partitions) ->
                 logs.compute(
                         topic, (id, old) -> partitions.isEmpty() ? null : Map.copyOf(partitions)));
-        return new RemoteImage(logs, restore, identity);
+        return new RemoteImage(logs, restore, identity, backlogs);
     }
 }

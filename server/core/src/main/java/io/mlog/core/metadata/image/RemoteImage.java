@@ -11,20 +11,24 @@ import java.util.Optional;
  *
  * @param logs by topic and partition number; only partitions that have used the store
  * @param restore empty unless the cluster was, or is being, restored from a backup
+ * @param backlogs the partitions that may have records for which uploaded group state did not wait,
+ *     each with the metadata index from which group state waits for it
  */
 public record RemoteImage(
         Map<TopicId, Map<Integer, RemoteLog>> logs,
         Optional<RestoreState> restore,
-        StoreIdentity identity) {
+        StoreIdentity identity,
+        Map<TopicIdPartition, Long> backlogs) {
     public static final RemoteImage EMPTY = new RemoteImage(Map.of());
 
     public RemoteImage {
         logs = Map.copyOf(logs);
+        backlogs = Map.copyOf(backlogs);
     }
 
     /** Of a cluster that was not restored. */
     public RemoteImage(Map<TopicId, Map<Integer, RemoteLog>> logs) {
-        this(logs, Optional.empty(), StoreIdentity.NONE);
+        this(logs, Optional.empty(), StoreIdentity.NONE, Map.of());
     }
 
     /** Whether a restore has begun and not finished. */
