@@ -4,9 +4,11 @@ import io.mlog.core.metadata.command.MetadataCommand.RaiseLevel;
 import io.mlog.core.metadata.image.BrokerImage;
 import io.mlog.core.metadata.image.MetadataImage;
 import io.mlog.core.metadata.image.MetadataLevel;
+import io.mlog.core.metadata.image.MetadataRecord;
 import io.mlog.core.metadata.image.MetadataRecord.LevelRaised;
 import io.mlog.model.ErrorCode;
 import io.mlog.model.MlogException;
+import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
 
@@ -37,7 +39,9 @@ final class LevelDecider {
                                             older.version(),
                                             command.level()));
                 });
-        return Decision.accept(List.of(new LevelRaised(command.level())));
+        List<MetadataRecord> records = new ArrayList<>(List.of(new LevelRaised(command.level())));
+        records.addAll(BacklogDecider.raise(image, command.level()));
+        return Decision.accept(records);
     }
 
     /** Refuses a command that brokers of an earlier level would not understand. */

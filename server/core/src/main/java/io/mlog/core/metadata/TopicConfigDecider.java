@@ -77,6 +77,7 @@ final class TopicConfigDecider {
         Map<String, String> after = checked(image, wished, fewestReplicas(topic));
         List<MetadataRecord> records =
                 new ArrayList<>(RemoteDecider.reconfigure(image, topic, after));
+        records.addAll(BacklogDecider.reconfigure(image, topic, after));
         TreeSet<String> names = new TreeSet<>(before.keySet());
         names.addAll(after.keySet());
         for (String name : names) {

@@ -87,6 +87,7 @@ public final class CommandCodec {
     private static final int SET_BALANCE_PROGRESS = 28;
     private static final int COMMIT_REMOTE = 29;
     private static final int RESTORE = 30;
+    private static final int END_BACKLOGS = 31;
     private static final int SET_STORE_IDENTITY = 40;
 
     private static final int PUT = 0;
@@ -216,6 +217,10 @@ public final class CommandCodec {
                 out.putByte(UNPIN_PARTITIONS);
                 out.putList(c.partitions(), out::putPartition);
             }
+            case MetadataCommand.EndBacklogs c -> {
+                out.putByte(END_BACKLOGS);
+                RemoteFields.putBacklogs(c.backlogs(), out);
+            }
             case MetadataCommand.SetStoreIdentity c -> {
                 out.putByte(SET_STORE_IDENTITY);
                 RemoteFields.put(c.expected(), out);
@@ -315,6 +320,8 @@ public final class CommandCodec {
                     case SET_STORE_IDENTITY ->
                             new MetadataCommand.SetStoreIdentity(
                                     RemoteFields.takeIdentity(in), RemoteFields.takeIdentity(in));
+                    case END_BACKLOGS ->
+                            new MetadataCommand.EndBacklogs(RemoteFields.takeBacklogs(in));
                     case COMMIT_REMOTE -> RemoteFields.takeCommit(in);
                     case RESTORE -> RestoreFields.takeCommand(in);
                     case MARK_LEAVING -> new MarkLeaving(in.takeInt(), in.takeFlag());

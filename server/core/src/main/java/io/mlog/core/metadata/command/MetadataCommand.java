@@ -309,6 +309,18 @@ public sealed interface MetadataCommand {
     record SetStoreIdentity(StoreIdentity expected, StoreIdentity next)
             implements MetadataCommand {}
 
+    /**
+     * Removes these backlogs of uploads, unless a later one has replaced them. From {@link
+     * MetadataLevel} 11 on.
+     *
+     * @param backlogs the metadata index at which each began
+     */
+    record EndBacklogs(Map<TopicIdPartition, Long> backlogs) implements MetadataCommand {
+        public EndBacklogs {
+            backlogs = Map.copyOf(backlogs);
+        }
+    }
+
     /** One change of a {@link CommitRemote}. It applies only in the present leader epoch. */
     sealed interface RemoteChange {
         TopicIdPartition partition();
