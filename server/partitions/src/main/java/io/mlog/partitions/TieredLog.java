@@ -3,6 +3,7 @@ package io.mlog.partitions;
 import io.mlog.core.metadata.command.MetadataCommand.RemoteChange;
 import io.mlog.core.metadata.image.RemoteLog;
 import io.mlog.core.metadata.image.TopicSettings;
+import io.mlog.core.tiering.Coverage;
 import io.mlog.core.tiering.TierPlan;
 import io.mlog.core.tiering.TierPolicy;
 import io.mlog.model.ErrorCode;
@@ -32,6 +33,9 @@ public final class TieredLog {
     /** How long a failed read is reported if no consumer repeats it. */
     private static final long FAILED_READ_MS = 60_000;
 
+    /** Group state that waits for its upload grows by this many segments before it is cleaned. */
+    private static final int MOST_WAITING_SEGMENTS = 8;
+
     private final ReplicaState replica;
 
     /**
@@ -41,6 +45,7 @@ public final class TieredLog {
 
     private volatile Uploads uploads = Uploads.IDLE;
     private volatile int rewritingEpoch = -1;
+    private volatile @Nullable Pruned pruned;
     private volatile @Nullable FailedRead failedRead;
 
     private volatile @Nullable Missing missing;
@@ -57,6 +62,8 @@ public final class TieredLog {
             return new Missing(key, from, end, rewritable);
         }
     }
+
+    private record Pruned(int leaderEpoch, long logEnd) {}
 
     private record FailedRead(long offset, long atMs, String problem) {}
 
@@ -254,9 +261,46 @@ public final class TieredLog {
         if (rewritingEpoch >= 0 && rewritingEpoch == replica.role().leaderEpoch()) {
             return 0;
         }
-        return policy().uploads()
+        return policy().uploads() && !outgrowsBackup()
                 ? Math.min(replica.stableEnd(), remote().end())
                 : replica.stableEnd();
+    }
+
+    /**
+     * The upload of group state waits for all other partitions, which must not fill the disk. The
+     * pauses between such cleanings let a rewrite of the backup begin.
+     */
+    private boolean outgrowsBackup() {
+        PartitionLog log = replica.log();
+        long cleaned = Math.max(log.cleanedOffset(), prunedEnd());
+        return Coverage.isGroupState(name().topic())
+                && log.estimateBytesFrom(Math.max(remote().end(), cleaned))
+                        > (long) MOST_WAITING_SEGMENTS
+                                * replica.settings().topic().segments().bytes();
+    }
+
+    /**
+     * Whether the leader may now delete old share state although the backup lacks the records that
+     * replace it. If so, this raises {@link #cleanedEnd}.
+     */
+    public boolean beginPruningBeyondBackup() {
+        boolean allowed = outgrowsBackup();
+        if (allowed) {
+            pruned = new Pruned(replica.role().leaderEpoch(), replica.log().logEndOffset());
+        }
+        return allowed;
+    }
+
+    private long prunedEnd() {
+        Pruned last = pruned;
+        return last != null && last.leaderEpoch == replica.role().leaderEpoch() ? last.logEnd : 0;
+    }
+
+    /**
+     * A copy of the local log must reach this offset, or it lacks what replaced removed records.
+     */
+    public long cleanedEnd() {
+        return Math.max(replica.log().compactionReach(), prunedEnd());
     }
 
     /**

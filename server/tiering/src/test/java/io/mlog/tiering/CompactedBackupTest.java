@@ -117,6 +117,19 @@ class CompactedBackupTest {
         assertThat(log.restoredOffsets(log.remote())).containsOnlyKeys("kept");
     }
 
+    @Test
+    void theUploadIntervalDoesNotDelayAnErasure() {
+        log.reconfigure(Map.of("max.compaction.lag.ms", "100"));
+        log.pass(5_000);
+        RecordBatchBuilder batch = new RecordBatchBuilder(1024, 1024);
+        batch.append(log.timer.millis(), UTF_8.encode("erased"), null, List.of());
+        log.append(log.partition, batch.build());
+
+        log.pass(TieredPartition.UPLOAD_MS / 2);
+
+        assertThat(log.remote().end()).isOne();
+    }
+
     /** The state after a crash that came before the cleaner's offsets were saved. */
     private void forgetCompactions() {
         try {

@@ -55,6 +55,7 @@ import io.mlog.storage.segment.LogConfig;
 import io.mlog.tiering.objects.Keys;
 import io.mlog.tiering.objects.TransferBuffers;
 import io.mlog.tiering.read.ChunkCache;
+import io.mlog.tiering.write.UploadSchedule;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.nio.ByteBuffer;
@@ -131,6 +132,17 @@ final class TieredPartition implements MetadataLog {
     /** The topic also gets {@code more} partitions after the first one, in {@link #others}. */
     TieredPartition(Map<String, String> configs, long bytesPerSecond, int objectBytes, int more)
             throws IOException {
+        this(NAME, UploadSchedule.BY_POLICY, configs, bytesPerSecond, objectBytes, more);
+    }
+
+    TieredPartition(
+            TopicPartition name,
+            UploadSchedule schedule,
+            Map<String, String> configs,
+            long bytesPerSecond,
+            int objectBytes,
+            int more)
+            throws IOException {
         timer.pass(1_800_000_000_000L);
         files.createDirectories(STORE);
         tiering =
@@ -146,6 +158,7 @@ final class TieredPartition implements MetadataLog {
                         this,
                         timer,
                         this::context);
+        tiering.scheduleBy(schedule);
         Map<String, String> all =
                 new HashMap<>(
                         Map.of(
@@ -169,13 +182,13 @@ final class TieredPartition implements MetadataLog {
                         null,
                         MetadataLevel.told("0", "")));
         apply(new UnfenceBroker(1, 10, List.of()));
-        apply(new CreateTopic(NAME.topic(), TOPIC, 1 + more, 1, List.of(), all));
+        apply(new CreateTopic(name.topic(), TOPIC, 1 + more, 1, List.of(), all));
         DataDirectory data =
                 DataDirectory.open(files, Path.of("/data"), 0, Clock.systemUTC(), new Random(1));
         data.claim("cluster", "node-1");
-        partition = open(data, NAME, TestSettings.of(all));
+        partition = open(data, name, TestSettings.of(all));
         for (int index = 1; index <= more; index++) {
-            others.add(open(data, new TopicPartition(NAME.topic(), index), TestSettings.of(all)));
+            others.add(open(data, new TopicPartition(name.topic(), index), TestSettings.of(all)));
         }
         records = new LocalRecords(hosted, timer, Runnable::run, timer, memory);
     }

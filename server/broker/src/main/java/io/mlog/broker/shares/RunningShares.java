@@ -76,7 +76,8 @@ record RunningShares(Shares shares, PeerExchanges peers) {
         }
 
         private long deletable(Partition partition, long offset) {
-            if (!partition.tiered().policy().uploads()) {
+            if (!partition.tiered().policy().uploads()
+                    || partition.tiered().beginPruningBeyondBackup()) {
                 return offset;
             }
             return pruning.deletable(

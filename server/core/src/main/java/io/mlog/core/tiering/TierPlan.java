@@ -201,7 +201,11 @@ public final class TierPlan {
         if (local.stableEnd() <= firstWaiting(remote, local.start())) {
             return false;
         }
-        long dueMs = dueMs(policy);
+        // Compaction waits for the upload, which therefore must not outlast max.compaction.lag.ms.
+        long dueMs =
+                policy.topic().compact()
+                        ? Math.min(dueMs(policy), policy.topic().compaction().maxLagMs())
+                        : dueMs(policy);
         long dueBytes =
                 isDelayed(policy) ? policy.topic().remote().lagBytes() : policy.objectBytes();
         return (dueMs >= 0 && local.waitingMs() >= dueMs)

@@ -2,6 +2,7 @@ package io.mlog.tiering.write;
 
 import io.mlog.core.tiering.TierPlan;
 import io.mlog.core.tiering.TierPolicy;
+import io.mlog.partitions.TieredLog;
 import io.mlog.records.BatchHeader;
 import io.mlog.records.RecordsSlice;
 import io.mlog.storage.log.PartitionLog;
@@ -57,8 +58,8 @@ final class BackupErasure {
     }
 
     /** The first offset that no compaction is known to have reached. */
-    long compactedEnd(PartitionLog log) {
-        return Math.max(foundEnd, log.compactionReach());
+    long compactedEnd(TieredLog log) {
+        return Math.max(foundEnd, log.cleanedEnd());
     }
 
     /** A topic with {@code max.compaction.lag.ms} is rewritten at most once in that time. */

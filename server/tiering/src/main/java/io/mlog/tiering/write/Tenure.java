@@ -87,7 +87,7 @@ final class Tenure {
         return new TierPlan.Local(
                 start,
                 stableEnd,
-                erasure.compactedEnd(log),
+                erasure.compactedEnd(partition.tiered()),
                 log.sizeBytes(),
                 Math.max(0, log.estimateBytesFrom(first) - uncommitted),
                 waits ? waitingMs + inheritedMs : 0,
@@ -126,9 +126,11 @@ final class Tenure {
     }
 
     /** The rewrite in progress. One that cannot continue is abandoned. */
-    @Nullable Rewrite rewrite(TierPolicy policy, RemoteLog remote, long localStart) {
+    @Nullable Rewrite rewrite(TierPolicy policy, RemoteLog remote, TierPlan.Local local) {
         rewriting(
-                rewrite != null && rewrite.canContinue(policy, remote, localStart)
+                rewrite != null
+                                && rewrite.canContinue(policy, remote, local.start())
+                                && local.cleanedOffset() <= rewrite.leastEnd()
                         ? rewrite
                         : null);
         return rewrite;

@@ -210,7 +210,7 @@ final class Upload {
                 StableReader.Read read =
                         partition.tiered().readLocal(offset, room, task.local.stableEnd());
                 held.add(read.records());
-                if (task.policy.keptLocally() && continues()) {
+                if (task.policy.keptLocally() && task.rewrite == null) {
                     BackupErasure.checkUncompacted(read.records(), offset);
                 }
                 add(object, read, offset);

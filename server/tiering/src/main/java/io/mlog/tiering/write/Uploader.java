@@ -118,10 +118,13 @@ public final class Uploader {
         RemoteLog remote = tenure.partition.tiered().remote();
         long limit = schedule.limit(tenure.partition, tenure.leaderEpoch);
         TierPlan.Local local = tenure.look(policy, remote, limit, nowMs, wallMs);
-        if (limit == UploadSchedule.HELD || !tenure.mayStart(nowMs) || !tenure.isPresent()) {
+        if (!tenure.mayStart(nowMs) || !tenure.isPresent()) {
             return null;
         }
-        Rewrite rewrite = tenure.rewrite(policy, remote, local.start());
+        Rewrite rewrite = tenure.rewrite(policy, remote, local);
+        if (limit == UploadSchedule.HELD || limit < local.cleanedOffset()) {
+            return null; // The backup keeps its state until the records that replace it may follow.
+        }
         long outlivedEnd = tenure.outlivedEnd(policy, remote, nowMs, wallMs);
         if (outlivedEnd > remote.start()) {
             delete(tenure, remote, outlivedEnd, policy.retentionReason(true));
