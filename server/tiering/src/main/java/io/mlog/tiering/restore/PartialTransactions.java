@@ -2,29 +2,37 @@ package io.mlog.tiering.restore;
 
 import io.mlog.core.producer.SavedProducer;
 import io.mlog.model.TopicPartition;
+import io.mlog.records.AbortedTransaction;
+import io.mlog.storage.remote.Manifest;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.TreeMap;
+import java.util.stream.Collectors;
 
 /**
  * Finds the producers whose last transactions may have come back in part, from the producer state
  * at the end of each restored log. The backup lacks the partitions of a transaction, so it has two
  * signs only: a log ends inside a committed transaction, or a producer's epoch differs between
- * logs. Since KIP-890, each transaction has its own epoch. Any thread; its monitor guards its
- * state.
+ * logs. Since KIP-890, each transaction has its own epoch. Neither sign can rule a producer out, so
+ * the others are listed too. Any thread; its monitor guards its state.
  */
 final class PartialTransactions {
     private static final int MOST_PRODUCERS = 20_000;
-    private static final int MOST_NAMED = 20;
+    private static final int MOST_EXPLAINED = 20;
 
     private final Map<Long, Ends> producers = new TreeMap<>();
-    private boolean overflowed;
+    private boolean incomplete;
 
     /** Where a producer ends in one log; {@code cut} if that is inside a committed transaction. */
     private record Last(TopicPartition partition, int epoch, boolean cut) {}
 
     private record Ends(Last earliest, Last latest) {
+        boolean differ() {
+            return earliest.cut || earliest.epoch < latest.epoch;
+        }
+
         Ends with(Ends other) {
             boolean earlier =
                     !earliest.cut && (other.earliest.cut || other.earliest.epoch < earliest.epoch);
@@ -34,6 +42,24 @@ final class PartialTransactions {
         }
     }
 
+    /** Notes the producers at the end of a log. */
+    void note(TopicPartition partition, Manifest manifest) {
+        Set<Long> aborted =
+                manifest.aborting().stream()
+                        .map(AbortedTransaction::producerId)
+                        .collect(Collectors.toSet());
+        if (manifest.producers().hasRemaining()) {
+            for (SavedProducer producer : SavedProducer.read(manifest.producers())) {
+                note(partition, producer, aborted.contains(producer.producerId()));
+            }
+        }
+    }
+
+    /** Notes that the producers of a log are unknown. */
+    synchronized void noteUnreadable() {
+        incomplete = true;
+    }
+
     /** Notes a producer of a log. {@code aborted} says how its open transaction ended. */
     synchronized void note(TopicPartition partition, SavedProducer producer, boolean aborted) {
         boolean open = producer.transaction().isPresent();
@@ -41,7 +67,7 @@ final class PartialTransactions {
             return;
         }
         if (producers.size() == MOST_PRODUCERS && !producers.containsKey(producer.producerId())) {
-            overflowed = true;
+            incomplete = true;
             return;
         }
         Last last = new Last(partition, producer.epoch(), open && !aborted);
@@ -50,12 +76,15 @@ final class PartialTransactions {
 
     synchronized List<String> warnings() {
         List<String> all = new ArrayList<>();
+        List<String> others = new ArrayList<>();
         producers.forEach((id, ends) -> {
-            if (ends.earliest.cut) {
+            if (all.size() == MOST_EXPLAINED || !ends.differ()) {
+                others.add(id.toString());
+            } else if (ends.earliest.cut) {
                 all.add(
                         "a transaction of producer ID %s may have come back in part: %s ends before its commit marker"
                                 .formatted(id, ends.earliest.partition));
-            } else if (ends.earliest.epoch < ends.latest.epoch) {
+            } else {
                 all.add(
                         "transactions of producer ID %s may have come back in part: %s has them up to producer epoch %s, but %s only up to %s"
                                 .formatted(
@@ -66,10 +95,14 @@ final class PartialTransactions {
                                         ends.earliest.epoch));
             }
         });
-        List<String> named = new ArrayList<>(all.subList(0, Math.min(all.size(), MOST_NAMED)));
-        if (overflowed || all.size() > MOST_NAMED) {
-            named.add("transactions of further producers may have come back in part");
+        if (!others.isEmpty()) {
+            all.add(
+                    "unless 'mlog cluster backup' or a clean stop followed them, the last transactions of these producer IDs may have come back in part: "
+                            + String.join(", ", others));
         }
-        return named;
+        if (incomplete) {
+            all.add("transactions of further producers may have come back in part");
+        }
+        return all;
     }
 }

@@ -54,7 +54,7 @@ final class RestoreJob {
         return plan;
     }
 
-    /** What the logs that this job has written show about transactions. Any thread. */
+    /** What the restored logs show about transactions. Any thread. */
     List<String> warnings() {
         return partial.warnings();
     }
@@ -129,6 +129,8 @@ final class RestoreJob {
         for (TopicImage topic : topics) {
             if (context.log().image().topic(topic.id()).isPresent()) {
                 completed.addAndGet(topic.partitions().size());
+                topic.partitions()
+                        .forEach(each -> work.add(() -> noteProducers(topic, each.partition())));
             } else {
                 missing.add(topic);
                 logs.add(planLogs(topic, work));
@@ -140,6 +142,22 @@ final class RestoreJob {
             steps.add(plan.creation(missing.get(i), List.of(logs.get(i))));
         }
         return steps;
+    }
+
+    /** An interrupted job has created the topic, but has not reported its transactions. */
+    private void noteProducers(TopicImage topic, int index) {
+        RemoteLog log = plan.logOf(topic, index);
+        if (log.isEmpty()) {
+            return;
+        }
+        try {
+            TopicIdPartition id = new TopicIdPartition(topic.id(), index);
+            partial.note(
+                    new TopicPartition(topic.name(), index),
+                    context.objects().manifest(plan.backup().cluster(), id, log.version()));
+        } catch (IOException unreadable) {
+            partial.noteUnreadable();
+        }
     }
 
     /** The array that the added work fills. */

@@ -35,7 +35,8 @@ class PartialTransactionsTest {
         note("b", 8, 4, false, false);
 
         assertThat(found.warnings())
-                .singleElement()
+                .hasSize(2)
+                .first()
                 .asString()
                 .contains("ID 7", "b-0 has them up to producer epoch 5, but a-0 only up to 3");
     }
@@ -46,6 +47,28 @@ class PartialTransactionsTest {
         note("b", 7, 3, true, false);
         note("b", 8, 3, true, true);
 
-        assertThat(found.warnings()).singleElement().asString().contains("ID 7", "b-0 ends");
+        assertThat(found.warnings())
+                .filteredOn(each -> each.contains("b-0 ends"))
+                .singleElement()
+                .asString()
+                .contains("ID 7");
+    }
+
+    @Test
+    void aProducerIsNamedEvenIfAnotherPartitionLacksItOrHasTheSameEpoch() {
+        note("a", 7, 0, false, false);
+        note("a", 8, 0, false, false);
+        note("b", 8, 0, false, false);
+
+        assertThat(found.warnings()).singleElement().asString().endsWith("in part: 7, 8");
+    }
+
+    @Test
+    void producersThatAreTooManyToExplainAreStillNamed() {
+        for (int producer = 0; producer < 22; producer++) {
+            note("a", producer, 0, true, false);
+        }
+
+        assertThat(found.warnings()).hasSize(21).last().asString().endsWith(": 20, 21");
     }
 }
