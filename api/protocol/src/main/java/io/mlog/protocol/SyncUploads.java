@@ -36,13 +36,17 @@ public final class SyncUploads {
      * @param backupIndex of the last backup of the metadata that it wrote; -1 if there is none
      * @param busy whether wanted records are being uploaded
      * @param problem the last error of an upload
+     * @param staying whether it has a remote store and is not stopping
+     * @param damaged a partition of which the store has lost objects
      */
     public record Response(
             List<End> ends,
             long ageMs,
             long backupIndex,
             @OmitDefault boolean busy,
-            Optional<String> problem)
+            Optional<String> problem,
+            @OmitDefault boolean staying,
+            Optional<String> damaged)
             implements RpcResponse {
         public Response {
             ends = List.copyOf(ends);

@@ -43,7 +43,9 @@ record BackupHandler(Services services) {
                         uploads.ageMs(),
                         uploads.backupIndex(),
                         uploads.busy(),
-                        uploads.problem()));
+                        uploads.problem(),
+                        !uploads.staying().isEmpty(),
+                        uploads.damaged()));
     }
 
     private BackupService backup() {

@@ -50,7 +50,15 @@ public interface BackupService {
      *     empty
      * @param backupIndex of the last backup of the metadata; -1 if there is none
      * @param busy whether wanted records are being uploaded
+     * @param staying the IDs of the brokers that have a remote store and are not stopping
+     * @param damaged a partition of which the store has lost objects
      */
     record Uploads(
-            List<End> ends, long ageMs, long backupIndex, boolean busy, Optional<String> problem) {}
+            List<End> ends,
+            long ageMs,
+            long backupIndex,
+            boolean busy,
+            Optional<String> problem,
+            List<Integer> staying,
+            Optional<String> damaged) {}
 }

@@ -10,6 +10,7 @@ import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.function.BiPredicate;
 import java.util.function.Predicate;
 
 /**
@@ -31,12 +32,22 @@ final class BackupPoint {
      * @param image has everything that was committed before the moment
      */
     BackupPoint(MetadataImage image, Predicate<TopicImage> included) {
+        this(image, included, (_, _) -> true);
+    }
+
+    /** A point of only those partitions of the included topics that are in {@code scope}. */
+    BackupPoint(
+            MetadataImage image,
+            Predicate<TopicImage> included,
+            BiPredicate<TopicImage, PartitionImage> scope) {
         this.included = included;
         for (TopicImage topic : image.topicsInOrder()) {
             if (included.test(topic)) {
                 for (PartitionImage partition : topic.partitions()) {
                     TopicIdPartition id = new TopicIdPartition(topic.id(), partition.partition());
-                    missing.put(id, new End(id, partition.leaderEpoch(), UNKNOWN));
+                    if (scope.test(topic, partition)) {
+                        missing.put(id, new End(id, partition.leaderEpoch(), UNKNOWN));
+                    }
                 }
             }
         }
@@ -63,7 +74,8 @@ final class BackupPoint {
         Map<TopicId, Boolean> needed = new HashMap<>();
         missing.values()
                 .removeIf(end ->
-                        image.remote().of(end.partition()).end() >= end.offset()
+                        (image.remote().of(end.partition()).end() >= end.offset()
+                                        && !image.remote().backlogs().containsKey(end.partition()))
                                 || !needed.computeIfAbsent(
                                         end.partition().topicId(),
                                         id -> image.topic(id).filter(included).isPresent()));
@@ -78,6 +90,20 @@ final class BackupPoint {
     /** The partitions that no leader has reported. */
     List<End> unknown() {
         return missing.values().stream().filter(end -> end.offset() == UNKNOWN).toList();
+    }
+
+    /** The incomplete partitions that have no leader, or that no leader has reported. */
+    List<TopicIdPartition> offline(MetadataImage image) {
+        return missing.values().stream()
+                .filter(end -> end.offset() == UNKNOWN || !hasLeader(image, end.partition()))
+                .map(End::partition)
+                .toList();
+    }
+
+    private static boolean hasLeader(MetadataImage image, TopicIdPartition id) {
+        return image.topic(id.topicId())
+                .filter(topic -> topic.partitions().get(id.partition()).hasLeader())
+                .isPresent();
     }
 
     int partitions() {

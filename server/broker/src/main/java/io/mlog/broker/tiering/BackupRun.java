@@ -2,6 +2,7 @@ package io.mlog.broker.tiering;
 
 import io.mlog.core.metadata.command.MetadataLog;
 import io.mlog.core.metadata.image.MetadataImage;
+import io.mlog.core.metadata.image.PartitionImage;
 import io.mlog.core.metadata.image.TopicImage;
 import io.mlog.core.tiering.Coverage;
 import io.mlog.model.InternalTopics;
@@ -13,6 +14,7 @@ import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
+import java.util.function.BiPredicate;
 
 /**
  * Brings one {@link BackupPoint} into the store: first the records, then metadata that refers to
@@ -32,13 +34,18 @@ final class BackupRun {
     private boolean busy;
 
     /** Call it after a barrier of the log. */
-    BackupRun(long id, MetadataLog log, UploadSurvey survey, String schemasTopic) {
+    BackupRun(
+            long id,
+            MetadataLog log,
+            UploadSurvey survey,
+            String schemasTopic,
+            BiPredicate<TopicImage, PartitionImage> scope) {
         this.id = id;
         this.log = log;
         this.survey = survey;
         this.schemasTopic = schemasTopic;
         this.atStart = log.image();
-        this.point = new BackupPoint(atStart, this::isCovered);
+        this.point = new BackupPoint(atStart, this::isCovered, scope);
     }
 
     synchronized CompletableFuture<Progress> advance() {
@@ -59,7 +66,7 @@ final class BackupRun {
         MetadataImage image = log.image();
         busy = uploads.busy();
         point.learn(uploads.ends());
-        if (point.reach(image) && index == 0) {
+        if (point.reach(image) && index == 0 && uploads.damaged().isEmpty()) {
             index = image.appliedIndex();
         }
         if (index > 0 && uploads.backupIndex() >= index) {
@@ -67,15 +74,18 @@ final class BackupRun {
                     id, point.partitions(), point.completed(), Optional.empty(), notCovered(image));
         }
         String reason =
-                waitingFor(image)
+                waitingFor(image, uploads)
                         + uploads.problem().map(text -> " (last error: " + text + ")").orElse("");
         return new Progress(
                 id, point.partitions(), point.completed(), Optional.of(reason), List.of());
     }
 
-    private String waitingFor(MetadataImage image) {
+    private String waitingFor(MetadataImage image, Uploads uploads) {
         if (index > 0) {
             return "the upload of the metadata";
+        }
+        if (uploads.damaged().isPresent()) {
+            return "the repair of missing objects of " + uploads.damaged().get();
         }
         List<End> unknown = point.unknown();
         // Group state waits for the other partitions, so they are the cause.

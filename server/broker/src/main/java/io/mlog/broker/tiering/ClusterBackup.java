@@ -3,12 +3,15 @@ package io.mlog.broker.tiering;
 import io.mlog.broker.feature.FeatureContext;
 import io.mlog.broker.life.FencingRecordService.From;
 import io.mlog.core.metadata.image.MetadataImage;
+import io.mlog.core.metadata.image.PartitionImage;
+import io.mlog.core.metadata.image.TopicImage;
 import io.mlog.core.tiering.Coverage;
 import io.mlog.metrics.Samples;
 import io.mlog.model.ErrorCode;
 import io.mlog.model.MlogException;
 import io.mlog.services.BackupService;
 import io.mlog.services.Feature;
+import io.mlog.services.FindingReport;
 import io.mlog.services.RemoteStoreStatus;
 import io.mlog.tiering.Tiering;
 import io.mlog.tiering.TieringSettings;
@@ -19,6 +22,7 @@ import java.util.OptionalLong;
 import java.util.SequencedMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ThreadLocalRandom;
+import java.util.function.BiPredicate;
 
 /**
  * The cluster's backup as one broker sees it: its age, the order of its uploads, and the runs that
@@ -51,6 +55,7 @@ public final class ClusterBackup implements Feature, BackupService {
         if (settings.hasStore()) {
             tiering.scheduleBy(local);
             broker.timer().every(MOST_TICK_MS, local::tick);
+            broker.timer().every(MOST_TICK_MS, new BacklogUploads(broker, local)::tick);
             broker.timer()
                     .every(
                             Math.clamp(settings.uploadMs() / 10, LEAST_TICK_MS, MOST_TICK_MS),
@@ -66,16 +71,18 @@ public final class ClusterBackup implements Feature, BackupService {
                     new MlogException(ErrorCode.INVALID_REQUEST, inactive.get()));
         }
         BackupRun known = runs.get(run);
-        return known != null ? known.advance() : start().thenCompose(BackupRun::advance);
+        return known != null
+                ? known.advance()
+                : start((_, _) -> true).thenCompose(BackupRun::advance);
     }
 
-    private CompletableFuture<BackupRun> start() {
-        return broker.log().barrier().thenApply(_ -> newRun());
+    private CompletableFuture<BackupRun> start(BiPredicate<TopicImage, PartitionImage> scope) {
+        return broker.log().barrier().thenApply(_ -> newRun(scope));
     }
 
-    private synchronized BackupRun newRun() {
+    private synchronized BackupRun newRun(BiPredicate<TopicImage, PartitionImage> scope) {
         long id = ThreadLocalRandom.current().nextLong(1, RUN_IDS);
-        BackupRun run = new BackupRun(id, broker.log(), survey, settings.schemasTopic());
+        BackupRun run = new BackupRun(id, broker.log(), survey, settings.schemasTopic(), scope);
         if (runs.size() == MOST_RUNS) {
             runs.remove(runs.keySet().iterator().next());
         }
@@ -117,41 +124,51 @@ public final class ClusterBackup implements Feature, BackupService {
                 .isPresent();
     }
 
-    /**
-     * Completes the backup of the whole cluster while this broker still votes: the other brokers
-     * may be stopping too, or may lose their quorum with this one. Blocks.
-     */
+    /** Uploads what no other broker takes over, while this broker still votes. Blocks. */
     public void beforeHandOver() {
-        MetadataImage image = broker.log().image();
+        // Of two brokers that stop together, at least one learns that the other is stopping.
+        local.stopping();
         int self = broker.self().brokerId();
-        if (whyInactive().isEmpty()
-                && image.brokers().values().stream()
-                        .anyMatch(other -> other.id() != self && !other.fenced())) {
-            ranAtStop = true;
+        if (whyInactive().isPresent()
+                || broker.log().image().brokers().values().stream()
+                        .allMatch(other -> other.id() == self || other.fenced())) {
+            return;
+        }
+        ranAtStop = true;
+        FinalBackup backup = new FinalBackup(broker.timer());
+        List<Integer> staying = backup.staying(survey);
+        MetadataImage image = broker.log().image();
+        StopScope scope = new StopScope(image, self, staying, broker.log().leadership().voters());
+        if (scope.needsBackup(settings.schemasTopic())) {
             broker.records()
                     .cutOff(
                             From.STOP,
-                            name ->
-                                    image.partition(name)
-                                            .filter(each ->
-                                                    each.leader() == self
-                                                            && each.replicas().size() == 1)
-                                            .isPresent(),
+                            name -> image.partition(name).filter(scope::goesOffline).isPresent(),
                             "the broker is stopping; retry in a moment");
-            new FinalBackup(broker.timer()).await(start());
+            backup.await(start(scope::includes));
         }
     }
 
     /** Completes the backup of the only running broker, which no longer accepts writes. Blocks. */
     public void afterLastRequest() {
         if (!ranAtStop && whyInactive().isEmpty()) {
-            new FinalBackup(broker.timer()).await(start());
+            new FinalBackup(broker.timer()).await(start((_, _) -> true));
         }
     }
 
     private Optional<String> whyInactive() {
         return RemoteStoreStatus.whyInactive(
                 settings.hasStore(), broker.log().image().level(), broker.config().node().nodeId());
+    }
+
+    @Override
+    public void report(FindingReport report) {
+        if (settings.hasStore()) {
+            OldBackupFindings findings =
+                    new OldBackupFindings(broker.log().image(), settings.uploadMs(), report);
+            findings.report(local.waiting(), order.offline());
+            findings.reportPauses(broker.hosted().all());
+        }
     }
 
     @Override

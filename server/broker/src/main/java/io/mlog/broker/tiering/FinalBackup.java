@@ -1,7 +1,9 @@
 package io.mlog.broker.tiering;
 
 import io.mlog.services.BackupService.Progress;
+import io.mlog.services.BackupService.Uploads;
 import io.mlog.services.Timer;
+import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
@@ -14,8 +16,9 @@ import org.slf4j.LoggerFactory;
  */
 final class FinalBackup {
     private static final Logger LOG = LoggerFactory.getLogger(FinalBackup.class);
+    private static final long SURVEY_MS = 2500;
     private static final long QUORUM_MS = 2000;
-    private static final long RECORDS_MS = 6000;
+    private static final long RECORDS_MS = 8000;
     private static final long METADATA_MS = 2000;
 
     /**
@@ -26,10 +29,21 @@ final class FinalBackup {
     private static final long POLL_MS = 50;
 
     private final Timer timer;
+    private final long startMs;
     private String waitingFor = "the metadata quorum";
 
     FinalBackup(Timer timer) {
         this.timer = timer;
+        this.startMs = timer.nowMs();
+    }
+
+    /** The brokers that confirm in time that they keep uploading. */
+    List<Integer> staying(UploadSurvey survey) {
+        return survey.ask(List.of(), 0)
+                .thenApply(Uploads::staying)
+                .orTimeout(SURVEY_MS, TimeUnit.MILLISECONDS)
+                .exceptionally(_ -> List.of())
+                .join();
     }
 
     void await(CompletableFuture<BackupRun> starting) {
@@ -50,8 +64,7 @@ final class FinalBackup {
 
     private boolean complete(BackupRun run)
             throws ExecutionException, InterruptedException, TimeoutException {
-        long startMs = timer.nowMs();
-        long busyMs = startMs;
+        long busyMs = timer.nowMs();
         long deadlineMs = startMs + RECORDS_MS + METADATA_MS;
         boolean skipped = false;
         while (timer.nowMs() < deadlineMs) {

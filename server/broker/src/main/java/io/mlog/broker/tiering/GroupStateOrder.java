@@ -5,6 +5,7 @@ import io.mlog.core.metadata.image.MetadataImage;
 import io.mlog.core.metadata.image.TopicImage;
 import io.mlog.core.tiering.Coverage;
 import io.mlog.core.tiering.TierPolicy;
+import io.mlog.model.TopicIdPartition;
 import io.mlog.services.BackupService.End;
 import io.mlog.tiering.TieringSettings;
 import java.util.ArrayDeque;
@@ -16,9 +17,9 @@ import java.util.concurrent.Executor;
  * before them. A restore from any backup therefore repeats work instead of skipping it.
  *
  * <p>A round first reads the last stable offsets of the group state, and then takes a {@link
- * BackupPoint} of all records. The state is released when the metadata has reached that point.
- * Compaction stays below the uploaded end, so a rewrite of the backup has the same state. Owned by
- * the thread of the broker's timer.
+ * BackupPoint} of all records. The state is released when the metadata has reached that point. If
+ * compaction has passed the released state, the backup stays as it is until a later release. Owned
+ * by the thread of the broker's timer.
  */
 final class GroupStateOrder {
     /** With this many rounds waiting, newer state waits for a later round. */
@@ -31,6 +32,7 @@ final class GroupStateOrder {
     private final ArrayDeque<Round> rounds = new ArrayDeque<>();
     private boolean asking;
     private long askedMs;
+    private volatile List<TopicIdPartition> offline = List.of();
 
     private record Round(List<End> state, BackupPoint records, long startedMs) {}
 
@@ -44,6 +46,11 @@ final class GroupStateOrder {
         this.local = local;
         this.survey = survey;
         this.askedMs = broker.timer().nowMs();
+    }
+
+    /** The partitions that group state waits for, and that no leader uploads. Any thread. */
+    List<TopicIdPartition> offline() {
+        return offline;
     }
 
     void tick() {
@@ -104,5 +111,9 @@ final class GroupStateOrder {
         while (!rounds.isEmpty() && rounds.getFirst().records.reach(broker.log().image())) {
             local.release(rounds.remove().state);
         }
+        offline =
+                rounds.isEmpty()
+                        ? List.of()
+                        : rounds.getFirst().records.offline(broker.log().image());
     }
 }

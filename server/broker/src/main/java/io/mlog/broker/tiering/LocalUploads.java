@@ -39,7 +39,12 @@ final class LocalUploads implements UploadSchedule {
     private final Map<TopicIdPartition, End> released = new ConcurrentHashMap<>();
     private Map<TopicIdPartition, WaitingRecords> waiting = Map.of(); // guarded by this
 
+    private volatile boolean stopping;
+
     private record Wanted(long offset, long untilMs) {}
+
+    /** A led partition whose oldest record that is not uploaded has this age. */
+    record Waiting(Partition partition, long ageMs) {}
 
     LocalUploads(FeatureContext broker, Tiering tiering) {
         this.broker = broker;
@@ -93,11 +98,27 @@ final class LocalUploads implements UploadSchedule {
         return held;
     }
 
-    /** Whether a backup run waits for group state of this broker. */
+    /**
+     * Whether a backup run waits for group state of this broker, or that state was cleaned beyond
+     * its release. The next release must then come before the next cleaning.
+     */
     boolean isStateWanted() {
-        return !wanted.isEmpty()
-                && broker.hosted().all().stream()
-                        .anyMatch(each -> isOrdered(each) && isWanted(each));
+        for (Partition partition : broker.hosted().all()) {
+            if (isOrdered(partition)) {
+                int epoch = partition.writer().leaderEpoch();
+                long reached = Math.max(partition.tiered().remote().end(), limit(partition, epoch));
+                if (epoch != PartitionWriter.NOT_LEADING
+                        && (isWanted(partition) || partition.tiered().cleanedEnd() > reached)) {
+                    return true;
+                }
+            }
+        }
+        return false;
+    }
+
+    /** From now on, other brokers do not count on this one for uploads. */
+    void stopping() {
+        stopping = true;
     }
 
     void release(List<End> state) {
@@ -111,6 +132,7 @@ final class LocalUploads implements UploadSchedule {
         ends.forEach(end -> offsets.merge(end.partition(), end.offset(), Math::max));
         List<End> led = new ArrayList<>();
         boolean busy = false;
+        Optional<String> damaged = Optional.empty();
         String problem = tiering.status().backupProblem();
         for (Partition partition : broker.hosted().all()) {
             int epoch = partition.writer().leaderEpoch();
@@ -122,6 +144,9 @@ final class LocalUploads implements UploadSchedule {
             long end = partition.log().logEndOffset();
             if (partition.writer().leaderEpoch() == epoch) {
                 led.add(new End(id, epoch, end > start ? end : 0));
+            }
+            if (partition.tiered().missing().isPresent()) {
+                damaged = Optional.of(partition.name().toString());
             }
             Long offset = offsets.get(id);
             if (offset != null) {
@@ -145,10 +170,15 @@ final class LocalUploads implements UploadSchedule {
                 ageMs(),
                 tiering.backUpTo(backupIndex),
                 busy,
-                Optional.of(problem).filter(text -> !text.isEmpty()));
+                Optional.of(problem).filter(text -> !text.isEmpty()),
+                stopping || !tiering.status().configured()
+                        ? List.of()
+                        : List.of(broker.self().brokerId()),
+                damaged);
     }
 
-    private void want(TopicIdPartition id, long offset) {
+    /** Makes the records below the offset urgent for a short time. */
+    void want(TopicIdPartition id, long offset) {
         wanted.merge(
                 id,
                 new Wanted(offset, broker.timer().nowMs() + WANTED_MS),
@@ -159,16 +189,20 @@ final class LocalUploads implements UploadSchedule {
     void tick() {
         long nowMs = broker.timer().nowMs();
         wanted.values().removeIf(request -> request.untilMs <= nowMs);
-        var _ = ageMs();
+        var _ = waiting();
     }
 
-    /**
-     * How long the oldest data has waited. Followers keep count too, so that a new leader knows the
-     * age.
-     */
-    synchronized long ageMs() {
+    /** How long the oldest data has waited. */
+    long ageMs() {
+        return waiting().stream()
+                .mapToLong(Waiting::ageMs)
+                .reduce(tiering.status().backupLagMs(), Math::max);
+    }
+
+    /** Followers keep count too, so that a new leader knows the age. */
+    synchronized List<Waiting> waiting() {
         long nowMs = broker.timer().nowMs();
-        long oldestMs = tiering.status().backupLagMs();
+        List<Waiting> led = new ArrayList<>();
         Map<TopicIdPartition, WaitingRecords> next = new HashMap<>();
         for (Partition partition : broker.hosted().all()) {
             TierPolicy policy = partition.tiered().policy();
@@ -183,15 +217,15 @@ final class LocalUploads implements UploadSchedule {
                         broker.config().settings().of(RemoteSettings.UPLOAD_MS) / AGE_STEPS;
                 long ageMs = records.ageMs(first, end, nowMs, precisionMs);
                 if (partition.writer().leaderEpoch() != PartitionWriter.NOT_LEADING) {
-                    oldestMs = Math.max(oldestMs, ageMs);
+                    led.add(new Waiting(partition, ageMs));
                 }
             }
         }
         waiting = next;
-        return oldestMs;
+        return led;
     }
 
-    private static long firstWaiting(Partition partition) {
+    static long firstWaiting(Partition partition) {
         return TierPlan.firstWaiting(partition.tiered().remote(), partition.log().logStartOffset());
     }
 }

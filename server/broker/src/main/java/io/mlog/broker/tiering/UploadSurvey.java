@@ -56,14 +56,18 @@ final class UploadSurvey {
                                 its.ageMs(),
                                 its.backupIndex(),
                                 its.busy(),
-                                its.problem()))
+                                its.problem(),
+                                its.staying() ? List.of(other.id()) : List.of(),
+                                its.damaged()))
                 .exceptionally(failure ->
                         new Uploads(
                                 List.of(),
                                 0,
                                 -1,
                                 false,
-                                Optional.ofNullable(MlogException.causeOf(failure).getMessage())));
+                                Optional.ofNullable(MlogException.causeOf(failure).getMessage()),
+                                List.of(),
+                                Optional.empty()));
     }
 
     private static Uploads sum(Uploads one, Uploads other) {
@@ -72,6 +76,8 @@ final class UploadSurvey {
                 Math.max(one.ageMs(), other.ageMs()),
                 Math.max(one.backupIndex(), other.backupIndex()),
                 one.busy() || other.busy(),
-                one.problem().or(other::problem));
+                one.problem().or(other::problem),
+                Stream.concat(one.staying().stream(), other.staying().stream()).toList(),
+                one.damaged().or(other::damaged));
     }
 }

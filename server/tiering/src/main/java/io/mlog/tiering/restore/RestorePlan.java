@@ -19,6 +19,7 @@ import io.mlog.model.InternalTopic;
 import io.mlog.model.MlogException;
 import io.mlog.model.Plural;
 import io.mlog.model.TopicId;
+import io.mlog.model.TopicIdPartition;
 import io.mlog.services.RestoreService;
 import io.mlog.tiering.backup.Backup;
 import java.util.ArrayList;
@@ -226,12 +227,16 @@ final class RestorePlan {
                 : List.of(
                         text.formatted(
                                 String.join(", ", late)
-                                        + ", whose uploads were delayed or paused"));
+                                        + ", whose uploads were delayed, paused or still catching up"));
     }
 
     private boolean isUploadedLate(TopicImage topic) {
         return switch (Coverage.of(topic, schemasTopic)) {
-            case RECORDS, GROUP_STATE -> false;
+            case GROUP_STATE -> false;
+            case RECORDS ->
+                    topic.partitions().stream()
+                            .map(each -> new TopicIdPartition(topic.id(), each.partition()))
+                            .anyMatch(source.remote().backlogs()::containsKey);
             case DELAYED -> true;
             case NONE -> isBackedUp(topic);
         };

@@ -97,6 +97,7 @@ final class RemoteStoreOutageTest {
                 .contains("UPLOADS_BEHIND")
                 .containsPattern("\"remoteBytes\":[1-9]\\d*,\"uploadLagMs\":\\d{4}");
         assertThat(page("/api/partitions?topic=orders")).contains("\"overdue\":true");
+        assertThat(page("/api/backup")).containsPattern("\"ageMs\":\\d{4}");
         Await.until(LIMIT, "the overview", () -> page("/api/overview").contains("UPLOADS_BEHIND"));
 
         endOutage();
@@ -128,6 +129,18 @@ final class RemoteStoreOutageTest {
                     LIMIT, "the record", () -> !consumer.poll(Duration.ofMillis(100)).isEmpty());
         }
         assertThat(causes()).doesNotContain("REMOTE_READ_FAILED");
+    }
+
+    /** Prometheus compares two series only if their labels are equal. */
+    @Test
+    void theAlertOnAnOldBackupComparesSeriesWithoutLabelsInSeconds() throws Exception {
+        assertThat(Files.readString(Checkout.root().resolve("infra/prometheus-alerts.yml")))
+                .contains(
+                        "mlog_remote_backup_age_seconds > 2 * mlog_remote_upload_interval_seconds");
+        assertThat(page("/metrics"))
+                .contains(
+                        "\nmlog_remote_backup_age_seconds ",
+                        "\nmlog_remote_upload_interval_seconds 0.3\n");
     }
 
     /** A rule or a panel that names a metric which does not exist stays silent. */
@@ -168,6 +181,7 @@ final class RemoteStoreOutageTest {
                     .accessible()
                     .follow("View store settings")
                     .see("remote-upload-ms");
+            browser.visit("http://" + broker.address() + "/brokers").see("Backup age: ");
         }
     }
 

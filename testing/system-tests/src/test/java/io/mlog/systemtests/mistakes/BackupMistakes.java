@@ -2,7 +2,9 @@ package io.mlog.systemtests.mistakes;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.mlog.client.AdminClient;
 import io.mlog.fixtures.Await;
+import io.mlog.protocol.Finding;
 import io.mlog.systemtests.harness.BrokerProcess;
 import io.mlog.systemtests.harness.ClusterProcesses;
 import io.mlog.systemtests.harness.Commands;
@@ -17,7 +19,9 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
+import java.util.TreeSet;
 import java.util.concurrent.Callable;
 import java.util.concurrent.Executors;
 import org.apache.kafka.clients.admin.Admin;
@@ -36,6 +40,8 @@ import org.junit.jupiter.api.io.TempDir;
 abstract class BackupMistakes {
     private static final Duration LIMIT = Duration.ofSeconds(60);
     private static final String RARELY = "600000";
+    private static final String OFFSETS = "__consumer_offsets";
+    private static final String AGE = "mlog_remote_backup_age_seconds";
     private static final String GROUP = "job";
     private static final TopicPartition ORDERS = new TopicPartition("orders", 0);
     private static final Map<String, String> TIERED = Map.of("remote.storage.enable", "true");
@@ -73,6 +79,28 @@ abstract class BackupMistakes {
     @Test
     void brokersThatStopOneAfterAnotherLeaveACompleteBackup() throws Exception {
         stopCluster(2);
+    }
+
+    @Test
+    void anOfflinePartitionIsNamedWhileTheBackupOfGroupsWaitsForIt() throws Exception {
+        try (ClusterProcesses cluster =
+                ClusterProcesses.in(Files.createDirectory(directory.resolve("source")), 3)) {
+            for (int node = 1; node <= 3; node++) {
+                cluster.node(node).flag("--remote-store", store.url(), "--remote-upload-ms", "100");
+            }
+            cluster.start();
+            fill(cluster.addresses(), 1);
+            int leader = cluster.leader(1, ORDERS.topic());
+            String other = cluster.node(leader % 3 + 1).address();
+
+            cluster.node(leader).stop();
+            commit(other, 7);
+
+            awaitOld(new Why(other), "wait for orders-0, which has no leader");
+            assertRestored(10);
+            cluster.node(leader).start();
+            new Why(other).awaitNo("BACKUP_OLD");
+        }
     }
 
     private void stopCluster(int oneByOne) throws Exception {
@@ -130,12 +158,12 @@ abstract class BackupMistakes {
                 Map.of("remote.storage.enable", "true", "remote.copy.lag.ms", "3600000"));
         produce(source.address(), "late");
         assertThat(mlog(source, "cluster").ok().out()).contains("backup age: ");
-        assertThat(ageSeconds(source)).isPositive();
+        assertThat(metric(source, AGE)).isPositive();
 
         assertThat(mlog(source, "cluster", "backup").ok().out())
                 .containsPattern("not covered.*: scratch\n");
 
-        assertThat(ageSeconds(source)).isZero();
+        assertThat(metric(source, AGE)).isZero();
         source.kill9();
         assertRestored(10);
         assertThat(KafkaClients.readAll(brokers.getLast().address(), "late")).hasSize(10);
@@ -143,34 +171,147 @@ abstract class BackupMistakes {
     }
 
     @Test
-    void restoredOffsetsAreNotAheadOfRestoredOutput() throws Exception {
-        BrokerProcess source = start("source", "200");
+    void restoredGroupStateIsNotAheadOfRestoredOutput() throws Exception {
+        BrokerProcess source = start("source", "100");
         String address = source.address();
+        Why why = new Why(address);
         fill(address, 1);
         create(address, "output", 1, TIERED);
         create(address, "idle", 1, TIERED);
-        try (var slow = KafkaClients.producer(address, Map.of("transactional.id", "slow"));
+        create(address, "jobs", 1, TIERED);
+        create(address, "enabled", 1, Map.of());
+        alter(address, OFFSETS, "segment.bytes", "16384");
+        mlog(source, "config", "--group", "workers", "--set", "share.auto.offset.reset=earliest")
+                .ok();
+        produce(address, "jobs");
+        assertThat(acceptUpTo(address, 9)).isZero();
+        try (var slow =
+                        KafkaClients.producer(
+                                address,
+                                Map.of(
+                                        "transactional.id",
+                                        "slow",
+                                        "transaction.timeout.ms",
+                                        600_000));
                 var job = KafkaClients.producer(address, Map.of("transactional.id", GROUP))) {
             job.initTransactions();
             process(job, 6);
             Await.until(LIMIT, "the offset is committed", () -> committed(address) == 6);
             store.awaitBackup(address, Set.of());
-            // Uploads of the output stop at this open transaction.
+            // Uploads of both topics stop at this open transaction.
             slow.initTransactions();
             slow.beginTransaction();
             slow.send(new ProducerRecord<>("output", new byte[1])).get();
+            slow.send(new ProducerRecord<>("enabled", new byte[1])).get();
+            alter(address, "enabled", "remote.storage.enable", "true");
             process(job, 10);
-            // Offsets that did not wait for the output would be in one of these backups.
-            for (int i = 0; i < 3; i++) {
-                produce(address, ORDERS.topic());
-                store.awaitBackup(address, Set.of("__consumer_offsets"));
-            }
-            source.kill9();
+            produce(address, "jobs");
+            assertThat(acceptUpTo(address, 19)).isEqualTo(10);
+            commitUntilCompacted(source, 10);
+            // State that did not wait for the output would be in the backup by then.
+            Finding old = awaitOld(why, "An open transaction");
+            store.awaitBackup(address, Set.of(OFFSETS, "__share_group_state"));
+
+            String early = restored();
+            assertThat(committed(early)).isEqualTo(6);
+            assertThat(acceptUpTo(early, 19)).isEqualTo(10);
+            assertThat(warnings)
+                    .contains("may have come back in part: orders-0 has them")
+                    .contains("may be newer than the records of enabled, whose");
+
+            assertThat(why.run(old, "mlog why partition").out())
+                    .contains("mlog transaction abort --id slow");
+            mlog(source, "transaction", "abort", "--id", "slow").ok();
             slow.close(Duration.ZERO);
         }
+        why.awaitNo("BACKUP_OLD");
+        mlog(source, "cluster", "backup").ok();
 
-        assertThat(committed(restored())).isEqualTo(6);
-        assertThat(warnings).contains("may have come back in part: orders-0 has them");
+        assertThat(committed(restored("/" + store.awaitBackup(address, Set.of())))).isEqualTo(10);
+        assertThat(warnings).doesNotContain("may be newer");
+    }
+
+    @Test
+    void aPausedBackupThatKeepsADeletedKeyIsReported() throws Exception {
+        String address = start("source", "100").address();
+        Why why = new Why(address);
+        create(
+                address,
+                "people",
+                1,
+                Map.of(
+                        "remote.storage.enable",
+                        "true",
+                        "cleanup.policy",
+                        "compact",
+                        "max.compaction.lag.ms",
+                        "200"));
+        try (var producer = KafkaClients.producer(address, Map.of())) {
+            producer.send(new ProducerRecord<>("people", new byte[1], new byte[1])).get();
+            store.awaitBackup(address, Set.of());
+            alter(address, "people", "remote.log.copy.disable", "true");
+            producer.send(new ProducerRecord<>("people", new byte[1], null)).get();
+        }
+
+        why.run(why.await("ERASURE_PAUSED"), "mlog topic alter").ok();
+
+        why.awaitNo("ERASURE_PAUSED");
+        store.awaitBackup(address, Set.of());
+    }
+
+    private static Finding awaitOld(Why why, String reason) {
+        List<Finding> found = new ArrayList<>();
+        why.await("BACKUP_OLD");
+        Await.until(
+                LIMIT,
+                reason,
+                () ->
+                        found.addAll(
+                                why.findings().stream()
+                                        .filter(each ->
+                                                each.cause().equals("BACKUP_OLD")
+                                                        && each.sentence().contains(reason))
+                                        .toList()));
+        return found.getFirst();
+    }
+
+    /**
+     * Accepts jobs up to the offset {@code last}, and returns the first offset that was delivered.
+     */
+    private static long acceptUpTo(String address, long last) {
+        TreeSet<Long> offsets = new TreeSet<>();
+        try (var worker = KafkaClients.shareConsumer(address, Map.of("group.id", "workers"))) {
+            worker.subscribe(List.of("jobs"));
+            Await.until(
+                    LIMIT,
+                    "job " + last,
+                    () -> {
+                        worker.poll(Duration.ofMillis(100))
+                                .forEach(job -> offsets.add(job.offset()));
+                        return offsets.contains(last);
+                    });
+            assertThat(worker.commitSync().values()).allMatch(Optional::isEmpty);
+        }
+        return offsets.first();
+    }
+
+    private static void commitUntilCompacted(BrokerProcess broker, long offset) {
+        try (Admin admin = KafkaClients.admin(broker.address())) {
+            var large = Map.of(ORDERS, new OffsetAndMetadata(offset, "x".repeat(4000)));
+            Await.until(
+                    LIMIT,
+                    "a compaction of the held offsets",
+                    () -> {
+                        admin.alterConsumerGroupOffsets(GROUP, large).all().get();
+                        return metric(broker, "mlog_cleaner_read_bytes_total") > 100_000;
+                    });
+        }
+    }
+
+    private static void alter(String address, String topic, String config, String value) {
+        try (AdminClient admin = AdminClient.connect(address)) {
+            admin.alterTopic(topic, Map.of(config, Optional.of(value)));
+        }
     }
 
     @SuppressWarnings("removal") // The job has no consumer that could supply the group's metadata.
@@ -190,15 +331,25 @@ abstract class BackupMistakes {
     }
 
     private String restored() throws Exception {
-        String address = start("restored", RARELY).address();
-        warnings = BackupStore.restore(address, store.url(), "--yes").ok().err();
+        return restored("");
+    }
+
+    private String restored(String urlSuffix) throws Exception {
+        String address = start("restored-" + brokers.size(), RARELY).address();
+        warnings = BackupStore.restore(address, store.url() + urlSuffix, "--yes").ok().err();
         return address;
     }
 
     private BrokerProcess start(String name, String uploadMs) throws Exception {
         BrokerProcess broker = BrokerProcess.in(directory.resolve(name));
         brokers.add(broker);
-        broker.flag("--remote-store", store.url(), "--remote-upload-ms", uploadMs).start();
+        broker.flag("--remote-store", store.url(), "--remote-upload-ms", uploadMs)
+                .flag(
+                        "--compaction-check-interval-ms",
+                        "100",
+                        "--retention-check-interval-ms",
+                        "100")
+                .start();
         return broker;
     }
 
@@ -244,11 +395,11 @@ abstract class BackupMistakes {
         }
     }
 
-    private static double ageSeconds(BrokerProcess broker) throws Exception {
+    private static double metric(BrokerProcess broker, String name) throws Exception {
         return broker.http("/metrics")
                 .body()
                 .lines()
-                .filter(line -> line.startsWith("mlog_remote_backup_age_seconds "))
+                .filter(line -> line.startsWith(name + " "))
                 .mapToDouble(line -> Double.parseDouble(line.substring(line.indexOf(' '))))
                 .findFirst()
                 .orElseThrow();
