@@ -103,7 +103,13 @@ final class LogOpener {
         RecoveryPoint point = checkpoints.recoveryPoint(partition.name());
         LogConfig config = found.wanted.config();
         LogRecovery.Recovered recovered =
-                new LogRecovery(found.context, config, point, stoppedCleanly).run();
+                new LogRecovery(
+                                found.context,
+                                config,
+                                point,
+                                stoppedCleanly,
+                                replay.endOffset(partition.name()))
+                        .run();
         boolean durable = synced && point != null && recovered.isUnchangedSince(point);
         PartitionLog log = log(config, found.wanted.producers(), recovered, durable);
         return new OpenedLog.Ready(partition, log, recovered.report());
@@ -120,7 +126,8 @@ final class LogOpener {
     /** Makes an empty log in a new directory, durably. */
     PartitionLog create(LogContext context, LogConfig config, ProducerState producers)
             throws IOException {
-        return log(config, producers, new LogRecovery(context, config, null, false).run(), false);
+        return log(
+                config, producers, new LogRecovery(context, config, null, false, 0).run(), false);
     }
 
     private PartitionLog log(

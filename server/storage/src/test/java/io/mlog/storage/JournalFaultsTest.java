@@ -10,7 +10,10 @@ import io.mlog.storage.inspect.FileDump;
 import io.mlog.storage.journal.RoundHeader;
 import io.mlog.storage.log.ProducerState;
 import io.mlog.storage.memory.MemoryFileStore.Crash;
+import io.mlog.storage.segment.LogConfig;
+import io.mlog.storage.segment.SegmentFiles;
 import java.io.IOException;
+import java.nio.ByteBuffer;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
@@ -68,6 +71,45 @@ class JournalFaultsTest {
 
             assertThat(disk.directory.hadCorruptJournal()).isTrue();
             assertThat(disk.readAll()).isEqualTo(Disk.expected(0, size / BLOCK));
+        }
+    }
+
+    @Test
+    void segmentsAfterAnEmptiedSegmentAreKeptIfTheJournalProvesThatItWasDurable()
+            throws IOException {
+        try (JournaledDisk journaled =
+                new JournaledDisk(Disk.with(new LogConfig(8000, 1_000_000, 100, 100_000)))) {
+            Disk disk = journaled.disk;
+            for (int segment = 0; segment < 2; segment++) {
+                disk.append("y".repeat(5000));
+                disk.log.flush();
+                assertThat(journaled.produce(1)).isOne();
+            }
+            Path partition = Disk.ROOT.resolve(disk.log.topicPartition().toString());
+            Path first = new SegmentFiles(partition, 0).log();
+            int firstBytes = disk.store.readFirst(first, 8000).remaining();
+            ByteBuffer second = disk.store.readFirst(new SegmentFiles(partition, 2).log(), 8000);
+            losePower(disk);
+            try (var file = disk.store.open(first, FileStore.Open.WRITE)) {
+                file.truncate(0);
+            }
+
+            disk.reopen();
+            losePower(disk);
+            disk.reopen();
+
+            assertThat(
+                            disk.store
+                                    .readFirst(
+                                            partition.resolve(
+                                                    SegmentFiles.digits(0) + "-cut-1.log"),
+                                            8000)
+                                    .remaining())
+                    .isEqualTo(firstBytes);
+            assertThat(
+                            disk.store.readFirst(
+                                    partition.resolve(SegmentFiles.digits(2) + "-cut-1.log"), 8000))
+                    .isEqualTo(second);
         }
     }
 

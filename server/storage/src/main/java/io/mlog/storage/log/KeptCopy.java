@@ -7,7 +7,6 @@ import io.mlog.records.RecordsSlice;
 import io.mlog.storage.file.FileStore;
 import io.mlog.storage.file.StoreFile;
 import io.mlog.storage.segment.LogContext;
-import io.mlog.storage.segment.SegmentFiles;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.file.Path;
@@ -35,7 +34,7 @@ final class KeptCopy {
      * @return the file
      */
     Path make(long from, long end) throws IOException {
-        Path path = free(from);
+        Path path = context.files(from).unusedCutFile(context.store());
         try (StoreFile file = context.store().open(path, FileStore.Open.CREATE)) {
             copy(from, end, file);
             file.force();
@@ -45,17 +44,6 @@ final class KeptCopy {
         }
         context.store().syncDirectory(context.directory());
         return path;
-    }
-
-    private Path free(long from) {
-        for (int n = 1; ; n++) {
-            Path path =
-                    context.directory()
-                            .resolve(SegmentFiles.digits(from) + "-cut-" + n + SegmentFiles.LOG);
-            if (!context.store().exists(path)) {
-                return path;
-            }
-        }
     }
 
     private void copy(long from, long end, StoreFile file) throws IOException {

@@ -46,6 +46,7 @@ public final class LogRecovery {
     private final LogConfig config;
     private final @Nullable RecoveryPoint point;
     private final boolean stoppedCleanly;
+    private final long journaledOffset;
     private final RecoveryNotes notes = new RecoveryNotes();
     private final SegmentListing listing;
     private final SegmentOpener opener;
@@ -54,16 +55,19 @@ public final class LogRecovery {
     /**
      * @param point null when there is none for this log
      * @param stoppedCleanly whether the marker of a clean stop was found
+     * @param journaledOffset the end of the log's last journal entry, or 0
      */
     public LogRecovery(
             LogContext context,
             LogConfig config,
             @Nullable RecoveryPoint point,
-            boolean stoppedCleanly) {
+            boolean stoppedCleanly,
+            long journaledOffset) {
         this.context = context;
         this.config = config;
         this.point = point;
         this.stoppedCleanly = stoppedCleanly;
+        this.journaledOffset = journaledOffset;
         this.listing = new SegmentListing(context);
         this.opener = new SegmentOpener(context, config, listing, notes);
     }
@@ -253,7 +257,7 @@ public final class LogRecovery {
             openActiveUnscanned(found.get(from), point.durable().offset());
             return;
         }
-        new TailScan(context, config, point, opener, notes, found, from).run();
+        new TailScan(context, config, point, journaledOffset, opener, notes, found, from).run();
     }
 
     /** Index of the segment that holds the recovery point; 0 when everything must be scanned. */

@@ -27,6 +27,7 @@ final class TailScan {
     private final LogContext context;
     private final LogConfig config;
     private final @Nullable RecoveryPoint point;
+    private final long journaledOffset;
     private final SegmentOpener opener;
     private final RecoveryNotes notes;
     private final List<SegmentFiles> found;
@@ -41,6 +42,7 @@ final class TailScan {
             LogContext context,
             LogConfig config,
             @Nullable RecoveryPoint point,
+            long journaledOffset,
             SegmentOpener opener,
             RecoveryNotes notes,
             List<SegmentFiles> found,
@@ -48,6 +50,7 @@ final class TailScan {
         this.context = context;
         this.config = config;
         this.point = point;
+        this.journaledOffset = journaledOffset;
         this.opener = opener;
         this.notes = notes;
         this.found = found;
@@ -164,9 +167,13 @@ final class TailScan {
         if (damage != null) {
             notes.cutBytes += size - load.end().position();
             notes.noteCut(damage.toString());
+            if (cutsDurableRecords()) {
+                saveTail(file, load.end().position(), size);
+            }
             file.truncate(load.end().position());
         }
-        writeAgain(file, checkFrom, load.end().position());
+        // The system does not repeat a write that failed in the previous process.
+        copy(file, checkFrom, load.end().position(), file, checkFrom);
         keep(files, file, checkFrom, load, modified);
         return damage == null;
     }
@@ -200,13 +207,39 @@ final class TailScan {
         notes.unforced.add(kept);
     }
 
-    /** The system does not repeat a write that failed in the previous process. */
-    private static void writeAgain(StoreFile file, int from, int to) throws IOException {
+    /**
+     * A journal entry continues the durable part of a log, so an earlier end is not a torn write.
+     */
+    private boolean cutsDurableRecords() {
+        return expected < journaledOffset;
+    }
+
+    private void saveSegment(SegmentFiles files) throws IOException {
+        try (StoreFile replayed = context.store().open(files.log(), FileStore.Open.WRITE)) {
+            replayed.force();
+        }
+        files.moveOutOfLog(context.store(), files.unusedCutFile(context.store()));
+    }
+
+    private void saveTail(StoreFile file, int from, int to) throws IOException {
+        Path path = context.files(expected).unusedCutFile(context.store());
+        try (StoreFile saved = context.store().open(path, FileStore.Open.CREATE)) {
+            copy(file, from, to, saved, 0);
+            saved.force();
+        } catch (IOException failure) {
+            context.store().delete(path);
+            throw failure;
+        }
+        context.store().syncDirectory(context.directory());
+    }
+
+    private static void copy(StoreFile file, int from, int to, StoreFile target, int position)
+            throws IOException {
         ByteBuffer copy = ByteBuffer.allocate(Math.min(COPY_BYTES, Math.max(0, to - from)));
         for (int at = from; at < to; at += copy.limit()) {
             copy.clear().limit(Math.min(copy.capacity(), to - at));
             file.read(copy, at);
-            file.write(copy.flip(), at);
+            target.write(copy.flip(), position + (at - from));
         }
     }
 
@@ -216,7 +249,11 @@ final class TailScan {
             try (StoreFile file = context.store().open(files.log(), FileStore.Open.READ)) {
                 notes.cutBytes += file.size();
             }
-            context.store().delete(files.renameAway(context.store()));
+            if (cutsDurableRecords()) {
+                saveSegment(files);
+            } else {
+                context.store().delete(files.renameAway(context.store()));
+            }
             notes.noteCut(reason);
         }
     }

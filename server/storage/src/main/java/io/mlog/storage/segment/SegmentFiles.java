@@ -71,11 +71,26 @@ public record SegmentFiles(Path directory, long baseOffset, String stage, Path l
         for (int n = 1; store.exists(dropped); n++) {
             dropped = directory.resolve(digits(baseOffset) + "-" + n + LOG + DROPPED);
         }
-        store.rename(log, dropped);
+        moveOutOfLog(store, dropped);
+        return dropped;
+    }
+
+    /** Renames the log file to {@code target}, and deletes the indexes. */
+    public void moveOutOfLog(FileStore store, Path target) throws IOException {
+        store.rename(log, target);
         store.delete(index());
         store.delete(timeIndex());
         store.delete(transactionIndex());
-        return dropped;
+    }
+
+    /** An unused name for truncated records from this offset on, which are kept for an operator. */
+    public Path unusedCutFile(FileStore store) {
+        for (int n = 1; ; n++) {
+            Path path = directory.resolve(digits(baseOffset) + "-cut-" + n + LOG);
+            if (!store.exists(path)) {
+                return path;
+            }
+        }
     }
 
     /** The segments of a stage in a directory, in offset order. */
