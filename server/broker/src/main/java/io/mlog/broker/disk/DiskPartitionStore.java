@@ -170,20 +170,28 @@ public final class DiskPartitionStore implements PartitionStore {
 
     private List<TopicIdPartition> suspects(MetadataImage image) {
         List<TopicIdPartition> suspects = new ArrayList<>();
+        List<String> losses = new ArrayList<>();
+        if (directory.hadCorruptJournal()) {
+            losses.add(
+                    "the journal was corrupt or truncated, so partitions without another in-sync replica may lack their last records");
+        }
         for (TopicImage topic : new TreeMap<>(image.topicsByName()).values()) {
             for (PartitionImage partition : topic.partitions()) {
                 TopicPartition name = new TopicPartition(topic.name(), partition.partition());
                 if (partition.replicas().contains(context.self().brokerId())
-                        && hasLost(name, topic.id())) {
+                        && hasLost(name, topic.id(), partition, losses)) {
                     suspects.add(new TopicIdPartition(topic.id(), partition.partition()));
                 }
             }
         }
+        LossNotes.append(directory, context.clock().millis(), losses);
         return suspects;
     }
 
-    private boolean hasLost(TopicPartition name, TopicId id) {
-        if (failed.containsKey(name) || directory.hadCorruptJournal()) {
+    /** Adds a line to {@code losses} unless another in-sync replica has the missing records. */
+    private boolean hasLost(
+            TopicPartition name, TopicId id, PartitionImage partition, List<String> losses) {
+        if (failed.containsKey(name)) {
             return true;
         }
         Recovered found = recovered.get(name);
@@ -195,8 +203,17 @@ public final class DiskPartitionStore implements PartitionStore {
                     name,
                     end,
                     promised);
+            if (partition.isr().equals(List.of(context.self().brokerId()))) {
+                losses.add(
+                        "the log of "
+                                + name
+                                + " ended at offset "
+                                + end
+                                + " instead of "
+                                + promised);
+            }
         }
-        return end < promised;
+        return end < promised || directory.hadCorruptJournal();
     }
 
     @Override

@@ -45,6 +45,7 @@ public final class LogMaintenance implements Feature {
     private final Thread thread;
     private final RestingLogs resting;
     private final SetAsideData setAside;
+    private final LossNotes losses;
     private final CheckpointedMarks marks = new CheckpointedMarks();
     private Iterator<Partition> scrubbed = List.<Partition>of().iterator();
     private boolean diskFull;
@@ -60,6 +61,7 @@ public final class LogMaintenance implements Feature {
         this.setAside =
                 new SetAsideData(
                         directory.files(), directory.root(), broker.config().node().nodeId());
+        this.losses = new LossNotes(directory, broker.config().node().nodeId());
         this.compactor = compactions.compactor();
         broker.timer()
                 .every(
@@ -102,6 +104,7 @@ public final class LogMaintenance implements Feature {
             if (look) {
                 scrub();
                 setAside.step();
+                losses.step();
             }
         }
     }
@@ -206,6 +209,7 @@ public final class LogMaintenance implements Feature {
 
     @Override
     public void report(FindingReport report) {
+        losses.report(report);
         setAside.report(report);
     }
 

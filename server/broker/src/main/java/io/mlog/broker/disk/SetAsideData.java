@@ -100,7 +100,7 @@ final class SetAsideData {
         }
     }
 
-    private static String quoted(Path path) {
+    static String quoted(Path path) {
         return "'" + path.toAbsolutePath().toString().replace("'", "'\\''") + "'";
     }
 }

@@ -42,4 +42,7 @@ class OperatorMistakesTest {
 
     @Nested
     class Claims extends ClaimMistakes {}
+
+    @Nested
+    class LostFiles extends LostFileMistakes {}
 }

@@ -1,0 +1,72 @@
+package io.mlog.systemtests.mistakes;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.mlog.fixtures.Await;
+import io.mlog.protocol.Finding;
+import io.mlog.systemtests.harness.BrokerProcess;
+import io.mlog.systemtests.harness.Folders;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+/** Files of a data directory are emptied or deleted while the broker is down. */
+abstract class LostFileMistakes {
+    @TempDir private Path directory;
+
+    @Test
+    void anEmptiedJournalFileIsReportedUntilAnOperatorAcknowledgesIt() throws Exception {
+        try (BrokerProcess broker =
+                BrokerProcess.in(directory).flag("--create-topics", "orders,audit")) {
+            broker.start();
+            Workload workload = new Workload(broker.address());
+            workload.write("orders", 0, 10);
+            // The second file is a spare, which is created once the journal is in use.
+            Path journal = broker.dataDir().resolve("journal");
+            Await.until(
+                    Duration.ofSeconds(60),
+                    "the journal",
+                    () -> {
+                        workload.write("audit", 0, 1);
+                        return Files.exists(journal.resolve("0000000001.journal"));
+                    });
+            broker.kill9();
+            Files.write(journal.resolve("0000000000.journal"), new byte[0]);
+
+            broker.start();
+            broker.stop();
+            broker.start();
+
+            workload.assertHas("orders", 10);
+            acknowledgeLoss(broker, "journal was corrupt or truncated");
+        }
+    }
+
+    @Test
+    void aDeletedPartitionDirectoryIsReported() throws Exception {
+        try (BrokerProcess broker =
+                BrokerProcess.in(directory).flag("--create-topics", "orders,audit")) {
+            broker.start();
+            Workload workload = new Workload(broker.address());
+            workload.write("orders", 0, 10);
+            workload.write("audit", 0, 10);
+            broker.stop();
+            Folders.delete(broker.dataDir().resolve("orders-0"));
+
+            broker.start();
+
+            workload.assertHas("audit", 10);
+            acknowledgeLoss(broker, "orders-0 ended at offset 0 instead of 10");
+        }
+    }
+
+    private static void acknowledgeLoss(BrokerProcess broker, String cause) throws Exception {
+        Why why = new Why(broker.address());
+        Finding loss = why.await("RECORDS_LOST");
+        assertThat(loss.sentence()).contains(cause);
+        why.run(loss, "rm ").ok();
+        why.awaitNo("RECORDS_LOST");
+    }
+}
