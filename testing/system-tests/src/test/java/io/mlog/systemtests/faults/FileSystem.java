@@ -7,6 +7,7 @@ import io.mlog.systemtests.harness.Tools;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.regex.Pattern;
 
 /** What a test can make in the image of a disk, and mount from there by a loop device. */
 public enum FileSystem {
@@ -30,6 +31,10 @@ public enum FileSystem {
     BTRFS("mkfs.btrfs -q -K", "loop", 4096);
 
     private static final Duration LIMIT = Duration.ofSeconds(90);
+
+    /** What e2fsck prints when a file's inode points to an extent block that was never written. */
+    private static final Pattern EMPTIED_FILE =
+            Pattern.compile("Inode \\d+ has an invalid extent node");
 
     private final String maker;
     private final String mountOptions;
@@ -60,14 +65,23 @@ public enum FileSystem {
         Commands.run(LIMIT, Launch.of(makerWords()).with(image.toString())).ok();
     }
 
-    /** Repairs an image that was not unmounted, unless mounting it does that. */
-    public void repair(Path image) throws IOException, InterruptedException {
+    /**
+     * Repairs an image that was not unmounted, unless mounting it does that.
+     *
+     * @return whether the repair discarded the contents of a file
+     */
+    public boolean repair(Path image) throws IOException, InterruptedException {
         if (this == EXT4_WITHOUT_JOURNAL) {
-            Ran check = Commands.run(LIMIT, Launch.of("e2fsck", "-f", "-y", image.toString()));
+            Ran check =
+                    Commands.run(
+                            LIMIT,
+                            Launch.of("e2fsck", "-f", "-y", image.toString()).env("LC_ALL", "C"));
             if (check.exit() > 1) { // 1 means that errors were corrected.
                 check.ok();
             }
+            return EMPTIED_FILE.matcher(check.out()).find();
         }
+        return false;
     }
 
     /** Mounts the one in this image here. */

@@ -163,7 +163,7 @@ class FailedFlushTest {
         try (Reboots reboots =
                 new Reboots(
                         fileSystem, Files.createDirectory(folder.resolve("boot")), dataInImage)) {
-            values = reboots.values(folder.resolve("disk/image"));
+            values = reboots.boot(folder.resolve("disk/image")).values();
         }
         assertThat(acknowledged).hasValueGreaterThan(200);
         for (int partition = 0; partition < PARTITIONS; partition++) {

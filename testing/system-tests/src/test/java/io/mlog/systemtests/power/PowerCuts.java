@@ -12,13 +12,11 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Map;
 import java.util.Optional;
 import java.util.SplittableRandom;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.concurrent.Future;
-import org.apache.kafka.common.TopicPartition;
 
 /**
  * Cuts the power of a {@link RecordedLoad} at many moments, and holds what a broker then serves
@@ -60,23 +58,28 @@ final class PowerCuts {
     }
 
     /** What came of a cut at which so many writes were not flushed. */
-    record Outcome(PowerCut cut, int unflushedWrites, List<Violation> violations) {
+    record Outcome(
+            PowerCut cut,
+            int unflushedWrites,
+            List<Violation> violations,
+            boolean fileEmptied,
+            String reportedLosses) {
         boolean isWrong() {
-            return !violations.isEmpty();
+            return !violations.isEmpty() || (!fileEmptied && !reportedLosses.isEmpty());
         }
     }
 
-    /** Does so many, and fails if any of them has lost or changed a record. */
+    /**
+     * Does so many, and fails if any of them has lost or changed a record, or has raised a false
+     * alarm. If e2fsck has emptied a file, the broker must report the loss instead.
+     */
     void assertNothingIsLost(int count) throws Exception {
         List<Outcome> outcomes = run(count);
 
         assertThat(outcomes).anyMatch(outcome -> outcome.unflushedWrites() > 0);
         Optional<Outcome> wrong = outcomes.stream().filter(Outcome::isWrong).findFirst();
         if (wrong.isPresent()) {
-            PowerCut cut = wrong.get().cut();
-            assertThat(wrong.get().violations())
-                    .as("%s, whose disk is %s", cut, keep(cut))
-                    .isEmpty();
+            throw new AssertionError(keep(wrong.get().cut()) + " is the disk of " + wrong.get());
         }
     }
 
@@ -104,13 +107,14 @@ final class PowerCuts {
             }
         }
         System.out.printf(
-                "power cuts: %s %s, seed %d: %d states in %d s, %d with unflushed writes, %d with something wrong; %,d acknowledged records%n",
+                "power cuts: %s %s, seed %d: %d states in %d s, %d with unflushed writes, %d with a reported loss, %d with something wrong; %,d acknowledged records%n",
                 load.fileSystem(),
                 load.flags(),
                 seed,
                 outcomes.size(),
                 Duration.ofNanos(System.nanoTime() - began).toSeconds(),
                 outcomes.stream().filter(outcome -> outcome.unflushedWrites() > 0).count(),
+                outcomes.stream().filter(outcome -> !outcome.reportedLosses().isEmpty()).count(),
                 outcomes.stream().filter(Outcome::isWrong).count(),
                 load.acknowledged());
         return outcomes;
@@ -127,8 +131,14 @@ final class PowerCuts {
             for (var left = disks.next(image); left.isPresent(); left = disks.next(image)) {
                 PowerCut cut = left.get().cut();
                 try {
-                    List<Violation> violations = judge(cut, reboots.values(image));
-                    outcomes.add(new Outcome(cut, left.get().unflushedWrites(), violations));
+                    Reboots.Served served = reboots.boot(image);
+                    outcomes.add(
+                            new Outcome(
+                                    cut,
+                                    left.get().unflushedWrites(),
+                                    judge(cut, served),
+                                    served.fileEmptied(),
+                                    served.losses()));
                 } catch (Exception | AssertionError e) {
                     disks.endEarly();
                     throw new AssertionError("no broker served all of " + keep(cut), e);
@@ -138,15 +148,19 @@ final class PowerCuts {
         return outcomes;
     }
 
-    private List<Violation> judge(PowerCut cut, Map<TopicPartition, List<byte[]>> values) {
+    private List<Violation> judge(PowerCut cut, Reboots.Served served) {
         List<Violation> violations = new ArrayList<>();
         load.told()
                 .forEach((partition, history) -> {
                     List<RecordId> log =
-                            values.getOrDefault(partition, List.of()).stream()
+                            served.values().getOrDefault(partition, List.of()).stream()
                                     .map(RecordId::of)
                                     .toList();
-                    violations.addAll(history.against(log, cut.nanos()));
+                    history.against(log, cut.nanos()).stream()
+                            .filter(each ->
+                                    each.kind() != Violation.Kind.LOST
+                                            || !served.explainsLossIn(partition))
+                            .forEach(violations::add);
                 });
         return violations;
     }

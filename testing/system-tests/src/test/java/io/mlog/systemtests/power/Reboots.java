@@ -1,5 +1,9 @@
 package io.mlog.systemtests.power;
 
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.mlog.client.AdminClient;
+import io.mlog.protocol.Finding;
 import io.mlog.systemtests.faults.FileSystem;
 import io.mlog.systemtests.harness.Commands;
 import io.mlog.systemtests.harness.Folders;
@@ -10,8 +14,14 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
+import org.apache.kafka.common.KafkaException;
+import org.apache.kafka.common.PartitionInfo;
 import org.apache.kafka.common.TopicPartition;
 
 /**
@@ -45,28 +55,86 @@ final class Reboots implements AutoCloseable {
         this.brokers = new BrokerAfterBroker();
     }
 
-    /** Every value in each partition; the image is mended by this. */
-    Map<TopicPartition, List<byte[]>> values(Path image) throws Exception {
-        copyData(fileSystem, image, root, dataInImage, data);
+    /**
+     * What a broker serves.
+     *
+     * @param values every value in each partition
+     * @param fileEmptied whether the repair of the file system discarded the contents of a file
+     * @param losses the losses that the broker reports
+     */
+    record Served(Map<TopicPartition, List<byte[]>> values, boolean fileEmptied, String losses) {
+        /**
+         * Whether the file system has lost a file, and the broker reports a loss in this partition.
+         */
+        boolean explainsLossIn(TopicPartition partition) {
+            return fileEmptied
+                    && (losses.contains(" " + partition + " ")
+                            || losses.contains("the journal was corrupt"));
+        }
+    }
+
+    /** Repairs the image, starts a broker on it, and reads everything. */
+    Served boot(Path image) throws Exception {
+        boolean fileEmptied = copyData(fileSystem, image, root, dataInImage, data);
         String address =
                 brokers.start(
                         "--data-dir=" + data,
                         "--bind-addr=127.0.0.1:" + firstPort,
                         "--raft-addr=127.0.0.1:" + (firstPort + 1),
                         "--rpc-port=" + (firstPort + 2));
-        Map<TopicPartition, List<byte[]>> values = KafkaClients.readEverything(address);
+        Served served =
+                fileEmptied
+                        ? readDamaged(address)
+                        : new Served(KafkaClients.readEverything(address), false, notedLosses());
         brokers.stop();
         Folders.delete(data);
-        return values;
+        return served;
     }
 
-    /** Repairs an image, mounts it at {@code root}, and copies a directory out of it. */
-    static void copyData(FileSystem fileSystem, Path image, Path root, String directory, Path to)
+    /** Reads each partition up to its corruption, and requires a finding for each kind of loss. */
+    private Served readDamaged(String address) throws IOException {
+        Map<TopicPartition, List<byte[]>> values = new HashMap<>();
+        StringBuilder losses = new StringBuilder(notedLosses());
+        Set<String> causes = new HashSet<>(losses.isEmpty() ? Set.of() : Set.of("RECORDS_LOST"));
+        try (AdminClient admin = AdminClient.connect(address);
+                var consumer = KafkaClients.consumer(address, Map.of())) {
+            for (PartitionInfo info :
+                    consumer.listTopics().values().stream().flatMap(List::stream).toList()) {
+                TopicPartition partition = new TopicPartition(info.topic(), info.partition());
+                List<byte[]> read = new ArrayList<>();
+                values.put(partition, read);
+                try {
+                    KafkaClients.readAll(address, info.topic(), info.partition(), read::add);
+                } catch (KafkaException corrupt) {
+                    assertThat(corrupt).hasMessageContaining("corrupt");
+                    losses.append("the log of ").append(partition).append(" is corrupt\n");
+                    causes.add("DAMAGED_LOG");
+                }
+            }
+            assertThat(admin.inspect().survey().findings())
+                    .extracting(Finding::cause)
+                    .containsAll(causes);
+        }
+        return new Served(values, true, losses.toString());
+    }
+
+    private String notedLosses() throws IOException {
+        Path notes = data.resolve("lost-records.txt");
+        return Files.exists(notes) ? Files.readString(notes) : "";
+    }
+
+    /**
+     * Repairs an image, mounts it at {@code root}, and copies a directory out of it.
+     *
+     * @return the result of {@link FileSystem#repair}
+     */
+    static boolean copyData(FileSystem fileSystem, Path image, Path root, String directory, Path to)
             throws IOException, InterruptedException {
-        fileSystem.repair(image);
+        boolean fileEmptied = fileSystem.repair(image);
         fileSystem.mount(image, root);
         try {
             Folders.copy(root.resolve(directory), to);
+            return fileEmptied;
         } finally {
             Commands.run(LIMIT, Launch.of("umount", root.toString())).ok();
         }
