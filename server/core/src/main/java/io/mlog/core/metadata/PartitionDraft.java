@@ -43,6 +43,7 @@ final class PartitionDraft {
     private final PartitionImage before;
     private final TopicImage topic;
     private final boolean longestLogLeads;
+    private final boolean detectsOldCopies;
     private List<Integer> replicas;
     private List<Integer> isr;
     private int leader;
@@ -60,6 +61,7 @@ final class PartitionDraft {
         this.before = before;
         this.topic = topic;
         this.longestLogLeads = image.level() >= MetadataLevel.LONGEST_LOG_LEADS;
+        this.detectsOldCopies = image.level() >= MetadataLevel.SAFEGUARDS;
         this.replicas = before.replicas();
         this.isr = before.isr();
         this.leader = before.leader();
@@ -221,10 +223,13 @@ final class PartitionDraft {
     void elect(LiveBrokers live) {
         lead(
                 cleanLeader(live)
+                        .filter(_ -> !mayBeOutdated())
                         .or(() ->
                                 logs.isEmpty()
                                         ? Optional.empty()
-                                        : longestLog(lastSet(), live).ofAll())
+                                        : longestLog(lastSet(), live)
+                                                .ofAll()
+                                                .map(id -> unlessOutdated(id, live)))
                         .or(() ->
                                 topic.uncleanElectionEnabled()
                                         ? uncleanLeader(live)
@@ -233,7 +238,13 @@ final class PartitionDraft {
 
     /** Elects the longest log of the last in-sync set among the replicas that are alive. */
     void electLongestLog(LiveBrokers live) {
-        lead(cleanLeader(live).or(() -> longestLog(lastSet(), live).ofThoseThere()));
+        lead(
+                cleanLeader(live)
+                        .filter(_ -> !mayBeOutdated())
+                        .or(() ->
+                                longestLog(lastSet(), live)
+                                        .ofThoseThere()
+                                        .map(id -> unlessOutdated(id, live))));
     }
 
     /** Elects any active replica when no in-sync one can lead. */
@@ -286,6 +297,33 @@ final class PartitionDraft {
      */
     private boolean mustCompareLogs() {
         return (inherited || !before.hasLeader()) && !eligible.isEmpty();
+    }
+
+    /** Whether the log of the only ISR member must first be compared with another replica's. */
+    private boolean mayBeOutdated() {
+        return detectsOldCopies
+                && !before.hasLeader()
+                && !logs.isEmpty()
+                && logs.stream()
+                        .anyMatch(log -> log.highWatermark() > 0 && !isr.contains(log.brokerId()));
+    }
+
+    /**
+     * The chosen replica, unless a longer log has committed records that the chosen one lacks. That
+     * happens on an old copy of a data directory, or after a power loss with {@code flush=os}.
+     */
+    private int unlessOutdated(int chosen, LiveBrokers live) {
+        ReplicaLog own =
+                logs.stream().filter(log -> log.brokerId() == chosen).findFirst().orElseThrow();
+        // A corrupt log reports the end of its intact part, but has committed records after it.
+        long end = Math.max(own.endOffset(), own.highWatermark());
+        Stream<Integer> ahead =
+                logs.stream()
+                        .filter(log -> detectsOldCopies && log.highWatermark() > end)
+                        .map(ReplicaLog::brokerId);
+        return longestLog(Stream.concat(Stream.of(chosen), ahead).toList(), live)
+                .ofThoseThere()
+                .orElse(chosen);
     }
 
     private boolean canLead(int broker) {

@@ -128,8 +128,12 @@ final class Commands {
 
     /** The broker tells that its log of partition t-0 has records up to {@code end}. */
     void tell(int id, int lastEpoch, long end) {
+        tell(id, lastEpoch, end, 0);
+    }
+
+    void tell(int id, int lastEpoch, long end, long highWatermark) {
         int epoch = topic("t").partitions().getFirst().leaderEpoch();
-        tell(id, new LogReport(id("t", 0), epoch, lastEpoch, 0, end, 0));
+        tell(id, new LogReport(id("t", 0), epoch, lastEpoch, 0, end, highWatermark));
     }
 
     /** The broker tells that it cannot use its copy of partition t-0. */
