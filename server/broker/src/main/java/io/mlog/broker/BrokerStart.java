@@ -515,9 +515,8 @@ final class BrokerStart {
                 groups.service(self, topics, clientTopics, log::barrier, broker.timer());
         metrics.add(new GroupLagMetrics(groups::coordinates, groupService, hosted, scans, clock));
         LazyRegistry registry =
-                closing.begun(new LazyRegistry(broker, topics, groupService, given.security()));
+                features.add(new LazyRegistry(broker, topics, groupService, given.security()));
         validation.complete(registry);
-        registry.reserveExistingIds();
         Services services =
                 new Services(
                         broker.records(),

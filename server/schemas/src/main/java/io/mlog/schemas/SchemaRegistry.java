@@ -22,6 +22,7 @@ import io.mlog.services.RegistryApi;
 import io.mlog.services.SchemaService;
 import io.mlog.services.Timer;
 import io.mlog.services.ValueValidation;
+import java.util.Map;
 import java.util.Optional;
 import java.util.OptionalInt;
 import java.util.concurrent.CompletableFuture;
@@ -81,7 +82,14 @@ public final class SchemaRegistry {
                         memory.shareBytes(MemoryKind.SCHEMAS),
                         this::stateChanged);
         changes = new ChangeQueue(log, follower, worker);
-        routes = new Routes(state, changes::highestReserved, parsed, memory, worker::nowMs);
+        routes =
+                new Routes(
+                        state,
+                        changes::highestReserved,
+                        follower::lostIds,
+                        parsed,
+                        memory,
+                        worker::nowMs);
         catalog = new Catalog(worker, follower, state, parsed);
         validator = new Validator(catalog, memory);
         memory.measure(MemoryKind.SCHEMAS, () -> heapBytes + parsed.heapBytes());
@@ -100,6 +108,11 @@ public final class SchemaRegistry {
     /** Reads the topic, which is followed from then on. */
     public CompletableFuture<Void> load() {
         return worker.submit(follower::catchUp);
+    }
+
+    /** See {@link LogFollower#lostIds}. */
+    public Map<String, Integer> lostIds() {
+        return follower.lostIds();
     }
 
     public ValueValidation validation() {

@@ -6,6 +6,7 @@ import io.mlog.schemas.log.RegistryLog;
 import io.mlog.services.MemoryKind;
 import io.mlog.services.RegistryApi;
 import java.util.List;
+import java.util.Map;
 import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.IntFunction;
@@ -331,5 +332,40 @@ class RegistryTopicTest extends RegistryFixture {
         assertThat(register("b", WITH_EMAIL)).isEqualTo(6);
         setMode("a", "IMPORT");
         assertThat(register("a", V1, "'id':5")).isEqualTo(5);
+    }
+
+    @Test
+    void aLossIsReportedAcrossRegistrationsAndRestartsUntilItIsImportedOrAccepted() {
+        register("a", V1);
+        register(":.staging:a", V1);
+        assertThat(lostAfterRestart()).isEmpty();
+
+        cluster.deleteTopic();
+        register("b", WITH_EMAIL);
+        assertThat(lostAfterRestart()).isEqualTo(Map.of(".", 1, ".staging", 1));
+
+        setMode("a", "IMPORT");
+        register("a", V1, "'id':1");
+        assertThat(lostAfterRestart()).containsOnlyKeys(".staging");
+
+        ok("DELETE /schemas/lost");
+        assertThat(lostAfterRestart()).isEmpty();
+    }
+
+    @Test
+    void aPermanentlyDeletedSchemaIsNotLost() {
+        register("a", V1);
+        ok("DELETE /subjects/a");
+        ok("DELETE /subjects/a?permanent=true");
+
+        assertThat(lostAfterRestart()).isEmpty();
+    }
+
+    private Map<String, Integer> lostAfterRestart() {
+        cluster.run(20_000);
+        cluster.compact(true);
+        cluster.restart(0);
+        cluster.await(cluster.registry(0).load());
+        return cluster.registry(0).lostIds();
     }
 }

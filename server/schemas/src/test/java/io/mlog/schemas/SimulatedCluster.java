@@ -61,6 +61,7 @@ final class SimulatedCluster {
     private final List<Broker> brokers = new ArrayList<>();
     private final List<Waiter> waiters = new ArrayList<>();
     private final Map<String, Integer> reservedIds = new HashMap<>();
+    private Map<String, Integer> storedIds = Map.of();
     private TopicId topicId = TopicId.ZERO;
     private long startOffset;
     private long endOffset;
@@ -330,6 +331,21 @@ final class SimulatedCluster {
                     () -> {
                         highestIds.forEach((context, highest) ->
                                 reservedIds.merge(context, highest, Math::max));
+                        return CompletableFuture.completedFuture(null);
+                    });
+        }
+
+        @Override
+        public Map<String, Integer> storedIds() {
+            return storedIds;
+        }
+
+        @Override
+        public CompletableFuture<Void> setStoredIds(Map<String, Integer> ids) {
+            return remote(
+                    1000,
+                    () -> {
+                        storedIds = ids;
                         return CompletableFuture.completedFuture(null);
                     });
         }

@@ -4,7 +4,7 @@ import io.mlog.broker.config.SchemaSettings;
 import io.mlog.broker.feature.FeatureContext;
 import io.mlog.broker.security.Security;
 import io.mlog.core.metadata.image.MetadataImage;
-import io.mlog.core.metadata.image.SchemaIds;
+import io.mlog.core.metadata.image.MetadataLevel;
 import io.mlog.model.ErrorCode;
 import io.mlog.model.MlogException;
 import io.mlog.model.Principals;
@@ -12,11 +12,15 @@ import io.mlog.records.BadRecords;
 import io.mlog.records.Room;
 import io.mlog.schemas.SchemaRegistry;
 import io.mlog.services.Caller;
+import io.mlog.services.Feature;
+import io.mlog.services.FindingReport;
 import io.mlog.services.GroupService;
 import io.mlog.services.SchemaService;
 import io.mlog.services.TopicService;
 import io.mlog.services.ValueValidation;
 import java.nio.ByteBuffer;
+import java.util.Collections;
+import java.util.Map;
 import java.util.Optional;
 import java.util.OptionalInt;
 import java.util.concurrent.CompletableFuture;
@@ -24,10 +28,10 @@ import java.util.concurrent.atomic.AtomicBoolean;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The schema registry of a broker, which is created by its first use. Until then no class of the
- * registry is loaded, and no thread runs. Any thread.
+ * The schema registry of a broker, which is created by its first use, or when the broker leads its
+ * topic. Until then no class of the registry is loaded, and no thread runs. Any thread.
  */
-public final class LazyRegistry implements SchemaService, ValueValidation, AutoCloseable {
+public final class LazyRegistry implements SchemaService, ValueValidation, Feature {
     private static final long LOAD_RETRY_MS = 10_000;
     private static final String OFF =
             "the schema registry is off on this broker (schema-registry=off)";
@@ -37,6 +41,8 @@ public final class LazyRegistry implements SchemaService, ValueValidation, AutoC
     private final GroupService groups;
     private final Security security;
     private final AtomicBoolean starting = new AtomicBoolean();
+    private final AtomicBoolean leading = new AtomicBoolean();
+    private volatile boolean unreadable;
     private final CompletableFuture<RunningRegistry> running = new CompletableFuture<>();
 
     public LazyRegistry(
@@ -47,26 +53,65 @@ public final class LazyRegistry implements SchemaService, ValueValidation, AutoC
         this.security = security;
     }
 
-    /**
-     * Loads a topic from before metadata version 11, so that its IDs are reserved even if no client
-     * uses the registry before the topic is lost.
-     */
-    public void reserveExistingIds() {
-        MetadataImage image = topics.metadata();
-        if (!image.schemaIds().equals(SchemaIds.NONE)
-                || SchemaSettings.topicInUse(broker.config().settings())
-                        .flatMap(image::topic)
-                        .isEmpty()) {
-            return;
+    /** The topic's leader follows it, so that its IDs are recorded even if no client uses it. */
+    @Override
+    public void acted(MetadataImage image) {
+        boolean leads =
+                image.level() >= MetadataLevel.SAFEGUARDS
+                        && SchemaSettings.topicInUse(broker.config().settings())
+                                .flatMap(image::topic)
+                                .filter(topic ->
+                                        topic.partitions().getFirst().leader()
+                                                == broker.self().brokerId())
+                                .isPresent();
+        if (!leading.getAndSet(leads) && leads) {
+            load();
         }
+    }
+
+    private void load() {
         var _ =
                 started()
                         .thenCompose(SchemaRegistry::load)
                         .whenComplete((_, failure) -> {
-                            if (failure != null && !running.isCompletedExceptionally()) {
-                                broker.timer().after(LOAD_RETRY_MS, this::reserveExistingIds);
+                            unreadable = failure != null;
+                            if (failure != null
+                                    && leading.get()
+                                    && !running.isCompletedExceptionally()) {
+                                broker.timer().after(LOAD_RETRY_MS, this::load);
                             }
                         });
+    }
+
+    @Override
+    public void report(FindingReport report) {
+        String topic = SchemaSettings.topicInUse(broker.config().settings()).orElse(null);
+        if (topic == null) {
+            return;
+        }
+        if (leading.get() && unreadable) {
+            report.notChecked(
+                    "Lost schemas were not checked, because " + topic + " cannot be read.");
+        }
+        Map<String, Integer> lost = lostIds(topic);
+        if (!lost.isEmpty()) {
+            String context = Collections.min(lost.keySet());
+            report.cluster(
+                    FindingReport.Level.WARNING,
+                    "SCHEMAS_LOST",
+                    "The topic %s has lost the schema with ID %d in the context '%s', and possibly others, so their records cannot be decoded. Their IDs are not assigned again. Import the schemas with their old IDs, or give them up with mlog schema accept-loss."
+                            .formatted(topic, lost.get(context), context));
+        }
+    }
+
+    private Map<String, Integer> lostIds(String topic) {
+        MetadataImage image = topics.metadata();
+        if (image.topic(topic).isEmpty()) {
+            return image.schemaIds().stored();
+        }
+        return leading.get() && running.isDone() && !running.isCompletedExceptionally()
+                ? running.join().registry().lostIds()
+                : Map.of();
     }
 
     @Override

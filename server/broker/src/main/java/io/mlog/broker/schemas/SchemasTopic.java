@@ -196,13 +196,31 @@ final class SchemasTopic implements RegistryLog {
 
     @Override
     public CompletableFuture<Void> reserve(Map<String, Integer> highestIds) {
+        // Merging limits the size of the command.
+        return submit(
+                new MetadataCommand.RaiseSchemaIds(
+                        SchemaIds.NONE.with(new SchemaIds(0, highestIds))));
+    }
+
+    @Override
+    public Map<String, Integer> storedIds() {
+        return broker.log().image().schemaIds().stored();
+    }
+
+    @Override
+    public CompletableFuture<Void> setStoredIds(Map<String, Integer> ids) {
+        Map<String, Integer> limited = SchemaIds.NONE.withStored(ids).stored();
+        return limited.equals(storedIds())
+                ? CompletableFuture.completedFuture(null)
+                : submit(new MetadataCommand.SetStoredSchemaIds(limited));
+    }
+
+    private CompletableFuture<Void> submit(MetadataCommand command) {
         if (broker.log().image().level() < MetadataLevel.SAFEGUARDS) {
             return CompletableFuture.completedFuture(null);
         }
-        // Merging limits the size of the command.
-        SchemaIds ids = SchemaIds.NONE.with(new SchemaIds(0, highestIds));
         return broker.log()
-                .submit(new MetadataCommand.RaiseSchemaIds(ids))
+                .submit(command)
                 .thenAccept(result -> {
                     if (result instanceof CommandResult.Refused refused) {
                         throw refused.toException();

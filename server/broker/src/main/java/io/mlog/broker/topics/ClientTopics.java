@@ -94,8 +94,9 @@ public final class ClientTopics implements TopicService {
 
     @Override
     public CompletableFuture<Void> delete(String topic) {
-        if (storesSchemas(topic)) {
-            return losesSchemas(topic, "deleting it");
+        // Until the metadata reserves the IDs, a new topic would assign them again.
+        if (storesSchemas(topic) && topics.metadata().level() < MetadataLevel.SAFEGUARDS) {
+            return losesSchemas(topic, "deleting it before the upgrade is finished");
         }
         return unlessInternal(
                 topic,

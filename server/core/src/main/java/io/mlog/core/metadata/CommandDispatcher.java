@@ -32,6 +32,8 @@ final class CommandDispatcher {
                     case MetadataCommand.AllocateProducerIds c ->
                             ProducerIdDecider.allocate(image, c);
                     case MetadataCommand.RaiseSchemaIds c -> SchemaIdDecider.raise(image, c);
+                    case MetadataCommand.SetStoredSchemaIds c ->
+                            SchemaIdDecider.setStored(image, c);
                     case MetadataCommand.RestoreMinIsr _ -> MinIsrDecider.restore(image);
                     case MetadataCommand.SetMissedOffsets c -> MissedOffsetsDecider.set(image, c);
                     case MetadataCommand.UnfenceBroker c -> FencingDecider.unfence(image, c);

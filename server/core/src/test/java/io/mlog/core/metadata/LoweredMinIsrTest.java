@@ -101,6 +101,7 @@ class LoweredMinIsrTest {
     @Test
     void aSnapshotKeepsTheMarksAndTheSchemaIds() {
         cluster.done(new MetadataCommand.RaiseSchemaIds(new SchemaIds(3, Map.of(".", 7))));
+        cluster.done(new MetadataCommand.SetStoredSchemaIds(Map.of(".", 6)));
 
         assertThat(ImageCodec.decode(ByteBuffer.wrap(ImageCodec.encode(cluster.image()))))
                 .isEqualTo(cluster.image());

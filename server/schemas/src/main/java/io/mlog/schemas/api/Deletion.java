@@ -3,6 +3,7 @@ package io.mlog.schemas.api;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ArrayNode;
 import com.fasterxml.jackson.databind.node.JsonNodeFactory;
+import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.mlog.model.Operation;
 import io.mlog.protocol.NewRecord;
 import io.mlog.schemas.state.LogKey;
@@ -16,6 +17,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
+import java.util.TreeMap;
 import java.util.stream.Stream;
 
 /** {@code DELETE} of a subject or of one version. A hard delete needs a soft one first. One use. */
@@ -127,5 +129,18 @@ final class Deletion {
                                                 permanent ? "permanently delete" : "delete"));
                     }
                 });
+    }
+
+    /** Gives up the lost schemas, and returns the highest lost ID of each context. */
+    static Outcome ofLostSchemas(Scope scope) {
+        scope.permissions().require(Operation.ALTER_CONFIGS, Subject.GLOBAL);
+        ObjectNode body = JsonNodeFactory.instance.objectNode();
+        List<NewRecord> records = new ArrayList<>();
+        new TreeMap<>(scope.lostIds())
+                .forEach((context, id) -> {
+                    body.put(context, id);
+                    records.add(LogRecords.acceptedLoss(scope.state(), context, id));
+                });
+        return Outcome.change(body, records, "accept the loss of schemas", Subject.GLOBAL);
     }
 }

@@ -8,6 +8,7 @@ import io.mlog.schemas.state.RegistryState;
 import io.mlog.services.MemoryBudget;
 import io.mlog.services.RegistryApi;
 import java.util.List;
+import java.util.Map;
 import java.util.function.Function;
 import java.util.function.LongSupplier;
 import java.util.function.Supplier;
@@ -29,6 +30,7 @@ public final class Routes {
                             "GET /schemas/types",
                             _ -> Outcome.lasting("[\"JSON\",\"PROTOBUF\",\"AVRO\"]")),
                     route("GET /schemas", scope -> new SubjectRoutes(scope).allVersions()),
+                    route("DELETE /schemas/lost", Deletion::ofLostSchemas),
                     route("GET /contexts", scope -> new SubjectRoutes(scope).contexts()),
                     route("GET /subjects", scope -> new SubjectRoutes(scope).subjects()),
                     route("POST /subjects/*", scope -> new SubjectRoutes(scope).lookUp()),
@@ -64,6 +66,7 @@ public final class Routes {
 
     private final RegistryState state;
     private final ToIntFunction<String> highestReserved;
+    private final Supplier<Map<String, Integer>> lostIds;
     private final ParsedSchemas parsed;
     private final MemoryBudget memory;
     private final LongSupplier nowMs;
@@ -83,11 +86,13 @@ public final class Routes {
     public Routes(
             RegistryState state,
             ToIntFunction<String> highestReserved,
+            Supplier<Map<String, Integer>> lostIds,
             ParsedSchemas parsed,
             MemoryBudget memory,
             LongSupplier nowMs) {
         this.state = state;
         this.highestReserved = highestReserved;
+        this.lostIds = lostIds;
         this.parsed = parsed;
         this.memory = memory;
         this.nowMs = nowMs;
@@ -124,6 +129,7 @@ public final class Routes {
                             request,
                             state,
                             highestReserved,
+                            lostIds.get(),
                             parsed,
                             new Permissions(state, given.caller()),
                             memory,

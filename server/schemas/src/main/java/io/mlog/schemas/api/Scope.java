@@ -10,6 +10,7 @@ import io.mlog.schemas.state.Version;
 import io.mlog.services.MemoryBudget;
 import io.mlog.services.MemoryKind;
 import java.util.List;
+import java.util.Map;
 import java.util.function.LongSupplier;
 import java.util.function.ToIntFunction;
 
@@ -18,6 +19,7 @@ record Scope(
         ApiRequest request,
         RegistryState state,
         ToIntFunction<String> highestReserved,
+        Map<String, Integer> lostIds,
         ParsedSchemas parsed,
         Permissions permissions,
         MemoryBudget memory,

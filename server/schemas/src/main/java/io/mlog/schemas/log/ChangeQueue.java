@@ -166,7 +166,11 @@ public final class ChangeQueue {
                                                                     : " (outcome unknown)"),
                                                     outcome.resource()),
                             worker.thread()),
-                    _ -> end(response));
+                    _ -> {
+                        // The read records the new schema's ID as stored.
+                        var _ = follower.catchUp();
+                        end(response);
+                    });
         }
 
         private void forward() {

@@ -8,7 +8,6 @@ import io.mlog.schemas.state.LogRecords;
 import io.mlog.schemas.state.RegistryException;
 import io.mlog.schemas.state.RegistryException.Code;
 import io.mlog.schemas.state.RegistryState;
-import java.util.HashMap;
 import java.util.Map;
 import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
@@ -37,6 +36,7 @@ public final class LogFollower {
     private final RegistryState state;
     private final long maxBytes;
     private final Runnable changed;
+    private final RecordedIds ids;
 
     private TopicId topicId = TopicId.ZERO;
     private long nextOffset;
@@ -44,7 +44,6 @@ public final class LogFollower {
     private long readMs;
     private int unreadable;
     private boolean refreshing;
-    private boolean reserving;
     private @Nullable RegistryException lastFailure;
 
     /**
@@ -67,7 +66,19 @@ public final class LogFollower {
         this.worker = worker;
         this.state = state;
         this.maxBytes = maxBytes;
-        this.changed = changed;
+        this.ids = new RecordedIds(log, worker, state);
+        this.changed =
+                () -> {
+                    ids.stateChanged();
+                    changed.run();
+                };
+    }
+
+    /**
+     * By context, the highest ID whose schema the topic has lost, as of the last read. Any thread.
+     */
+    public Map<String, Integer> lostIds() {
+        return ids.lost();
     }
 
     /** Whether the state was complete at some time, so that what it contains can be served. */
@@ -111,6 +122,7 @@ public final class LogFollower {
     private void begin() {
         round = nextRound;
         nextRound = null;
+        ids.beforeRead();
         read(worker.nowMs() + PATIENCE_MS);
     }
 
@@ -163,27 +175,10 @@ public final class LogFollower {
                                     .formatted(log.topic(), maxBytes)));
         } else if (page.last()) {
             loaded = true;
-            reserveIds();
+            ids.afterRead();
             end(null);
         } else {
             read(worker.nowMs() + PATIENCE_MS);
-        }
-    }
-
-    /**
-     * Reserves the IDs that an earlier release, a mirror or another registry has written. After a
-     * failure, the next round tries again.
-     */
-    private void reserveIds() {
-        Map<String, Integer> missing = new HashMap<>();
-        for (String context : state.contexts()) {
-            if (state.highestId(context) > log.highestReserved(context)) {
-                missing.put(context, state.highestId(context));
-            }
-        }
-        if (!reserving && !missing.isEmpty()) {
-            reserving = true;
-            worker.whenDone(log.reserve(missing), (_, _) -> reserving = false);
         }
     }
 

@@ -55,6 +55,12 @@ public interface RegistryLog {
     /** Reserves all IDs up to these, by context. Does nothing below metadata version 11. */
     CompletableFuture<Void> reserve(Map<String, Integer> highestIds);
 
+    /** By context, the highest ID whose schema the topic had. It survives the loss of the topic. */
+    Map<String, Integer> storedIds();
+
+    /** Replaces {@link #storedIds}. Does nothing below metadata version 11. */
+    CompletableFuture<Void> setStoredIds(Map<String, Integer> ids);
+
     /**
      * Appends the records atomically, if this broker leads that topic and its log ends at that
      * offset. Completes when they are committed; after a failure they may still be committed.

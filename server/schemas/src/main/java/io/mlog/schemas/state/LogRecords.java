@@ -69,6 +69,14 @@ public final class LogRecords {
                 LogKey.ofHighestId(context), object().put("highestId", state.highestId(context)));
     }
 
+    /** Says that an operator has given up the lost schemas up to this ID. */
+    public static NewRecord acceptedLoss(RegistryState state, String context, int lostId) {
+        return record(
+                LogKey.ofHighestId(context),
+                object().put("highestId", Math.max(lostId, state.highestId(context)))
+                        .put("lostId", lostId));
+    }
+
     /** A tombstone for every spelling of the key that the topic has. */
     public static List<NewRecord> tombstones(RegistryState state, LogKey key) {
         return Stream.concat(state.otherSpellings(key).stream(), Stream.of(key.bytes()))
@@ -132,7 +140,10 @@ public final class LogRecords {
                             key, value.without(List.of("subject", "offset", "ts")).toString());
             case DELETE_SUBJECT -> state.softDelete(key.subject(), value.path("version").asInt());
             case CLEAR_SUBJECT -> state.removeSoftDeleted(key.subject());
-            case NOOP -> state.noteId(key.subject().context(), value.path("highestId").asInt());
+            case NOOP -> {
+                state.noteId(key.subject().context(), value.path("highestId").asInt());
+                state.noteRemoved(key.subject().context(), value.path("lostId").asInt());
+            }
         }
     }
 

@@ -33,6 +33,7 @@ public final class RegistryState {
 
     private final Map<UUID, List<StoredSchema>> byGuid = new HashMap<>();
     private final NavigableMap<String, Integer> highestIds = new TreeMap<>();
+    private final Map<String, Integer> highestRemovedIds = new HashMap<>();
     private final Map<LogKey, String> settings = new HashMap<>();
     private final Map<LogKey, Set<Bytes>> spellings = new HashMap<>();
     private long heapBytes;
@@ -112,6 +113,11 @@ public final class RegistryState {
         return highestIds.getOrDefault(context, 0);
     }
 
+    /** Whether the topic has the schema, or a record that may have deleted it. */
+    public boolean accountsFor(String context, int id) {
+        return !schemas(context, id).isEmpty() || id <= highestRemovedIds.getOrDefault(context, 0);
+    }
+
     /** A config or a mode, as a JSON object. */
     public Optional<String> setting(LogKey key) {
         return Optional.ofNullable(settings.get(key));
@@ -134,7 +140,8 @@ public final class RegistryState {
 
     /** Forgets everything, before the topic is read again from its start. */
     public void clear() {
-        List.of(subjects, byId, byGuid, highestIds, settings, spellings).forEach(Map::clear);
+        List.of(subjects, byId, byGuid, highestIds, highestRemovedIds, settings, spellings)
+                .forEach(Map::clear);
         heapBytes = 0;
         removals++;
     }
@@ -179,6 +186,7 @@ public final class RegistryState {
         if (schema.versions().isEmpty()) {
             unindex(byId, new Id(schema.context(), schema.id()), schema);
             unindex(byGuid, schema.guid(), schema);
+            noteRemoved(schema.context(), schema.id());
             heapBytes -= schema.content().heapBytes();
         }
     }
@@ -243,6 +251,10 @@ public final class RegistryState {
             heapBytes += ENTRY_BYTES + SchemaText.heapBytes(context);
         }
         highestIds.merge(context, id, Math::max);
+    }
+
+    void noteRemoved(String context, int id) {
+        highestRemovedIds.merge(context, id, Math::max);
     }
 
     void noteSpelling(LogKey key, Bytes spelling) {

@@ -24,6 +24,7 @@ public final class SchemaCommand {
                 CommandTree.of(CheckSchemaCommand.class),
                 CommandTree.of(DiffSchemaCommand.class),
                 CommandTree.of(CompatibilityCommand.class),
-                CommandTree.of(DeleteSchemaCommand.class));
+                CommandTree.of(DeleteSchemaCommand.class),
+                CommandTree.of(AcceptLossCommand.class));
     }
 }

@@ -155,6 +155,11 @@ public final class Registry {
         return about(subject, reply).list(JsonValue::number);
     }
 
+    /** Gives up the schemas that the registry has lost. */
+    public void acceptLoss() {
+        call("DELETE", "/schemas/lost", "").result();
+    }
+
     /** Deletes one version in the same way, and returns its number. */
     public int delete(String subject, NumberOrLatest version, boolean permanent) {
         String versions = path(subject) + "/versions/";

@@ -60,6 +60,7 @@ public final class CommandCodec {
     private static final int RAISE_SCHEMA_IDS = 45;
     private static final int RESTORE_MIN_ISR = 46;
     private static final int SET_MISSED_OFFSETS = 50;
+    private static final int SET_STORED_SCHEMA_IDS = 47;
 
     /** Stored committed group offsets in the metadata. */
     private static final int COMMIT_GROUP_OFFSETS = 9;
@@ -151,6 +152,10 @@ public final class CommandCodec {
             case MetadataCommand.RaiseSchemaIds c -> {
                 out.putByte(RAISE_SCHEMA_IDS);
                 SafeguardFields.put(c.ids(), out);
+            }
+            case MetadataCommand.SetStoredSchemaIds c -> {
+                out.putByte(SET_STORED_SCHEMA_IDS);
+                SafeguardFields.putNumbers(c.ids(), out);
             }
             case MetadataCommand.RestoreMinIsr _ -> out.putByte(RESTORE_MIN_ISR);
             case MetadataCommand.SetMissedOffsets c -> {
@@ -285,6 +290,8 @@ public final class CommandCodec {
                             new MetadataCommand.ChangeAccess(AccessFields.take(in), in.takeFlag());
                     case RAISE_SCHEMA_IDS ->
                             new MetadataCommand.RaiseSchemaIds(SafeguardFields.takeSchemaIds(in));
+                    case SET_STORED_SCHEMA_IDS ->
+                            new MetadataCommand.SetStoredSchemaIds(SafeguardFields.takeNumbers(in));
                     case RESTORE_MIN_ISR -> new MetadataCommand.RestoreMinIsr();
                     case SET_MISSED_OFFSETS ->
                             new MetadataCommand.SetMissedOffsets(

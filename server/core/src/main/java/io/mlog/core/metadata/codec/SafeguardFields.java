@@ -16,6 +16,7 @@ final class SafeguardFields {
     static void put(SchemaIds ids, FieldWriter out) {
         out.putInt(ids.floor());
         putNumbers(ids.byContext(), out);
+        putNumbers(ids.stored(), out);
     }
 
     static void put(LoweredMinIsr lowered, FieldWriter out) {
@@ -33,14 +34,14 @@ final class SafeguardFields {
     }
 
     static SchemaIds takeSchemaIds(FieldReader in) {
-        return new SchemaIds(in.takeInt(), takeNumbers(in));
+        return new SchemaIds(in.takeInt(), takeNumbers(in), takeNumbers(in));
     }
 
     static LoweredMinIsr takeLoweredMinIsr(FieldReader in) {
         return new LoweredMinIsr(takeNumbers(in));
     }
 
-    private static void putNumbers(Map<String, Integer> numbers, FieldWriter out) {
+    static void putNumbers(Map<String, Integer> numbers, FieldWriter out) {
         out.putMap(
                 numbers,
                 (name, number) -> {
@@ -49,7 +50,7 @@ final class SafeguardFields {
                 });
     }
 
-    private static Map<String, Integer> takeNumbers(FieldReader in) {
+    static Map<String, Integer> takeNumbers(FieldReader in) {
         return in.takeMap(2 * Integer.BYTES, in::takeText, in::takeInt);
     }
 }

@@ -455,6 +455,9 @@ public sealed interface MetadataCommand {
     /** Records that these schema IDs may be in use. It may be repeated. */
     record RaiseSchemaIds(SchemaIds ids) implements MetadataCommand {}
 
+    /** Replaces {@link SchemaIds#stored}. */
+    record SetStoredSchemaIds(Map<String, Integer> ids) implements MetadataCommand {}
+
     /**
      * Restores each {@code min.insync.replicas} that mlog lowered, if enough replicas are in sync.
      */

@@ -5,12 +5,13 @@ import java.util.TreeMap;
 
 /**
  * The schema IDs that may be in use. The metadata keeps them, so that they are not assigned again
- * when the schemas topic loses records. They only rise.
+ * when the schemas topic loses records. The reserved IDs only rise.
  *
  * @param floor the IDs up to this one may be in use in every context
  * @param byContext the highest ID of each context
+ * @param stored the highest ID of each context whose schema the topic must have, to detect a loss
  */
-public record SchemaIds(int floor, Map<String, Integer> byContext) {
+public record SchemaIds(int floor, Map<String, Integer> byContext, Map<String, Integer> stored) {
     public static final SchemaIds NONE = new SchemaIds(0, Map.of());
 
     private static final int SKIPPED = 1_000_000;
@@ -19,6 +20,16 @@ public record SchemaIds(int floor, Map<String, Integer> byContext) {
 
     public SchemaIds {
         byContext = Map.copyOf(byContext);
+        stored = Map.copyOf(stored);
+    }
+
+    public SchemaIds(int floor, Map<String, Integer> byContext) {
+        this(floor, byContext, Map.of());
+    }
+
+    /** Replaces the stored IDs, and leaves out the contexts that exceed the limits. */
+    public SchemaIds withStored(Map<String, Integer> ids) {
+        return new SchemaIds(floor, byContext, NONE.with(new SchemaIds(0, ids)).byContext);
     }
 
     /** The highest ID that may be in use in the context; 0 if there is none. */
@@ -26,7 +37,7 @@ public record SchemaIds(int floor, Map<String, Integer> byContext) {
         return Math.max(floor, byContext.getOrDefault(context, 0));
     }
 
-    /** The IDs of both. A context that exceeds the limits raises the floor instead. */
+    /** The reserved IDs of both. A context that exceeds the limits raises the floor instead. */
     public SchemaIds with(SchemaIds other) {
         int raisedFloor = Math.max(floor, other.floor);
         Map<String, Integer> merged = new TreeMap<>(byContext);
@@ -39,14 +50,14 @@ public record SchemaIds(int floor, Map<String, Integer> byContext) {
                 raisedFloor = Math.max(raisedFloor, each.getValue());
             }
         }
-        return new SchemaIds(raisedFloor, merged);
+        return new SchemaIds(raisedFloor, merged, stored);
     }
 
     /** The IDs that may be in use if later metadata was lost, also in contexts created since. */
     public SchemaIds afterLoss() {
         Map<String, Integer> raised = new TreeMap<>(byContext);
         raised.replaceAll((_, id) -> farAbove(id));
-        return new SchemaIds(farAbove(floor), raised);
+        return new SchemaIds(farAbove(floor), raised, stored);
     }
 
     private static int farAbove(int id) {
