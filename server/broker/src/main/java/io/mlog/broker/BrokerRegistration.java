@@ -13,6 +13,7 @@ import io.mlog.broker.life.ClusterServices.QuorumNode;
 import io.mlog.broker.life.OldCopyCheck;
 import io.mlog.broker.life.PeerCalls;
 import io.mlog.broker.life.RemovalCheck;
+import io.mlog.broker.life.UpgradeHold;
 import io.mlog.cluster.raft.files.BootstrapMark;
 import io.mlog.core.membership.Member;
 import io.mlog.core.membership.MemberState;
@@ -272,10 +273,14 @@ record BrokerRegistration(
             int expectedNodes)
             throws IOException, InterruptedException {
         MetadataLog log = metadata.log();
-        if (quorumNode.founds() || returns) {
-            // A joining node has no log to catch up with before it is registered.
-            untilDone(start, catchUp(log), clusterMembers);
+        // A joining node has no log to catch up with before it is registered.
+        if ((quorumNode.founds() || returns) && untilDone(start, catchUp(log), clusterMembers)) {
             OldCopyCheck.run(log.image(), start.config().node().nodeId(), start.directory());
+            // The registration of the last upgraded broker would otherwise raise the version.
+            Optional<MetadataCommand> hold = UpgradeHold.toStore(log.image(), start.config());
+            if (hold.isPresent()) {
+                done(untilDone(start, () -> log.submit(hold.get()), clusterMembers));
+            }
         }
         boolean founded = quorumNode.founds() && log.image().clusterId().isEmpty();
         if (founded) {
@@ -313,8 +318,11 @@ record BrokerRegistration(
      * Catches up with the metadata log. When a node's log ends before entries that it had
      * confirmed, as on an older copy of its disk, the leader sends it nothing until there is a new
      * entry. So after a wait without success the node itself submits a command, one at a time.
+     *
+     * <p>The result is false for a replaced directory that the cluster still needs. Like a new
+     * directory, it receives the log only after its registration.
      */
-    private static Ask<Long> catchUp(MetadataLog log) {
+    private static Ask<Boolean> catchUp(MetadataLog log) {
         AtomicBoolean asked = new AtomicBoolean();
         AtomicReference<CompletableFuture<?>> written =
                 new AtomicReference<>(CompletableFuture.completedFuture(null));
@@ -323,7 +331,13 @@ record BrokerRegistration(
                 // No broker has boot epoch 0, so the entry changes nothing.
                 written.set(log.submit(new MetadataCommand.FenceBroker(0, 0)));
             }
-            return log.barrier();
+            return log.barrier()
+                    .thenApply(_ -> true)
+                    .exceptionallyCompose(failure ->
+                            MlogException.causeOf(failure) instanceof MlogException error
+                                            && error.code() == ErrorCode.BROKER_ID_NOT_REGISTERED
+                                    ? CompletableFuture.completedFuture(false)
+                                    : CompletableFuture.failedFuture(failure));
         };
     }
 

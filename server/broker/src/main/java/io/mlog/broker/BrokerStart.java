@@ -247,7 +247,7 @@ final class BrokerStart {
         Replication replication =
                 features.add(new Replication(broker, member.participation()::hint));
         features.add(member.participation());
-        features.add(new UpgradeHold(live, broker.self().brokerId(), broker.log()));
+        features.add(new UpgradeHold(live, broker.log()::image));
         features.add(new ListenerRegistration(broker, given.ports().namedAddresses()));
         features.add(new MetadataMetrics(broker.quorum()::quorumLeadership));
         ShareGroups shares = features.add(new ShareGroups(broker));
@@ -328,7 +328,7 @@ final class BrokerStart {
                         config.replication().electionWaitMs(),
                         config.groups().offsetsReplicas(),
                         config.settings().of(SchemaSettings.SCHEMAS_TOPIC),
-                        new UpgradeHold(live, registration.identity().brokerId(), log),
+                        new UpgradeHold(live, log::image),
                         () -> live.now().balance(),
                         fatal,
                         given.whenLeft(),

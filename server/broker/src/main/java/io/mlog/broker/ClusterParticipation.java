@@ -192,7 +192,7 @@ final class ClusterParticipation implements Feature {
     private static Set<PeerId> belonging(MetadataImage image) {
         Set<PeerId> peers = new HashSet<>();
         for (BrokerImage broker : image.brokers().values()) {
-            if (!broker.isLost()) {
+            if (!broker.lost()) {
                 peers.add(new PeerId(broker.nodeId(), broker.directoryId()));
             }
         }

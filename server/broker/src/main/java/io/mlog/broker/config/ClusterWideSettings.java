@@ -27,6 +27,7 @@ public final class ClusterWideSettings {
                     "isr-lag-threshold",
                     "isr-lag-time",
                     "election-wait-ms",
+                    "max-metadata-version",
                     "offsets-replicas",
                     "offsets-retention-minutes",
                     "group-min-session-timeout-ms",

@@ -25,7 +25,9 @@ public final class OldCopyCheck {
     public static void run(MetadataImage image, String nodeId, DataDirectory directory)
             throws IOException {
         BrokerImage self = image.broker(nodeId).orElse(null);
-        if (self == null || self.isLost() || !directory.missedStart(self.bootEpoch())) {
+        if (self == null
+                || !self.acceptedDirectory().equals(directory.directoryId())
+                || !directory.missedStart(self.bootEpoch())) {
             return;
         }
         for (TopicImage topic : image.topicsInOrder()) {

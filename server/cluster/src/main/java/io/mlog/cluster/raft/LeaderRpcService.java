@@ -25,9 +25,6 @@ final class LeaderRpcService implements LeaderService {
     private static final int MOST_RESULT_BYTES = 2 << 20;
     private static final int MOST_CLIENTS = 1000;
 
-    /** Matches no directory, so a lost voter of any release fails to start as an outdated copy. */
-    private static final String LOST_DIRECTORY = "lost-in-recovery";
-
     private final RatisServer server;
     private final LeaderLocator leaders;
     private final Proposals proposals;
@@ -113,12 +110,13 @@ final class LeaderRpcService implements LeaderService {
                         image.get()
                                 .broker(nodeId)
                                 .map(broker ->
-                                        new PeerId(
-                                                broker.nodeId(),
-                                                broker.isLost()
-                                                        ? LOST_DIRECTORY
-                                                        : broker.directoryId())))
+                                        new PeerId(broker.nodeId(), broker.acceptedDirectory())))
                 : leaders.tell();
+    }
+
+    @Override
+    public boolean mayReturn(PeerId peer) {
+        return image.get().needs(peer);
     }
 
     private static List<CommandOutcome> outcomes(List<Proposal> proposed, int timeoutMs) {

@@ -407,6 +407,11 @@ public final class RatisMetadataLog implements ReopeningMetadataLog.MetadataLogI
         public QuorumReply whoIs(String nodeId) {
             return answers.whoIs(nodeId);
         }
+
+        @Override
+        public boolean mayReturn(PeerId peer) {
+            return answers.mayReturn(peer);
+        }
     }
 
     /** What the log tells; nothing before the server was started. */

@@ -26,7 +26,7 @@ final class Replacement {
         this.client = client;
     }
 
-    /** Why this node can never catch up, as the leader knows; empty when it may. */
+    /** Why this node cannot catch up, as the leader knows; empty when it may. */
     Optional<MlogException> refusal(PeerId leader) {
         if (server.info().getLeaderId() != null) {
             return Optional.empty(); // The leader sends it the log.
@@ -35,11 +35,27 @@ final class Replacement {
         try {
             return client.whoIs(leader, self.nodeId(), ASK_MS)
                             instanceof QuorumReply.Known(var peer)
-                    ? peer.filter(known -> !known.equals(self)).map(this::replacedBy)
+                    ? peer.filter(known -> !known.equals(self))
+                            .map(known -> mayReturn(leader) ? mustRegister() : replacedBy(known))
                     : Optional.empty();
         } catch (IOException e) {
             return Optional.empty(); // An earlier build does not know the question.
         }
+    }
+
+    private boolean mayReturn(PeerId leader) {
+        try {
+            return client.mayReturn(leader, settings.self(), ASK_MS);
+        } catch (IOException e) {
+            return false;
+        }
+    }
+
+    private MlogException mustRegister() {
+        return new MlogException(
+                ErrorCode.BROKER_ID_NOT_REGISTERED,
+                settings.self()
+                        + " was replaced, and receives the metadata only after it has registered again");
     }
 
     private MlogException replacedBy(PeerId known) {

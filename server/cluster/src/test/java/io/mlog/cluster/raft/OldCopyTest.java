@@ -1,9 +1,12 @@
 package io.mlog.cluster.raft;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.mlog.cluster.raft.files.QuorumRecovery;
 import io.mlog.core.metadata.command.MetadataCommand;
 import io.mlog.core.metadata.command.MetadataCommand.AllocateProducerIds;
+import io.mlog.core.metadata.image.BrokerImage;
 import io.mlog.core.metadata.quorum.QuorumChange;
 import io.mlog.model.HostPort;
 import io.mlog.model.MlogException;
@@ -11,6 +14,8 @@ import io.mlog.model.PeerId;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.List;
+import java.util.Set;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.Stream;
 import org.apache.ratis.util.FileUtils;
@@ -74,6 +79,43 @@ class OldCopyTest {
             cluster.done(node.name, new AllocateProducerIds(1));
             node.log().barrier().get(10, TimeUnit.SECONDS);
             assertThat(cluster.producerIds()).containsEntry(node.name, 2L);
+        }
+    }
+
+    @Test
+    void aSecondSurvivorOfFiveVotersRejoinsTheRecoveredQuorumWithItsOldLog() throws Exception {
+        try (Cluster cluster = Cluster.of(directory, 5)) {
+            List<String> names = List.of("e", "d", "c", "b", "a");
+            for (String name : names) {
+                cluster.done("a", registration(cluster.member(name).peer));
+            }
+            for (String name : names) {
+                cluster.stop(name);
+            }
+            Cluster.Member first = cluster.member("a");
+            assertThatThrownBy(() -> new QuorumRecovery(first.directory, first.peer, Set.of("x")))
+                    .hasMessageContaining("x is not another voter");
+            assertThatThrownBy(
+                            () -> new QuorumRecovery(first.directory, first.peer, Set.of("b", "c")))
+                    .hasMessageContaining("are a majority");
+
+            new QuorumRecovery(first.directory, first.peer, Set.of("b")).apply();
+            cluster.restart("a");
+            cluster.restart("b");
+            cluster.change(
+                    new QuorumChange.AddListener(
+                            cluster.member("b").peer, cluster.relayedAddress("a", "b")));
+
+            cluster.log("b").barrier().get(20, TimeUnit.SECONDS);
+            cluster.done("b", new AllocateProducerIds(1));
+            cluster.stop("b");
+            cluster.restart("b");
+            cluster.awaitProducerIds(1_000_000_001);
+            assertThat(cluster.log("b").image().brokers().values())
+                    .filteredOn(BrokerImage::lost)
+                    .extracting(BrokerImage::nodeId)
+                    .containsExactlyInAnyOrder("c", "d", "e");
+            assertThat(cluster.fatal).isEmpty();
         }
     }
 

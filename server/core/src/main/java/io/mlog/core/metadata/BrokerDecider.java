@@ -101,7 +101,7 @@ final class BrokerDecider {
     }
 
     private static void checkSuccessor(BrokerImage earlier, RegisterBroker command) {
-        if (earlier.isLost()) {
+        if (earlier.lost()) {
             if (earlier.directoryId().equals(command.directoryId())) {
                 throw new MlogException(
                         ErrorCode.INVALID_REQUEST,

@@ -114,7 +114,7 @@ final class FencingDecider {
             List<MetadataRecord> records) {
         LiveBrokers live = new LiveBrokers(image, present);
         for (PartitionDraft draft : drafts(image, partition -> partition.countsOn(earlier.id()))) {
-            draft.restarted(earlier.id(), earlier.directoryId(), present.directoryId());
+            draft.restarted(earlier.id(), earlier.acceptedDirectory(), present.directoryId());
             draft.elect(live);
             draft.addRecords(records);
         }

@@ -6,6 +6,7 @@ import io.mlog.core.metadata.image.MetadataImage;
 import io.mlog.core.metadata.image.MetadataLevel;
 import io.mlog.core.metadata.image.MetadataRecord;
 import io.mlog.core.metadata.image.PartitionImage;
+import io.mlog.core.metadata.image.StoreIdentity;
 import io.mlog.core.metadata.image.TopicConfigs;
 import io.mlog.core.metadata.image.TopicImage;
 import io.mlog.model.PeerId;
@@ -33,13 +34,20 @@ public record RecoveryPlan(
         List<MetadataRecord> records = new ArrayList<>();
         records.add(
                 new MetadataRecord.LevelRaised(Math.max(before.level(), MetadataLevel.SAFEGUARDS)));
+        records.addAll(BacklogDecider.raise(before, MetadataLevel.SAFEGUARDS));
         records.add(
                 new MetadataRecord.ProducerIdsAllocated(
                         before.nextProducerId() + SKIPPED_PRODUCER_IDS));
         records.add(new MetadataRecord.SchemaIdsChanged(before.schemaIds().afterLoss()));
+        StoreIdentity store = before.remote().identity();
+        if (!store.isRecorded() && !before.remote().logs().isEmpty()) {
+            // Without history marks, topics that only the lost voters knew would look deleted.
+            records.add(new MetadataRecord.StoreIdentityChanged(store.asContested()));
+        }
         Set<Integer> surviving = new HashSet<>();
         for (BrokerImage broker : before.brokers().values()) {
-            if (lostVoters.contains(new PeerId(broker.nodeId(), broker.directoryId()))) {
+            if (broker.lost()
+                    || lostVoters.contains(new PeerId(broker.nodeId(), broker.directoryId()))) {
                 records.add(new MetadataRecord.BrokerRegistered(broker.asLost()));
             } else {
                 surviving.add(broker.id());

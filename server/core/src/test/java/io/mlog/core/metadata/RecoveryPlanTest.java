@@ -3,9 +3,18 @@ package io.mlog.core.metadata;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.mlog.core.metadata.codec.ImageCodec;
+import io.mlog.core.metadata.image.ImageReplay;
+import io.mlog.core.metadata.image.MetadataImage;
+import io.mlog.core.metadata.image.MetadataLevel;
+import io.mlog.core.metadata.image.MetadataRecord;
+import io.mlog.core.metadata.image.RemoteLog;
 import io.mlog.model.PeerId;
 import io.mlog.model.TopicPartition;
+import java.nio.ByteBuffer;
+import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
@@ -62,6 +71,45 @@ class RecoveryPlanTest {
 
         assertThatThrownBy(() -> recovered.restart(2)).hasMessageContaining("recovered without");
         recovered.restartOn(2, "wiped");
-        assertThat(recovered.broker(2).isLost()).isFalse();
+        assertThat(recovered.broker(2).lost()).isFalse();
+    }
+
+    @Test
+    void aLostVoterStaysLostInASnapshotAndInASecondRecovery() {
+        cluster.withTopic(2, 3);
+        MetadataImage stored =
+                ImageCodec.decode(
+                        ByteBuffer.wrap(ImageCodec.encode(withoutBrokers2And3().image())));
+
+        assertThat(RecoveryPlan.of(stored, Set.of()).withoutReplica())
+                .containsExactly(new TopicPartition("t", 0));
+    }
+
+    @Test
+    void theDirectoryOfALostVoterCannotReturnAfterItWasReplaced() {
+        cluster.withTopic(2);
+        PeerId old = new PeerId("node-2", cluster.broker(2).directoryId());
+        Commands recovered = Commands.from(withoutBrokers2And3().image());
+        cluster.restartOn(2, "empty");
+        recovered.restartOn(2, "empty");
+
+        assertThat(cluster.image().needs(old)).isTrue();
+        assertThat(recovered.image().needs(old)).isFalse();
+    }
+
+    @Test
+    void aStoreWithoutHistoryMarksIsNotChangedUntilAnOperatorDecides() {
+        Commands held = Commands.clusterOf(3, MetadataLevel.TIERED_STORAGE).withTopic(1, 2, 3);
+        MetadataImage tiered =
+                ImageReplay.replay(
+                        held.image(),
+                        List.of(
+                                new MetadataRecord.RemoteLogChanged(
+                                        held.id("t", 0), RemoteLog.NONE.startingAt(5))));
+
+        assertThat(RecoveryPlan.of(tiered, Set.of()).image().remote().identity().contested())
+                .isTrue();
+        assertThat(RecoveryPlan.of(held.image(), Set.of()).image().remote().identity().contested())
+                .isFalse();
     }
 }

@@ -9,6 +9,7 @@ import io.mlog.model.TopicPartition;
 import io.mlog.systemtests.harness.BrokerProcess;
 import io.mlog.systemtests.harness.ClusterProcesses;
 import io.mlog.systemtests.harness.Folders;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
@@ -27,13 +28,15 @@ abstract class GrowthMistakes {
     @TempDir private Path folder;
 
     @Test
-    void schemasSurviveTheFirstBrokersDiskAndAnElectionStatesItsCost() throws Exception {
+    void schemasSurviveTheFirstBrokersDiskAndTheMissingDiskCanReturn() throws Exception {
         try (ClusterProcesses cluster = ClusterProcesses.in(folder, 3);
                 AdminClient admin = AdminClient.connect(cluster.addresses().split(","))) {
             BrokerProcess first = cluster.node(1);
             first.start(first.launch().with("--bootstrap"));
             assertThat(register(admin, "cities", "string")).startsWith("{\"id\":1,");
             admin.createTopic("single");
+            Workload workload = new Workload(first.address());
+            workload.write("single", 0, 10);
             cluster.startAgain(List.of(2, 3));
             cluster.awaitAllVote();
             cluster.awaitInSync(1, SCHEMAS, 3);
@@ -57,7 +60,7 @@ abstract class GrowthMistakes {
                         .get();
             }
             awaitMinIsr(admin, "1");
-            Folders.delete(first.dataDir());
+            Path unmounted = Files.move(first.dataDir(), folder.resolve("unmounted"));
             first.start();
 
             Await.eventually(
@@ -72,11 +75,19 @@ abstract class GrowthMistakes {
             awaitMinIsr(admin, "2");
             assertThat(admin.schemas().call("GET", "/schemas/ids/1", "").body()).contains("string");
             assertThat(register(admin, "prices", "long")).startsWith("{\"id\":2,");
+
+            cluster.awaitAllVote();
+            first.stop();
+            Folders.delete(first.dataDir());
+            Files.move(unmounted, first.dataDir());
+            first.start();
+            workload.assertHas("single", 10);
+            cluster.awaitAllVote();
         }
     }
 
     @Test
-    void theSchemasTopicIsDeletedOnlyDeliberatelyAndItsIdsAreNotReused() throws Exception {
+    void aDeletedSchemasTopicIsReportedAndItsIdsAreNotReused() throws Exception {
         try (BrokerProcess broker = BrokerProcess.in(folder);
                 AdminClient admin = AdminClient.connect(broker.address())) {
             broker.start();
@@ -84,8 +95,6 @@ abstract class GrowthMistakes {
 
             assertThatThrownBy(() -> admin.deleteRecords(new TopicPartition(SCHEMAS, 0), 1))
                     .hasMessageContaining("cannot be deleted");
-            assertThatThrownBy(() -> admin.deleteTopic(SCHEMAS))
-                    .hasMessageContaining("mlog config --set schema-registry=off");
             for (Optional<String> policy :
                     List.of(
                             Optional.of("delete"),
@@ -99,15 +108,16 @@ abstract class GrowthMistakes {
                     .hasMessageContaining("one partition");
             assertThat(admin.schemas().call("GET", "/schemas/ids/1", "").body()).contains("string");
 
-            broker.stop();
-            broker.start(broker.launch().with("--schema-registry", "off"));
-            admin.listTopics();
             admin.deleteTopic(SCHEMAS);
+            Why why = new Why(broker.address());
+            why.await("SCHEMAS_LOST");
             broker.stop();
             broker.start();
             admin.listTopics();
 
             assertThat(register(admin, "prices", "long")).startsWith("{\"id\":2,");
+            why.run(why.await("SCHEMAS_LOST"), "mlog schema accept-loss").ok();
+            why.awaitNo("SCHEMAS_LOST");
         }
     }
 

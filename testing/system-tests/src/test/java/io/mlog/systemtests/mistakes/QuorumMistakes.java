@@ -2,6 +2,8 @@ package io.mlog.systemtests.mistakes;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.mlog.client.AdminClient;
+import io.mlog.protocol.Finding;
 import io.mlog.systemtests.harness.BrokerProcess;
 import io.mlog.systemtests.harness.ClusterProcesses;
 import io.mlog.systemtests.harness.Commands;
@@ -9,6 +11,7 @@ import io.mlog.systemtests.harness.Folders;
 import io.mlog.systemtests.harness.KafkaClients;
 import io.mlog.systemtests.harness.Launch;
 import io.mlog.systemtests.harness.Ran;
+import io.mlog.systemtests.tiering.StoreDirectory;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -16,6 +19,7 @@ import java.util.List;
 import java.util.Map;
 import org.apache.kafka.clients.admin.Admin;
 import org.apache.kafka.clients.admin.NewTopic;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -28,7 +32,7 @@ abstract class QuorumMistakes {
     @Test
     void aRecoveredSurvivorServesItsRecordsRejectsTheOldVotersAndGrows() throws Exception {
         try (ClusterProcesses cluster = ClusterProcesses.in(directory, 3)) {
-            cluster.start();
+            StoreDirectory store = startTiered(cluster);
             BrokerProcess survivor = cluster.node(1);
             Workload workload = new Workload(survivor.address());
             try (Admin admin = KafkaClients.admin(survivor.address())) {
@@ -61,6 +65,8 @@ abstract class QuorumMistakes {
                     survivor.dataDir().resolve("raft.recovered"));
 
             cluster.startAgain(List.of(2, 3));
+            new Workload(cluster.node(2).address()).write("later", 0, 10);
+            backUp(cluster.node(2));
             survivor.start();
             workload.write("orders", 50, 100);
             workload.assertHas("orders", 100);
@@ -69,6 +75,27 @@ abstract class QuorumMistakes {
 
             cluster.node(2).kill9();
             cluster.node(3).kill9();
+            Why why = new Why(survivor.address());
+            Finding foreign = why.await("FOREIGN_HISTORY");
+            try (BrokerProcess rescue = BrokerProcess.in(directory.resolve("rescue"))) {
+                rescue.flag(store.flags()).start();
+                Commands.run(
+                                LIMIT,
+                                Launch.bin(
+                                        "mlog",
+                                        "cluster",
+                                        "restore",
+                                        "--from",
+                                        "file://" + store.root(),
+                                        "--yes",
+                                        "--addrs",
+                                        rescue.address()))
+                        .ok();
+                why.run(foreign, "mlog remote adopt --yes").ok();
+                backUp(survivor);
+                new Workload(rescue.address()).assertHas("later", 10);
+            }
+
             Ran rejected = Commands.run(LIMIT, cluster.node(2).launch());
             assertThat(rejected.err()).contains("is an outdated copy", "lost-in-recovery");
             Folders.delete(cluster.node(2).dataDir());
@@ -90,5 +117,63 @@ abstract class QuorumMistakes {
             assertThat(survivor.stop()).isZero();
             new Workload(cluster.node(2).address()).assertHas("orders", 100);
         }
+    }
+
+    @Test
+    @Tag("slow")
+    void twoSurvivorsOfFiveKeepTheirReplicasAndTheirRemoteStore() throws Exception {
+        try (ClusterProcesses cluster = ClusterProcesses.in(directory, 5)) {
+            startTiered(cluster);
+            BrokerProcess first = cluster.node(1);
+            Workload workload = new Workload(first.address());
+            try (AdminClient admin = AdminClient.connect(first.address());
+                    Admin kafka = KafkaClients.admin(first.address())) {
+                int second =
+                        admin.describeCluster().nodes().stream()
+                                .filter(node -> node.id().equals("node-2"))
+                                .findFirst()
+                                .orElseThrow()
+                                .brokerId();
+                kafka.createTopics(List.of(new NewTopic("orders", Map.of(0, List.of(second)))))
+                        .all()
+                        .get();
+            }
+            workload.write("orders", 0, 50);
+            backUp(first);
+            for (int node = 5; node >= 1; node--) {
+                cluster.node(node).kill9();
+            }
+
+            Commands.run(
+                            LIMIT,
+                            Launch.bin(
+                                    "mlog",
+                                    "cluster",
+                                    "recover",
+                                    first.dataDir().toString(),
+                                    "--keep",
+                                    "node-2",
+                                    "--yes"))
+                    .ok();
+            cluster.startAgain(List.of(1, 2));
+
+            workload.write("orders", 50, 100);
+            workload.assertHas("orders", 100);
+            backUp(first);
+        }
+    }
+
+    private StoreDirectory startTiered(ClusterProcesses cluster) throws Exception {
+        StoreDirectory store = StoreDirectory.in(directory);
+        for (int node = 1; node <= cluster.size(); node++) {
+            cluster.node(node).flag(store.flags()).flag("--remote-storage-default=true");
+        }
+        cluster.start();
+        return store;
+    }
+
+    private static void backUp(BrokerProcess broker) throws Exception {
+        Commands.run(LIMIT, Launch.bin("mlog", "cluster", "backup", "--addrs", broker.address()))
+                .ok();
     }
 }

@@ -1,12 +1,16 @@
 package io.mlog.systemtests.mistakes;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.mlog.core.metadata.image.MetadataLevel;
 import io.mlog.fixtures.Await;
 import io.mlog.systemtests.harness.BrokerProcess;
+import io.mlog.systemtests.harness.ClusterProcesses;
+import io.mlog.systemtests.harness.Commands;
 import io.mlog.systemtests.harness.EarlierBuild;
 import io.mlog.systemtests.harness.KafkaClients;
+import io.mlog.systemtests.harness.Launch;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -17,6 +21,7 @@ import org.apache.kafka.clients.admin.NewTopic;
 import org.apache.kafka.clients.admin.OffsetSpec;
 import org.apache.kafka.clients.consumer.OffsetAndMetadata;
 import org.apache.kafka.common.TopicPartition;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
@@ -72,7 +77,10 @@ abstract class UpgradeMistakes {
                 writeMore(broker);
             }
 
-            upgradeHeld(broker);
+            // The metadata remembers the hold, so forgetting the setting does not end it.
+            assertThat(broker.stop()).isZero();
+            broker.ownProgram();
+            broker.start();
             Why why = new Why(broker.address());
             why.run(why.await("UPGRADE_HELD"), "mlog cluster finish-upgrade").ok();
             Await.until(
@@ -84,6 +92,38 @@ abstract class UpgradeMistakes {
                                     .contains("\nmlog_metadata_level " + MetadataLevel.NEWEST));
             why.awaitNo("UPGRADE_HELD");
             assertComplete(broker);
+        }
+    }
+
+    @Test
+    @Tag("slow")
+    @Timeout(1200)
+    void aHoldOnOneBrokerBindsTheControllerAndARecovery() throws Exception {
+        try (ClusterProcesses cluster = ClusterProcesses.in(directory, 3)) {
+            cluster.startWithOnlyTheFirstUpgraded(EarlierBuild.of("3c7437a1").bin("server"));
+            BrokerProcess survivor = cluster.node(1);
+            cluster.node(2).stop();
+            cluster.node(2).ownProgram();
+            cluster.node(2).start();
+            upgradeHeld(cluster.node(3));
+            new Why(survivor.address()).await("UPGRADE_HELD");
+            Workload workload = new Workload(survivor.address());
+            workload.register("int");
+            try (Admin admin = KafkaClients.admin(survivor.address())) {
+                assertThatThrownBy(() -> admin.deleteTopics(List.of("_schemas")).all().get())
+                        .hasMessageContaining("before the upgrade is finished");
+            }
+            for (int node = 3; node >= 1; node--) {
+                cluster.node(node).kill9();
+            }
+
+            Launch recover =
+                    Launch.bin(
+                            "mlog", "cluster", "recover", survivor.dataDir().toString(), "--yes");
+            assertThat(Commands.run(LIMIT, recover).err()).contains("add --finish-upgrade");
+            Commands.run(LIMIT, recover.with("--finish-upgrade")).ok();
+            survivor.start();
+            assertThat(workload.register("long")).isGreaterThan(1_000_000);
         }
     }
 

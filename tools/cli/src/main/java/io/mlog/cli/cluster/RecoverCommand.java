@@ -5,6 +5,7 @@ import io.mlog.cluster.raft.files.QuorumRecovery;
 import io.mlog.core.metadata.RecoveryPlan;
 import io.mlog.core.metadata.image.BrokerImage;
 import io.mlog.core.metadata.image.MetadataImage;
+import io.mlog.core.metadata.image.MetadataLevel;
 import io.mlog.model.PeerId;
 import io.mlog.model.TopicPartition;
 import io.mlog.storage.DataDirectory;
@@ -16,7 +17,9 @@ import java.io.IOException;
 import java.io.PrintWriter;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.HashSet;
 import java.util.List;
+import java.util.Set;
 import java.util.concurrent.Callable;
 import java.util.stream.Collectors;
 import picocli.CommandLine.Command;
@@ -46,6 +49,17 @@ public final class RecoverCommand implements Callable<Integer> {
             description = "Do not ask for confirmation.")
     private boolean yes;
 
+    @Option(
+            names = "--keep",
+            paramLabel = "NODE",
+            description = "Another surviving voter, which keeps its replicas and rejoins.")
+    private Set<String> kept = new HashSet<>();
+
+    @Option(
+            names = "--finish-upgrade",
+            description = "Allow raising an older metadata version, which rules out a rollback.")
+    private boolean finishUpgrade;
+
     @Override
     public Integer call() throws IOException {
         RealFileStore files = new RealFileStore();
@@ -68,8 +82,13 @@ public final class RecoverCommand implements Callable<Integer> {
             say("Finished an interrupted recovery. Wipe the lost voters, and start this broker.");
             return 0;
         }
-        QuorumRecovery recovery = new QuorumRecovery(raft, self);
+        QuorumRecovery recovery = new QuorumRecovery(raft, self, kept);
         describe(self, recovery.before(), recovery.plan());
+        if (recovery.plan().image().level() > recovery.before().level() && !finishUpgrade) {
+            throw new IOException(
+                    "nothing was changed, because a recovery needs metadata version %d: install this release on all surviving brokers, and add --finish-upgrade"
+                            .formatted(MetadataLevel.SAFEGUARDS));
+        }
         if (!yes && !Confirmation.ask(spec.commandLine().getErr(), this::say)) {
             return 1;
         }
@@ -77,14 +96,14 @@ public final class RecoverCommand implements Callable<Integer> {
                 "%s is now the only voter. The old metadata is in %s."
                         .formatted(self.nodeId(), recovery.apply()));
         say(
-                "Start the broker, add brokers with empty data directories, and run mlog topic reassign TOPIC --replication-factor N for each topic.");
+                "Start the surviving brokers, add brokers with empty data directories, and run mlog topic reassign TOPIC --replication-factor N for each topic.");
         return 0;
     }
 
     private void describe(PeerId self, MetadataImage before, RecoveryPlan plan) {
         String lost =
                 plan.image().brokers().values().stream()
-                        .filter(BrokerImage::isLost)
+                        .filter(BrokerImage::lost)
                         .map(BrokerImage::nodeId)
                         .sorted()
                         .collect(Collectors.joining(", "));
@@ -98,6 +117,10 @@ public final class RecoverCommand implements Callable<Integer> {
                 "Partitions that may lack acknowledged records, because no surviving replica was in sync",
                 plan.outOfSync());
         list("Partitions that stay offline, because no replica survives", plan.withoutReplica());
+        if (plan.image().remote().identity().contested()) {
+            say(
+                    "The remote store may have records that the surviving brokers lack, so uploads stay stopped until you decide: run mlog why cluster after the start.");
+        }
         if (plan.image().level() > before.level()) {
             say(
                     "The metadata version rises from %d to %d, which rules out a rollback."

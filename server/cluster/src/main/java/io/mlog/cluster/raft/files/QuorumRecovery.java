@@ -52,9 +52,10 @@ public final class QuorumRecovery {
     /**
      * Reads the metadata log in {@code directory}, and changes nothing.
      *
+     * @param kept the node IDs of other surviving voters, which rejoin with their replicas
      * @throws IOException if the log is missing or corrupt, or needs no recovery
      */
-    public QuorumRecovery(Path directory, PeerId self) throws IOException {
+    public QuorumRecovery(Path directory, PeerId self, Set<String> kept) throws IOException {
         this.directory = directory;
         this.self = self;
         group = intactGroup(directory);
@@ -72,6 +73,17 @@ public final class QuorumRecovery {
         others.remove(self);
         if (others.isEmpty()) {
             throw new IOException(self.nodeId() + " is already the only voter: start the broker");
+        }
+        for (String nodeId : kept) {
+            if (!others.removeIf(voter -> voter.nodeId().equals(nodeId))) {
+                throw new IOException(
+                        "%s is not another voter of this cluster: correct --keep"
+                                .formatted(nodeId));
+            }
+        }
+        if (others.size() <= kept.size()) {
+            throw new IOException(
+                    "the surviving voters are a majority, so no recovery is needed: start them");
         }
         others.addAll(LostVoters.in(directory).peers());
         lost = new LostVoters(others);

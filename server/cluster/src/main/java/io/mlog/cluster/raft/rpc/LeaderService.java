@@ -1,5 +1,7 @@
 package io.mlog.cluster.raft.rpc;
 
+import io.mlog.model.PeerId;
+
 /** The calls from other nodes besides Raft's own. Methods block. */
 public interface LeaderService {
     /**
@@ -20,4 +22,9 @@ public interface LeaderService {
      * leads.
      */
     QuorumReply whoIs(String nodeId);
+
+    /**
+     * Whether the cluster needs the peer's data directory, even if the peer is not in the quorum.
+     */
+    boolean mayReturn(PeerId peer);
 }

@@ -57,6 +57,13 @@ public final class QuorumClient {
         return call(peer, RaftCall.WHO_IS, out -> out.writeUTF(nodeId), timeoutMs);
     }
 
+    /** See {@link LeaderService#mayReturn}. Fails if the leader runs 0.2.0 or earlier. */
+    public boolean mayReturn(PeerId leader, PeerId self, int timeoutMs) throws IOException {
+        return call(leader, RaftCall.MAY_RETURN, out -> out.writeUTF(self.toString()), timeoutMs)
+                        instanceof QuorumReply.Known known
+                && known.peer().isPresent();
+    }
+
     private QuorumReply call(PeerId peer, RaftCall call, Content content, int timeoutMs)
             throws IOException {
         ByteString.Output request = ByteString.newOutput();

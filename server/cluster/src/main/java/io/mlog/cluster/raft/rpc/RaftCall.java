@@ -12,7 +12,8 @@ enum RaftCall {
     CATCH_UP(6, Lane.QUESTIONS),
     WHO_LEADS(7, Lane.QUESTIONS),
     WHO_IS(8, Lane.QUESTIONS),
-    SUBMIT_AGAIN(9, Lane.COMMANDS);
+    SUBMIT_AGAIN(9, Lane.COMMANDS),
+    MAY_RETURN(10, Lane.QUESTIONS);
 
     /**
      * Each lane has its own connection, with one call at a time: a vote must not wait behind a

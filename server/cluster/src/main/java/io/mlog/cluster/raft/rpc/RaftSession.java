@@ -40,11 +40,7 @@ final class RaftSession {
     ByteString answer(byte[] frame) throws IOException {
         ByteString request = ByteString.copyFrom(frame, 1, frame.length - 1);
         return switch (RaftCall.of(frame[0])) {
-            case REQUEST_VOTE -> {
-                var vote = RequestVoteRequestProto.parseFrom(request);
-                checkPeers(vote.getServerRequest());
-                yield RatisInternals.vote(division(), vote).toByteString();
-            }
+            case REQUEST_VOTE -> vote(RequestVoteRequestProto.parseFrom(request));
             case START_ELECTION -> {
                 var start = StartLeaderElectionRequestProto.parseFrom(request);
                 checkPeers(start.getServerRequest());
@@ -52,7 +48,7 @@ final class RaftSession {
             }
             case APPEND_ENTRIES -> append(AppendEntriesRequestProto.parseFrom(request));
             case INSTALL_SNAPSHOT -> install(InstallSnapshotRequestProto.parseFrom(request));
-            case SUBMIT, SUBMIT_AGAIN, CATCH_UP, WHO_LEADS, WHO_IS ->
+            case SUBMIT, SUBMIT_AGAIN, CATCH_UP, WHO_LEADS, WHO_IS, MAY_RETURN ->
                     answerOurs(RaftCall.of(frame[0]), request);
         };
     }
@@ -64,6 +60,19 @@ final class RaftSession {
 
     private RaftServer.Division division() throws IOException {
         return server.getDivision(RaftGroupId.valueOf(wiring.group()));
+    }
+
+    /**
+     * Ratis shuts down a former voter that asks for votes, even if it is about to be added again.
+     */
+    private ByteString vote(RequestVoteRequestProto request) throws IOException {
+        checkPeers(request.getServerRequest());
+        var reply = RatisInternals.vote(division(), request);
+        if (reply.getShouldShutdown()
+                && wiring.service().mayReturn(senderOf(request.getServerRequest()))) {
+            reply = reply.toBuilder().setShouldShutdown(false).build();
+        }
+        return reply.toByteString();
     }
 
     private ByteString append(AppendEntriesRequestProto request) throws IOException {
@@ -102,6 +111,10 @@ final class RaftSession {
                             wiring.service().submit(QuorumCodec.takeCommands(in));
                     case CATCH_UP -> wiring.service().catchUp(in.readInt());
                     case WHO_IS -> wiring.service().whoIs(in.readUTF());
+                    case MAY_RETURN ->
+                            new QuorumReply.Known(
+                                    Optional.of(PeerId.parse(in.readUTF()))
+                                            .filter(wiring.service()::mayReturn));
                     default -> wiring.service().whoLeads();
                 };
         ByteString.Output out = ByteString.newOutput();
@@ -115,12 +128,16 @@ final class RaftSession {
             throw new IOException("this is node %s and not %s".formatted(self, receiver));
         }
         if (!wiring.lostVoters().isEmpty()) {
-            PeerId sender = RaftIds.of(RaftPeerId.valueOf(request.getRequestorId()));
+            PeerId sender = senderOf(request);
             if (wiring.lostVoters().contains(sender)) {
                 throw new IOException(
                         "the cluster was recovered without %s: stop that broker and wipe its data directory"
                                 .formatted(sender));
             }
         }
+    }
+
+    private static PeerId senderOf(RaftRpcRequestProto request) {
+        return RaftIds.of(RaftPeerId.valueOf(request.getRequestorId()));
     }
 }

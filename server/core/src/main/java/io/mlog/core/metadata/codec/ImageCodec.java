@@ -46,7 +46,8 @@ import java.util.zip.CRC32C;
  * for a pinned partition and 8 if the goal of a move follows, and a broker ends with a byte that
  * says whether it is leaving.
  *
- * <p>From level 11 on, the {@link SafeguardFields} follow the remote logs.
+ * <p>From level 11 on, the {@link SafeguardFields} follow the remote logs, and a broker has one
+ * more byte that says whether it is lost.
  *
  * <p>Earlier builds kept the offsets that groups had committed here; they are read and dropped.
  */
@@ -256,6 +257,9 @@ public final class ImageCodec {
         if (level >= MetadataLevel.BALANCING) {
             out.putByte(broker.leaving() ? 1 : 0);
         }
+        if (level >= MetadataLevel.SAFEGUARDS) {
+            out.putByte(broker.lost() ? 1 : 0);
+        }
     }
 
     private static BrokerImage takeBroker(int level, FieldReader in) {
@@ -271,7 +275,8 @@ public final class ImageCodec {
                 in.takeText(),
                 in.takeFlag(),
                 in.takeFlag(),
-                level >= MetadataLevel.BALANCING && in.takeFlag());
+                level >= MetadataLevel.BALANCING && in.takeFlag(),
+                level >= MetadataLevel.SAFEGUARDS && in.takeFlag());
     }
 
     static void put(TopicImage topic, FieldWriter out) {

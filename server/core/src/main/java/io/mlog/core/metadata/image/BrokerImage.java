@@ -19,6 +19,7 @@ import org.jspecify.annotations.Nullable;
  * @param fenced registered, but may not lead, and is in an ISR only as its last member
  * @param shuttingDown this boot is stopping: it gets no leadership and no new replica
  * @param leaving the broker is being decommissioned; the mark survives its restarts
+ * @param lost a quorum recovery gave up its data directory
  */
 public record BrokerImage(
         int id,
@@ -32,12 +33,8 @@ public record BrokerImage(
         String version,
         boolean fenced,
         boolean shuttingDown,
-        boolean leaving) {
-
-    /**
-     * The boot epoch after a quorum recovery gave up the broker's directory. No start exceeds it.
-     */
-    private static final long FINAL_BOOT_EPOCH = Long.MAX_VALUE;
+        boolean leaving,
+        boolean lost) {
 
     /** A broker that is not being decommissioned. */
     public BrokerImage(
@@ -64,6 +61,7 @@ public record BrokerImage(
                 version,
                 fenced,
                 shuttingDown,
+                false,
                 false);
     }
 
@@ -79,35 +77,26 @@ public record BrokerImage(
 
     /** This broker, fenced until it registers with another data directory. */
     public BrokerImage asLost() {
-        return new BrokerImage(
-                id,
-                nodeId,
-                directoryId,
-                FINAL_BOOT_EPOCH,
-                clientAddress,
-                rpcAddress,
-                raftAddress,
-                rack,
-                version,
-                true,
-                false,
-                leaving);
+        return in(true, false, leaving, true);
     }
 
-    /** Whether a quorum recovery gave up the broker's data directory. */
-    public boolean isLost() {
-        return bootEpoch == FINAL_BOOT_EPOCH;
+    /**
+     * The directory that may return with the broker's replicas. None matches that of a lost broker.
+     */
+    public String acceptedDirectory() {
+        return lost ? "lost-in-recovery" : directoryId;
     }
 
     public BrokerImage withLeaving(boolean nowLeaving) {
-        return in(fenced, shuttingDown, nowLeaving);
+        return in(fenced, shuttingDown, nowLeaving, lost);
     }
 
     public BrokerImage in(boolean nowFenced, boolean nowShuttingDown) {
-        return in(nowFenced, nowShuttingDown, leaving);
+        return in(nowFenced, nowShuttingDown, leaving, lost);
     }
 
-    private BrokerImage in(boolean nowFenced, boolean nowShuttingDown, boolean nowLeaving) {
+    private BrokerImage in(
+            boolean nowFenced, boolean nowShuttingDown, boolean nowLeaving, boolean nowLost) {
         return new BrokerImage(
                 id,
                 nodeId,
@@ -120,6 +109,7 @@ public record BrokerImage(
                 version,
                 nowFenced,
                 nowShuttingDown,
-                nowLeaving);
+                nowLeaving,
+                nowLost);
     }
 }

@@ -1,6 +1,7 @@
 package io.mlog.core.metadata.image;
 
 import io.mlog.core.access.AccessImage;
+import io.mlog.model.PeerId;
 import io.mlog.model.TopicId;
 import io.mlog.model.TopicPartition;
 import java.util.ArrayList;
@@ -158,5 +159,19 @@ public record MetadataImage(
                 schemaIds,
                 loweredMinIsr,
                 missedOffsets);
+    }
+
+    /**
+     * Whether the peer is registered, or its directory has the only in-sync replica of a partition.
+     */
+    public boolean needs(PeerId peer) {
+        BrokerImage broker = broker(peer.nodeId()).orElse(null);
+        return broker != null
+                && !broker.lost()
+                && (broker.directoryId().equals(peer.directoryId())
+                        || topicsByName.values().stream()
+                                .flatMap(topic -> topic.partitions().stream())
+                                .anyMatch(partition ->
+                                        peer.directoryId().equals(partition.lostDirectory())));
     }
 }
