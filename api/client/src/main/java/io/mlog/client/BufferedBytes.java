@@ -31,7 +31,7 @@ final class BufferedBytes {
         if (bytes > capacity) {
             throw new MlogException(
                     ErrorCode.MESSAGE_TOO_LARGE,
-                    "a record of %d bytes does not fit in the producer's buffer of %d bytes: increase bufferBytes"
+                    "a record of %s bytes does not fit in the producer's buffer of %s bytes: increase bufferBytes"
                             .formatted(bytes, capacity));
         }
         lock.lock();
@@ -41,7 +41,7 @@ final class BufferedBytes {
                 if (nanos <= 0) {
                     throw new MlogException(
                             ErrorCode.REQUEST_TIMED_OUT,
-                            "the producer's buffer of %d bytes has been full for %d ms: records are being sent faster than the brokers acknowledge them"
+                            "the producer's buffer of %s bytes has been full for %s ms: records are being sent faster than the brokers acknowledge them"
                                     .formatted(capacity, maxBlockMs));
                 }
                 nanos = freed.awaitNanos(nanos);

@@ -265,7 +265,7 @@ public final class ConsumerClient implements AutoCloseable {
             if (partition >= count) {
                 throw new MlogException(
                         ErrorCode.UNKNOWN_TOPIC_OR_PARTITION,
-                        "topic %s has no partition %d: the highest partition number is %d"
+                        "topic %s has no partition %s: the highest partition number is %s"
                                 .formatted(config.topic(), partition, count - 1));
             }
             wanted.add(new TopicPartition(config.topic(), partition));

@@ -142,7 +142,7 @@ public final class Inspector {
     public Volume volume(String topic, int bars) {
         if (bars < 1 || bars > DescribeVolume.MAX_TIMES) {
             throw new IllegalArgumentException(
-                    "bars is %d, but must be between 1 and %d"
+                    "bars is %s, but must be between 1 and %s"
                             .formatted(bars, DescribeVolume.MAX_TIMES));
         }
         return Volume.of(nodes(), topic, bars);

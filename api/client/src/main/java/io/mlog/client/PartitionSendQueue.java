@@ -345,7 +345,7 @@ final class PartitionSendQueue {
 
     private MlogException tooLate(OutgoingBatch batch) {
         String within =
-                "%s not acknowledged within %d ms%s"
+                "%s not acknowledged within %s ms%s"
                         .formatted(
                                 Plural.of(batch.count(), "record was", "records were"),
                                 batch.deadline().allowedMs(),

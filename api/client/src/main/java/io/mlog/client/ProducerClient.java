@@ -124,7 +124,7 @@ public final class ProducerClient implements AutoCloseable {
         if (partition.partition() >= senders.size()) {
             throw new MlogException(
                     ErrorCode.UNKNOWN_TOPIC_OR_PARTITION,
-                    "topic %s has no partition %d: the highest partition number is %d"
+                    "topic %s has no partition %s: the highest partition number is %s"
                             .formatted(
                                     partition.topic(), partition.partition(), senders.size() - 1));
         }

@@ -313,7 +313,7 @@ final class RetryingCall<R extends RpcResponse> {
         if (!noticed && deadline.allowedMs() - left >= NOTICE_MS) {
             noticed = true;
             caller.notice(
-                    "%s failed, retrying for another %d ms: %s"
+                    "%s failed, retrying for another %s ms: %s"
                             .formatted(request.type(), left, lastProblem.reason()));
         }
     }
@@ -322,7 +322,7 @@ final class RetryingCall<R extends RpcResponse> {
         result.completeExceptionally(
                 new MlogException(
                         lastProblem.code(),
-                        "%s did not succeed within %d ms: %s"
+                        "%s did not succeed within %s ms: %s"
                                 .formatted(
                                         request.type(),
                                         deadline.allowedMs(),

@@ -286,7 +286,7 @@ final class RpcConnection extends SimpleChannelInboundHandler<ByteBuf> {
             frame.release();
             throw new MlogException(
                     ErrorCode.RECORD_LIST_TOO_LARGE,
-                    "the %s request of %d bytes exceeds the maximum frame size of %d bytes: send less data per request"
+                    "the %s request of %s bytes exceeds the maximum frame size of %s bytes: send less data per request"
                             .formatted(request.type(), length, maxFrameBytes));
         }
         return frame.setInt(frame.readerIndex(), length);

@@ -124,7 +124,7 @@ public record SearchProgress(
         if (partition.orElse(0) < 0 || partition.orElse(0) >= logs.partitions()) {
             throw new MlogException(
                     ErrorCode.UNKNOWN_TOPIC_OR_PARTITION,
-                    "topic %s has no partition %d: the highest partition number is %d"
+                    "topic %s has no partition %s: the highest partition number is %s"
                             .formatted(topic, partition.orElse(0), logs.partitions() - 1));
         }
         // A time cannot be looked up while the remote store is down. The whole log is then
@@ -183,7 +183,7 @@ public record SearchProgress(
             } else if (left.error().isPresent()) {
                 givenUp.put(
                         span.partition(),
-                        "could not search %s offset %d: %s"
+                        "could not search %s offset %s: %s"
                                 .formatted(
                                         oldestFirst ? "from" : "below",
                                         oldestFirst ? left.from() : left.to(),

@@ -152,7 +152,7 @@ public record SeekPlan(String group, List<Move> moves) {
         if (wanted.offset() < start || wanted.offset() > last) {
             throw new MlogException(
                     ErrorCode.OFFSET_OUT_OF_RANGE,
-                    "the valid offsets of %s are %d to %d, so %d is out of range; no offsets were changed"
+                    "the valid offsets of %s are %s to %s, so %s is out of range; no offsets were changed"
                             .formatted(partition, start, last, wanted.offset()));
         }
         return wanted.offset();

@@ -199,7 +199,7 @@ public final class ShareConsumer implements AutoCloseable {
             }
             if (isNoticeDue(error.code())) {
                 caller.notice(
-                        "cannot read %s-%d, retrying: %s"
+                        "cannot read %s-%s, retrying: %s"
                                 .formatted(each.topic(), each.partition(), error.message()));
                 noticedNanos = System.nanoTime();
             }

@@ -158,7 +158,7 @@ final class TransactionQueries {
         }
         throw new MlogException(
                 ErrorCode.INVALID_TXN_STATE,
-                "no open transaction was found at offset %d of %s: see mlog why partition %s"
+                "no open transaction was found at offset %s of %s: see mlog why partition %s"
                         .formatted(firstOffset, partition, partition));
     }
 }

@@ -64,7 +64,7 @@ public final class MlogBroker implements AutoCloseable {
         public Builder topic(String name, int partitions) {
             if (partitions < 1) {
                 throw new IllegalArgumentException(
-                        "topic '%s' cannot have %d partitions: specify at least 1"
+                        "topic '%s' cannot have %s partitions: specify at least 1"
                                 .formatted(name, partitions));
             }
             topics.put(name, partitions);
@@ -75,7 +75,7 @@ public final class MlogBroker implements AutoCloseable {
         public Builder port(int fixed) {
             if (fixed < 1 || fixed > LAST_PORT) {
                 throw new IllegalArgumentException(
-                        "invalid port %d: use 1 to 65535, or omit the port to get a free one"
+                        "invalid port %s: use 1 to 65535, or omit the port to get a free one"
                                 .formatted(fixed));
             }
             port = fixed;
@@ -138,12 +138,12 @@ public final class MlogBroker implements AutoCloseable {
         public MlogCluster startCluster(int brokers) {
             if (brokers < 1 || brokers > MOST_BROKERS) {
                 throw new IllegalArgumentException(
-                        "a cluster cannot have %d brokers: specify 1 to %d"
+                        "a cluster cannot have %s brokers: specify 1 to %s"
                                 .formatted(brokers, MOST_BROKERS));
             }
             if (port + brokers - 1 > LAST_PORT) {
                 throw new IllegalArgumentException(
-                        "%d consecutive ports starting at %d would exceed 65535: use a lower port, or omit the port to get free ones"
+                        "%s consecutive ports starting at %s would exceed 65535: use a lower port, or omit the port to get free ones"
                                 .formatted(brokers, port));
             }
             SecurityEngine security = BrokerClasses.newSecurity(tls, users, acls);

@@ -86,7 +86,7 @@ public final class MlogCluster implements AutoCloseable {
     public MlogBroker broker(int id) {
         if (id < 1 || id > brokers.size()) {
             throw new IllegalArgumentException(
-                    "broker %d does not exist: use an ID from 1 to %d"
+                    "broker %s does not exist: use an ID from 1 to %s"
                             .formatted(id, brokers.size()));
         }
         return brokers.get(id - 1);

@@ -119,7 +119,7 @@ public final class MlogExtension
         List<MlogBroker> brokers = clusterOf(context).brokers();
         if (brokers.size() > 1) {
             throw new ParameterResolutionException(
-                    "this test has %d brokers: declare a MlogCluster parameter instead of a MlogBroker"
+                    "this test has %s brokers: declare a MlogCluster parameter instead of a MlogBroker"
                             .formatted(brokers.size()));
         }
         return brokers.get(0);

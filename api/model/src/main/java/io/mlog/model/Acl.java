@@ -66,7 +66,7 @@ public record Acl(
     private static void bounded(String what, String text) {
         if (text.isEmpty() || text.length() > MAX_LENGTH) {
             throw invalid(
-                    "the %s of an ACL has %d characters, but must have between 1 and %d"
+                    "the %s of an ACL has %s characters, but must have between 1 and %s"
                             .formatted(what, text.length(), MAX_LENGTH));
         }
     }

@@ -83,7 +83,7 @@ final class JsonReader {
         expect(JsonToken.VALUE_STRING, "a string");
         if (parser.getTextLength() > Json.MAX_STRING_CHARS) {
             throw refuse(
-                    "field '%s' has %d characters, more than the limit of %d"
+                    "field '%s' has %s characters, more than the limit of %s"
                             .formatted(path(), parser.getTextLength(), Json.MAX_STRING_CHARS));
         }
         return parser.getText();

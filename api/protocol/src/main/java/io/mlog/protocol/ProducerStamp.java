@@ -18,7 +18,7 @@ public record ProducerStamp(long producerId, short producerEpoch, int sequence) 
     public ProducerStamp {
         if (producerId < 0 || producerEpoch < 0 || sequence < 0) {
             throw new IllegalArgumentException(
-                    "producer %d, epoch %d, sequence %d: these values must not be negative"
+                    "producer %s, epoch %s, sequence %s: these values must not be negative"
                             .formatted(producerId, producerEpoch, sequence));
         }
     }

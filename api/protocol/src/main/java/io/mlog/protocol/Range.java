@@ -21,7 +21,7 @@ final class Range {
         if (list.size() > MAX_ELEMENTS) {
             throw new MlogException(
                     ErrorCode.INVALID_REQUEST,
-                    "field '%s' has %d elements, but may have at most %d"
+                    "field '%s' has %s elements, but may have at most %s"
                             .formatted(field, list.size(), MAX_ELEMENTS));
         }
     }

@@ -74,7 +74,7 @@ public final class ReassignPartitions {
                             .toList();
             Range.check(
                     given.size() == 1,
-                    "exactly one of 'replicas', 'replicaCount', 'cancel' and 'unpin' is required, but %d are set"
+                    "exactly one of 'replicas', 'replicaCount', 'cancel' and 'unpin' is required, but %s are set"
                             .formatted(given.size()));
             return new Request(in.required("topic", topic), partition, given.get(0));
         }

@@ -103,7 +103,7 @@ public record RecordFilter(
         int length = text.map(String::length).orElse(1);
         Range.check(
                 length >= 1 && length <= MAX_CHARS,
-                "'%s' has %d characters, but must have between 1 and %d"
+                "'%s' has %s characters, but must have between 1 and %s"
                         .formatted(name, length, MAX_CHARS));
     }
 }

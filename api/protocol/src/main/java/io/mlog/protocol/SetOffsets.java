@@ -21,7 +21,7 @@ public final class SetOffsets {
             offsets = List.copyOf(offsets);
             Range.check(
                     !offsets.isEmpty() && offsets.size() <= MAX_OFFSETS,
-                    "field 'offsets' has %d elements, but must have between 1 and %d"
+                    "field 'offsets' has %s elements, but must have between 1 and %s"
                             .formatted(offsets.size(), MAX_OFFSETS));
         }
 
