@@ -65,7 +65,7 @@ final class ForJava17 {
         this.api = api;
     }
 
-    private static String nameAndDescriptor(Method method) {
+    static String nameAndDescriptor(Method method) {
         return method.getName() + Type.getMethodDescriptor(method);
     }
 

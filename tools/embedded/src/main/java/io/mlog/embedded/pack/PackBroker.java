@@ -2,6 +2,7 @@ package io.mlog.embedded.pack;
 
 import io.mlog.embedded.EmbeddedCluster;
 import io.mlog.embedded.EmbeddedSecurity;
+import io.mlog.embedded.FixedLocale;
 import io.mlog.embedded.QuietLogging;
 import java.io.File;
 import java.io.IOException;
@@ -84,11 +85,14 @@ public final class PackBroker {
                         EmbeddedCluster.class.getName(),
                         EmbeddedSecurity.class.getName(),
                         QuietLogging.class.getName(),
+                        FixedLocale.class.getName(),
                         "io.mlog.embedded.Java17");
         try (Java17Api api = Java17Api.ofThisJdk()) {
             ForJava17 forJava17 = new ForJava17(api);
             for (Map.Entry<String, byte[]> type : reachable.classes().entrySet()) {
-                write(type.getKey() + ".classdata", forJava17.rewritten(type.getValue()));
+                write(
+                        type.getKey() + ".classdata",
+                        LocaleCalls.rewritten(forJava17.rewritten(type.getValue())));
             }
             forJava17.requireNothingMissing();
         }

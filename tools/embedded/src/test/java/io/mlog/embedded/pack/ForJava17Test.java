@@ -137,7 +137,7 @@ class ForJava17Test {
                 .hasMessageContaining("io.mlog.embedded.Java17");
     }
 
-    private static byte[] bytes(Class<?> type) throws IOException {
+    static byte[] bytes(Class<?> type) throws IOException {
         String name = type.getName().replace('.', '/') + ".class";
         try (InputStream in = ClassLoader.getSystemResourceAsStream(name)) {
             return in.readAllBytes();
@@ -145,7 +145,7 @@ class ForJava17Test {
     }
 
     /** Has these classes itself, and everything else from above. */
-    private static final class Loader extends ClassLoader {
+    static final class Loader extends ClassLoader {
         private final Map<String, byte[]> types;
 
         Loader(Map<String, byte[]> types) {
