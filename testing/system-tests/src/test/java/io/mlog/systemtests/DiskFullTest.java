@@ -11,6 +11,7 @@ import io.mlog.systemtests.harness.JsonRpc;
 import io.mlog.systemtests.harness.KafkaClients;
 import io.mlog.systemtests.harness.Lines;
 import io.mlog.systemtests.harness.SmallDisk;
+import io.mlog.systemtests.harness.TranslatedLocale;
 import java.io.IOException;
 import java.io.OutputStream;
 import java.nio.file.Files;
@@ -63,10 +64,11 @@ class DiskFullTest {
         }
     }
 
-    private SmallDisk startOnTmpfs() throws Exception {
+    private SmallDisk startOnTmpfs(Map<String, String> environment) throws Exception {
         SmallDisk disk = SmallDisk.mountOrSkip(folder.resolve("disk"), DISK_BYTES);
         mounted = Optional.of(disk);
         broker = BrokerProcess.in(disk.root().resolve("data"));
+        environment.forEach(broker::environment);
         broker.start();
         return disk;
     }
@@ -75,7 +77,7 @@ class DiskFullTest {
     @Tag("slow")
     @Timeout(180)
     void aFullTmpfsRefusesByNameAndRecoversWithoutARestart() throws Exception {
-        startOnTmpfs();
+        startOnTmpfs(Map.of());
         refusesByNameAndRecovers();
     }
 
@@ -113,12 +115,15 @@ class DiskFullTest {
         readsGoOn(text);
     }
 
-    /** Somebody else eats what is kept for the metadata log, so that this fails, too. */
+    /**
+     * Somebody else eats what is kept for the metadata log, so that this fails, too. The broker
+     * runs in a locale that translates the error.
+     */
     @Test
     @Tag("slow")
     @Timeout(180)
     void aDiskFilledByOthersToTheLastByteIsSurvivedByTheMetadataLogToo() throws Exception {
-        SmallDisk disk = startOnTmpfs();
+        SmallDisk disk = startOnTmpfs(TranslatedLocale.compileOrSkip("de_DE", folder).variables());
         long pid = broker.process().pid();
         Path text = writeText("small");
         Path others = disk.root().resolve("others");

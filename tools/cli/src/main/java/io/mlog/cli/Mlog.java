@@ -108,6 +108,7 @@ public final class Mlog {
     public static void main(String[] args) {
         int status;
         try {
+            ProcessLocale.useEnglish();
             status = run(arranged(List.of(args)));
         } catch (RuntimeException | Error e) {
             // Such as a missing class after the jars were replaced. Other threads would keep the

@@ -27,8 +27,9 @@ public final class SocketProbe implements Probe {
             socket.connect(new InetSocketAddress(address.host(), address.port()), TIMEOUT_MS);
             return false;
         } catch (ConnectException e) {
-            // Refused at once. "No route to host" is the same exception class, and proves nothing.
-            return String.valueOf(e.getMessage()).contains("refused");
+            // The message may be translated. An unreachable host or network has another exception
+            // class. The kernel's timeout has this class, but TIMEOUT_MS expires before it.
+            return true;
         } catch (IOException e) {
             return false;
         }
