@@ -72,10 +72,12 @@ final class DeadLetterBatch {
      */
     void add(LogRecord record, Codec codec, Room memory) {
         boolean fits = builder.append(timestampMs, record.key(), record.value(), headers());
+        // As in Kafka, an uncompressed record stays so, unless it would then stop its partition.
+        boolean mayCompress = codec != Codec.NONE || letters.waits();
         if (fits || builder.count() > 0) {
             added(fits);
         } else if ((codec != Codec.NONE && compress(record, codec, memory))
-                || (codec != Codec.GZIP && compress(record, Codec.GZIP, memory))) {
+                || (mayCompress && codec != Codec.GZIP && compress(record, Codec.GZIP, memory))) {
             advance();
             complete = true;
         } else {

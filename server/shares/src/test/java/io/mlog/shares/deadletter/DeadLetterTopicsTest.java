@@ -113,9 +113,9 @@ class DeadLetterTopicsTest {
 
     @Test
     void aBatchEndsAtTheTopicsLimitAndATooLargeRecordIsLeftOut() {
-        broker.topic(topic, 1, 1, 0, Map.of(ENABLE, "true", "max.message.bytes", "400"));
+        broker.topic(topic, 1, 1, 0, Map.of(ENABLE, "true", "max.message.bytes", "1000"));
         log.append(1);
-        log.valueBytes = 500_000;
+        log.valueBytes = 2_000;
         log.append(1);
 
         assertThat(write(true, 0, 1).join()).isZero();
@@ -127,6 +127,7 @@ class DeadLetterTopicsTest {
     @ParameterizedTest
     @ValueSource(strings = {"none", "gzip", "snappy", "lz4", "zstd"})
     void aRecordThatFitsOnlyWhenCompressedKeepsItsValue(String codec) {
+        waits = codec.equals("none");
         log.compression = Compression.of(codec).build();
         log.valueBytes = 2_000_000;
         log.append(1);
