@@ -2,11 +2,11 @@ package io.mlog.kafka;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.mlog.fixtures.FakeCaller;
 import io.mlog.kafka.api.KafkaLimits;
 import io.mlog.model.Operation;
 import io.mlog.model.ResourceType;
 import io.mlog.model.TopicPartition;
-import io.mlog.services.Caller;
 import io.mlog.services.MemoryBudget;
 import io.mlog.services.MemoryKind;
 import java.util.List;
@@ -84,35 +84,8 @@ final class ShareExchange {
     /** Denies that one operation; everything else stays allowed. */
     void deny(Operation denied, ResourceType deniedType, String deniedName) {
         kafka.connection.security.caller =
-                new Caller() {
-                    @Override
-                    public String principal() {
-                        return "User:ann";
-                    }
-
-                    @Override
-                    public boolean isGranted(Operation operation, ResourceType type, String name) {
-                        return operation != denied
-                                || type != deniedType
-                                || !name.equals(deniedName);
-                    }
-
-                    @Override
-                    public boolean isGrantedSomeTopic() {
-                        return true;
-                    }
-
-                    @Override
-                    public boolean isOnTrial(Operation operation) {
-                        return false;
-                    }
-
-                    @Override
-                    public void refused(Operation operation, ResourceType type, String name) {}
-
-                    @Override
-                    public void changed(String what, String onWhat) {}
-                };
+                new FakeCaller((operation, type, name) ->
+                        operation != denied || type != deniedType || !name.equals(deniedName));
     }
 
     static Errors error(ShareFetchResponseData response) {

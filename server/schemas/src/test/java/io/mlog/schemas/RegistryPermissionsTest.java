@@ -2,8 +2,8 @@ package io.mlog.schemas;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.mlog.fixtures.FakeCaller;
 import io.mlog.model.Operation;
-import io.mlog.model.ResourceType;
 import io.mlog.services.Caller;
 import java.util.ArrayList;
 import java.util.List;
@@ -30,41 +30,14 @@ class RegistryPermissionsTest extends RegistryFixture {
     /** Each grant is such as {@code WRITE orders}, and implies DESCRIBE. */
     private void grant(String... grants) {
         caller =
-                new Caller() {
-                    @Override
-                    public String principal() {
-                        return "User:ann";
-                    }
-
-                    @Override
-                    public boolean isGranted(Operation operation, ResourceType type, String name) {
-                        return Stream.of(grants)
-                                .anyMatch(each ->
-                                        each.equals(operation + " " + name)
-                                                || (operation == Operation.DESCRIBE
-                                                        && each.endsWith(" " + name)));
-                    }
-
-                    @Override
-                    public boolean isGrantedSomeTopic() {
-                        return true;
-                    }
-
-                    @Override
-                    public boolean isOnTrial(Operation operation) {
-                        return false;
-                    }
-
-                    @Override
-                    public void refused(Operation operation, ResourceType type, String name) {
-                        audit.add("denied " + operation + " " + name);
-                    }
-
-                    @Override
-                    public void changed(String what, String onWhat) {
-                        audit.add(what + ": " + onWhat);
-                    }
-                };
+                new FakeCaller(
+                        (operation, _, name) ->
+                                Stream.of(grants)
+                                        .anyMatch(each ->
+                                                each.equals(operation + " " + name)
+                                                        || (operation == Operation.DESCRIBE
+                                                                && each.endsWith(" " + name))),
+                        audit);
     }
 
     @ParameterizedTest
