@@ -4,6 +4,7 @@ import io.mlog.broker.config.BoundListener;
 import io.mlog.broker.config.BrokerConfig;
 import io.mlog.broker.config.LiveConfig;
 import io.mlog.broker.disk.StorageLostException;
+import io.mlog.broker.findings.GroupFindingMetrics;
 import io.mlog.broker.http.HttpHandler;
 import io.mlog.broker.http.HttpSite;
 import io.mlog.broker.http.Readiness;
@@ -272,6 +273,12 @@ public final class BrokerServer implements AutoCloseable {
         metrics.add(json);
         listener.serve(new RequestServices(json, broker.kafka(metrics)));
         console.ifPresent(undo::onEnd);
+        console.ifPresent(pages ->
+                metrics.add(
+                        new GroupFindingMetrics(
+                                () -> GroupFindingMetrics.isResponsible(broker.services()),
+                                () -> pages.get().countGroupFindings(),
+                                broker.timer())));
         recordApi.ifPresent(undo::onEnd);
         readiness.become(Readiness.Phase.READY, "");
         undo.onEnd(() -> readiness.become(Readiness.Phase.STOPPING, "stopping"));

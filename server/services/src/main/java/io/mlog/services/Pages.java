@@ -53,6 +53,17 @@ public interface Pages extends AutoCloseable {
     /** Answers; a refusal is an answer too. */
     CompletableFuture<Answer> answer(Request request);
 
+    /** The cause and level of a finding. */
+    record FindingKind(String cause, String level) {}
+
+    /**
+     * Examines the groups with the broker's own permissions, and counts the findings that clients
+     * compute.
+     */
+    default CompletableFuture<Map<FindingKind, Integer>> countGroupFindings() {
+        return CompletableFuture.completedFuture(Map.of());
+    }
+
     @Override
     void close();
 }

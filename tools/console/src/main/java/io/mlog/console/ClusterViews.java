@@ -67,14 +67,10 @@ final class ClusterViews {
     }
 
     static Overview overview(Visit visit) {
-        long nowMs = System.currentTimeMillis();
         List<LagEstimate> groups = estimates(visit);
         Set<String> examined =
                 groups.stream()
-                        .sorted(
-                                comparing((LagEstimate each) -> isSuspicious(each, nowMs))
-                                        .thenComparingLong(LagEstimate::waitingMs)
-                                        .reversed())
+                        .sorted(mostSuspiciousFirst())
                         .limit(MAX_EXAMINED)
                         .map(each -> each.group().group())
                         .collect(Collectors.toSet());
@@ -122,6 +118,13 @@ final class ClusterViews {
         } catch (MlogException unavailable) {
             return List.of();
         }
+    }
+
+    static Comparator<LagEstimate> mostSuspiciousFirst() {
+        long nowMs = System.currentTimeMillis();
+        return comparing((LagEstimate each) -> isSuspicious(each, nowMs))
+                .thenComparingLong(LagEstimate::waitingMs)
+                .reversed();
     }
 
     /** A share group can have findings without any lag. */

@@ -2,6 +2,7 @@ package io.mlog.console;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
+import io.mlog.client.AdminClient;
 import io.mlog.model.ErrorCode;
 import io.mlog.model.MlogException;
 import io.mlog.protocol.Bytes;
@@ -133,6 +134,17 @@ public final class Console implements Pages {
             return CompletableFuture.completedFuture(
                     text(503, "the console is busy; try again in a moment"));
         }
+    }
+
+    @Override
+    public CompletableFuture<Map<FindingKind, Integer>> countGroupFindings() {
+        return CompletableFuture.supplyAsync(
+                () -> {
+                    try (AdminClient admin = visits.connectAsBroker()) {
+                        return GroupFindingCounts.of(admin.inspect());
+                    }
+                },
+                threads);
     }
 
     private Pages.Answer answerOrRefusal(Pages.Request request) {

@@ -15,6 +15,7 @@ import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Function;
+import java.util.function.UnaryOperator;
 
 /**
  * A client of the brokers for each visitor, logged in as that visitor; without logins one for all.
@@ -98,18 +99,25 @@ final class Visits implements AutoCloseable {
     }
 
     private Visit connect(Pages.Visitor visitor) {
+        return new Visit(
+                client(login -> login.onBehalfOf(visitor.principal(), visitor.host())),
+                network.self(),
+                !network.clusterKeys().isEmpty());
+    }
+
+    /** Returns a client with the broker's own permissions, which the caller closes. */
+    AdminClient connectAsBroker() {
+        return client(login -> login);
+    }
+
+    private AdminClient client(UnaryOperator<Login> identity) {
         ConnectionConfig.Builder config =
                 ConnectionConfig.builder().addresses(List.of(network.self()));
         network.tls().map(Tls::of).ifPresent(config::tls);
         if (!network.clusterKeys().isEmpty()) {
-            config.login(
-                    Login.node(network.clusterKeys())
-                            .onBehalfOf(visitor.principal(), visitor.host()));
+            config.login(identity.apply(Login.node(network.clusterKeys())));
         }
-        return new Visit(
-                AdminClient.connect(config.build(), network.routes()),
-                network.self(),
-                !network.clusterKeys().isEmpty());
+        return AdminClient.connect(config.build(), network.routes());
     }
 
     @Override

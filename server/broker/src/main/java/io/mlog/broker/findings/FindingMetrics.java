@@ -3,6 +3,7 @@ package io.mlog.broker.findings;
 import io.mlog.metrics.MetricSource;
 import io.mlog.metrics.Samples;
 import io.mlog.protocol.Finding;
+import io.mlog.services.Pages.FindingKind;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -16,14 +17,13 @@ import java.util.function.Supplier;
  * returns the previous count and starts the next one. Thread-safe.
  */
 public final class FindingMetrics implements MetricSource {
-    private static final Labels NOT_CHECKED = new Labels(Finding.NOT_CHECKED, Finding.NOTE);
+    private static final FindingKind NOT_CHECKED =
+            new FindingKind(Finding.NOT_CHECKED, Finding.NOTE);
 
     private final Supplier<List<Finding>> findings;
     private final Executor executor;
     private final AtomicBoolean counting = new AtomicBoolean();
-    private volatile Map<Labels, Integer> counts = Map.of(NOT_CHECKED, 1);
-
-    private record Labels(String cause, String level) {}
+    private volatile Map<FindingKind, Integer> counts = Map.of(NOT_CHECKED, 1);
 
     public FindingMetrics(Supplier<List<Finding>> findings, Executor executor) {
         this.findings = findings;
@@ -32,15 +32,7 @@ public final class FindingMetrics implements MetricSource {
 
     @Override
     public void collect(Samples samples) {
-        counts.forEach((labels, count) ->
-                samples.gauge(
-                        "mlog_findings",
-                        "Findings that this broker reports to mlog why.",
-                        count,
-                        "cause",
-                        labels.cause,
-                        "level",
-                        labels.level));
+        write(counts, samples);
         if (counting.compareAndSet(false, true)) {
             try {
                 executor.execute(this::count);
@@ -50,12 +42,25 @@ public final class FindingMetrics implements MetricSource {
         }
     }
 
+    static void write(Map<FindingKind, Integer> counts, Samples samples) {
+        counts.forEach((kind, count) ->
+                samples.gauge(
+                        "mlog_findings",
+                        "Findings that this broker reports to mlog why.",
+                        count,
+                        "cause",
+                        kind.cause(),
+                        "level",
+                        kind.level()));
+    }
+
     private void count() {
         try {
-            Map<Labels, Integer> next = new HashMap<>(Map.of(NOT_CHECKED, 0));
+            Map<FindingKind, Integer> next = new HashMap<>(Map.of(NOT_CHECKED, 0));
             findings.get()
                     .forEach(each ->
-                            next.merge(new Labels(each.cause(), each.level()), 1, Integer::sum));
+                            next.merge(
+                                    new FindingKind(each.cause(), each.level()), 1, Integer::sum));
             counts = next;
         } finally {
             counting.set(false);

@@ -1,0 +1,62 @@
+package io.mlog.broker.findings;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.mlog.fixtures.ManualTimer;
+import io.mlog.metrics.Metrics;
+import io.mlog.services.Pages.FindingKind;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.CompletableFuture;
+import org.junit.jupiter.api.Test;
+
+final class GroupFindingMetricsTest {
+    private final ManualTimer timer = new ManualTimer();
+    private final Metrics metrics = new Metrics();
+    private final List<CompletableFuture<Map<FindingKind, Integer>>> counts = new ArrayList<>();
+    private boolean controller = true;
+
+    GroupFindingMetricsTest() {
+        metrics.add(new FindingMetrics(List::of, Runnable::run));
+        metrics.add(new GroupFindingMetrics(() -> controller, this::count, timer));
+        timer.pass(GroupFindingMetrics.INTERVAL_MS);
+        scrape();
+    }
+
+    @Test
+    void onlyTheControllerShowsTheFindingsOfGroups() {
+        counts.getFirst().complete(Map.of(new FindingKind("NO_READER", "warning"), 2));
+        assertThat(scrape())
+                .contains("mlog_findings{cause=\"NO_READER\",level=\"warning\"} 2")
+                .containsOnlyOnce("# TYPE mlog_findings");
+
+        controller = false;
+
+        assertThat(scrape()).doesNotContain("NO_READER");
+    }
+
+    @Test
+    void aFailedCountIsAWarningAndIsRepeatedOneIntervalAfterItsEnd() {
+        timer.pass(GroupFindingMetrics.INTERVAL_MS);
+        scrape();
+        counts.getFirst().completeExceptionally(new IllegalStateException());
+        assertThat(scrape()).contains("{cause=\"GROUPS_UNKNOWN\",level=\"warning\"} 1");
+        assertThat(counts).hasSize(1);
+
+        timer.pass(GroupFindingMetrics.INTERVAL_MS);
+        scrape();
+
+        assertThat(counts).hasSize(2);
+    }
+
+    private CompletableFuture<Map<FindingKind, Integer>> count() {
+        counts.add(new CompletableFuture<>());
+        return counts.getLast();
+    }
+
+    private String scrape() {
+        return new String(metrics.scrape(), UTF_8);
+    }
+}
