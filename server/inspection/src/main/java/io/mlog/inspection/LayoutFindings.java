@@ -30,17 +30,23 @@ final class LayoutFindings {
 
     /** A fenced broker is ignored, because its replacement may have taken over its address. */
     private static void sharedAddresses(MetadataImage image, FindingReport report) {
-        Map<HostPort, String> owners = new HashMap<>();
+        Map<HostPort, BrokerImage> owners = new HashMap<>();
         for (BrokerImage broker : image.brokers().values()) {
             HostPort address =
                     Objects.requireNonNullElse(broker.clientAddress(), broker.rpcAddress());
-            String other = broker.fenced() ? null : owners.putIfAbsent(address, broker.nodeId());
+            BrokerImage other = broker.fenced() ? null : owners.putIfAbsent(address, broker);
             if (other != null) {
+                BrokerImage wrong = broker.rpcAddress().equals(address) ? other : broker;
                 report.cluster(
                         Level.PROBLEM,
                         "DUPLICATE_ADDRESS",
-                        "%s and %s both advertise %s, so clients cannot reach one of them. Restart that broker with its own address in advertise-client-addr."
-                                .formatted(other, broker.nodeId(), address));
+                        "%s and %s both advertise %s, so clients cannot reach one of them. Restart %s with its other settings and its own address, for example: mlog server --advertise-client-addr=%s."
+                                .formatted(
+                                        other.nodeId(),
+                                        broker.nodeId(),
+                                        address,
+                                        wrong.nodeId(),
+                                        wrong.rpcAddress()));
             }
         }
     }

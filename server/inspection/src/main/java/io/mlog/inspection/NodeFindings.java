@@ -14,6 +14,7 @@ import io.mlog.model.TopicPartition;
 import io.mlog.protocol.Finding;
 import io.mlog.protocol.ListFindings;
 import io.mlog.services.Caller;
+import io.mlog.services.FindingReport.Level;
 import io.mlog.services.Health;
 import io.mlog.services.PartitionStatus;
 import io.mlog.services.RemoteStoreStatus;
@@ -116,6 +117,7 @@ public final class NodeFindings {
         if (ofCluster) {
             LayoutFindings.report(image, caller, features);
             reportUnchecked(caller, features);
+            reportRemovedStore(features);
         } else if (request.topic().isEmpty()) {
             findings.add(
                     Finding.notChecked(
@@ -125,6 +127,20 @@ public final class NodeFindings {
         findings.addAll(features.all());
         return new ListFindings.Response(
                 findings, request.stop() ? StopRisks.of(image, services.broker()) : List.of());
+    }
+
+    /** Advice, because the removal may be deliberate. A tiered topic has its own warning. */
+    private void reportRemovedStore(FeatureFindings report) {
+        if (!services.broker().remoteStore().configured()
+                && !image.remote().logs().isEmpty()
+                && image.topicsByName().values().stream()
+                        .noneMatch(topic -> TopicConfigs.enablesTiering(topic.configs()))) {
+            report.broker(
+                    Level.ADVICE,
+                    "STORE_REMOVED",
+                    "%s has no remote store, so it no longer backs up group offsets, schemas and metadata. To continue the backup, restart it with its other settings and the store: mlog server --remote-store=URL."
+                            .formatted(nodeId));
+        }
     }
 
     private void reportUnchecked(Caller caller, FeatureFindings report) {

@@ -1,7 +1,7 @@
 package io.mlog.broker.findings;
 
-import io.mlog.broker.config.ChangeableSettings;
 import io.mlog.broker.config.ClusterWideSettings;
+import io.mlog.broker.config.ConfigRefusedException;
 import io.mlog.broker.config.Setting;
 import io.mlog.broker.config.SettingValues;
 import io.mlog.broker.config.Settings;
@@ -17,7 +17,6 @@ import io.mlog.protocol.DescribeConfigs;
 import io.mlog.services.Feature;
 import io.mlog.services.FindingReport;
 import io.mlog.services.FindingReport.Level;
-import java.util.ArrayList;
 import java.util.Collection;
 import java.util.Collections;
 import java.util.Comparator;
@@ -27,14 +26,13 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
-import java.util.StringJoiner;
 import java.util.TreeMap;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Compares the cluster-wide settings with which the brokers were started. Each incarnation of
- * another broker is asked once. Dynamic settings are deliberate, so they are not compared.
+ * Compares the cluster-wide settings of the brokers. Each incarnation of another broker is asked
+ * once for its startup values; the metadata has the dynamic values.
  *
  * <p>Followers adopt their leader's log start offset, so one broker with a short default retention
  * would delete the records of all replicas. Partitions therefore use the longest default retention
@@ -118,48 +116,24 @@ public final class PeerSettings implements Feature {
     }
 
     private void reportDifferences(FindingReport report) {
-        StringJoiner differences = new StringJoiner("; ");
-        List<String> needRestart = new ArrayList<>();
-        StringJoiner command =
-                new StringJoiner(
-                                " --set ",
-                                " To use one value on all brokers, run mlog config --set ",
-                                ".")
-                        .setEmptyValue("");
+        SettingDifferences differences = new SettingDifferences();
         for (Setting<?> setting : ClusterWideSettings.mustMatch()) {
-            Map<String, String> byNode = startupValues(setting);
-            Collection<String> values = byNode.values();
-            if (Set.copyOf(values).size() < 2) {
-                continue;
-            }
-            StringJoiner each = new StringJoiner(", ", setting.name() + " is ", "");
-            byNode.forEach((node, value) -> each.add(value + " on " + node));
-            differences.add(each.toString());
-            String proposed =
-                    RETENTION.containsKey(setting)
-                            ? longest(values)
-                            : Collections.max(
-                                    values,
-                                    Comparator.comparingInt(
-                                            value -> Collections.frequency(values, value)));
-            if (ChangeableSettings.contains(setting) && !proposed.equals(UNSET)) {
-                command.add(setting.name() + "=" + proposed);
-            } else {
-                needRestart.add(setting.name());
+            Map<String, String> byNode = values(setting);
+            if (Set.copyOf(byNode.values()).size() > 1) {
+                differences.add(
+                        setting, byNode, proposed(setting, byNode.values()), overriding(setting));
             }
         }
-        if (differences.length() > 0) {
-            String restart =
-                    needRestart.isEmpty()
-                            ? ""
-                            : " Correct %s in the brokers' configuration, and restart the changed brokers."
-                                    .formatted(String.join(", ", needRestart));
-            report.cluster(
-                    Level.WARNING,
-                    "SETTINGS_DIFFER",
-                    "Cluster-wide settings differ between brokers: %s.%s%s"
-                            .formatted(differences, restart, command));
-        }
+        differences.report(report);
+    }
+
+    private List<String> overriding(Setting<?> setting) {
+        return image.brokers().values().stream()
+                .filter(each ->
+                        image.configs(ConfigOwner.broker(each.id())).containsKey(setting.name()))
+                .map(BrokerImage::nodeId)
+                .sorted()
+                .toList();
     }
 
     private synchronized void askPeers() {
@@ -205,20 +179,18 @@ public final class PeerSettings implements Feature {
 
     private void updateDefaults() {
         Map<String, String> defaults = new HashMap<>(ownDefaults.get());
-        RETENTION.forEach((setting, config) -> {
-            if (needsAgreement(setting)) {
+        RETENTION.forEach((setting, config) ->
                 defaults.put(
                         config,
-                        areEnoughKnown() ? longest(startupValues(setting).values()) : NO_LIMIT);
-            } else {
-                defaults.put(config, ownValue(setting));
-            }
-        });
+                        needsAgreement(setting) && !areEnoughKnown()
+                                ? NO_LIMIT
+                                : longest(values(setting).values())));
         topicDefaults = Map.copyOf(defaults);
     }
 
     private boolean needsAgreement(Setting<?> retention) {
-        return usesStartupValue(retention) && !ownValue(retention).equals(NO_LIMIT);
+        return !image.configs(ConfigOwner.ALL_BROKERS).containsKey(retention.name())
+                && !ownValue(retention).equals(NO_LIMIT);
     }
 
     /** An offline minority does not pause retention, or its failure would fill the other disks. */
@@ -232,34 +204,39 @@ public final class PeerSettings implements Feature {
         Peer peer = peers.get(other.id());
         return peer == null
                 || peer.bootEpoch != other.bootEpoch()
-                || !peer.overridden.stream().allMatch(name -> isOverridden(other, name));
+                || !peer.overridden.stream().allMatch(name -> dynamicValue(other, name) != null);
     }
 
-    /** The known startup values that are in effect, by node ID. */
-    private Map<String, String> startupValues(Setting<?> setting) {
-        Map<String, String> values = new TreeMap<>();
-        if (usesStartupValue(setting)) {
-            values.put(nodeId(), ownValue(setting));
-        }
+    /** The known values that are in effect, by node ID. */
+    private Map<String, String> values(Setting<?> setting) {
+        Map<String, String> values = new TreeMap<>(Map.of(nodeId(), ownValue(setting)));
         for (BrokerImage other : others()) {
             Peer peer = peers.get(other.id());
-            String value = peer == null ? null : peer.started.get(setting.name());
-            if (value != null && !isOverridden(other, setting.name())) {
-                values.put(other.nodeId(), value);
+            String dynamic = dynamicValue(other, setting.name());
+            String started = peer == null ? null : peer.started.get(setting.name());
+            if (dynamic != null) {
+                values.put(other.nodeId(), canonical(setting, dynamic));
+            } else if (started != null) {
+                values.put(other.nodeId(), started);
             }
         }
         return values;
     }
 
-    private boolean isOverridden(BrokerImage other, String setting) {
-        return image.configs(ConfigOwner.ALL_BROKERS).containsKey(setting)
-                || image.configs(ConfigOwner.broker(other.id())).containsKey(setting);
+    private @Nullable String dynamicValue(BrokerImage other, String setting) {
+        String value = image.configs(ConfigOwner.broker(other.id())).get(setting);
+        return value != null ? value : image.configs(ConfigOwner.ALL_BROKERS).get(setting);
     }
 
-    private boolean usesStartupValue(Setting<?> setting) {
-        SettingValues.Source source = own.sourceOf(setting);
-        return source != SettingValues.Source.ALL_BROKERS
-                && source != SettingValues.Source.THIS_BROKER;
+    /**
+     * The metadata stores a value as it was typed. This broker ignores one that it cannot parse.
+     */
+    private <T> String canonical(Setting<T> setting, String text) {
+        try {
+            return setting.kind().format(setting.parse(text, "the metadata"));
+        } catch (ConfigRefusedException ofNewerVersion) {
+            return ownValue(setting);
+        }
     }
 
     private String ownValue(Setting<?> setting) {
@@ -274,6 +251,22 @@ public final class PeerSettings implements Feature {
         return image.brokers().values().stream()
                 .filter(each -> each.id() != broker.self().brokerId())
                 .toList();
+    }
+
+    /** The value that does nothing irreversible, or else the most common one. */
+    private static String proposed(Setting<?> setting, Collection<String> values) {
+        if (setting.equals(Settings.MAX_METADATA_VERSION)) {
+            return values.stream()
+                    .filter(value -> !value.equals("0"))
+                    .min(Comparator.comparingLong(Long::parseLong))
+                    .orElseThrow();
+        }
+        // A setting that only some brokers have, such as the store, was forgotten on the others.
+        List<String> set = values.stream().filter(value -> !value.equals(UNSET)).toList();
+        return RETENTION.containsKey(setting)
+                ? longest(set)
+                : Collections.max(
+                        set, Comparator.comparingInt(value -> Collections.frequency(set, value)));
     }
 
     private static String longest(Collection<String> limits) {

@@ -5,18 +5,21 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.mlog.client.AdminClient;
 import io.mlog.fixtures.Await;
 import io.mlog.model.TopicPartition;
+import io.mlog.protocol.AlterConfigs;
 import io.mlog.protocol.Finding;
 import io.mlog.protocol.ListOffsets;
 import io.mlog.systemtests.harness.BrokerProcess;
 import io.mlog.systemtests.harness.ClusterProcesses;
 import io.mlog.systemtests.harness.KafkaClients;
 import io.mlog.systemtests.harness.Launch;
+import io.mlog.systemtests.harness.Ran;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.stream.IntStream;
 import org.apache.kafka.clients.producer.ProducerRecord;
 import org.junit.jupiter.api.Test;
@@ -68,6 +71,21 @@ abstract class SettingsMistakes {
             why.run(differ, "mlog config");
             why.awaitNo("SETTINGS_DIFFER");
             assertThat(logStarts(admin, "orders")).containsOnly(0L);
+
+            admin.alterConfigs(
+                    new AlterConfigs.Request(
+                            Optional.of("node-2"),
+                            Optional.empty(),
+                            Map.of("retention-ms", Optional.of("7"))));
+            Finding overridden = why.await("SETTINGS_DIFFER");
+            write(cluster, "expired", Duration.ofDays(8));
+            Await.until(
+                    LIMIT,
+                    "retention after the override",
+                    () -> logStarts(admin, "expired").equals(List.of(20L, 20L, 20L)));
+            why.run(overridden, "mlog config").ok();
+            why.awaitNo("SETTINGS_DIFFER");
+            assertThat(logStarts(admin, "orders")).containsOnly(0L);
         }
     }
 
@@ -89,10 +107,53 @@ abstract class SettingsMistakes {
             Launch usual = cluster.node(3).launch();
             List<String> command = new ArrayList<>(usual.command());
             command.set(command.indexOf("--advertise-client-addr") + 1, cluster.node(2).address());
+            command.add("--election-wait-ms=1234");
             cluster.node(3)
                     .start(new Launch(command, usual.environment(), usual.stdin(), usual.stdout()));
-            assertThat(why.await("DUPLICATE_ADDRESS").sentence()).contains("node-2", "node-3");
+            assertThat(why.await("DUPLICATE_ADDRESS").sentence())
+                    .contains("node-2", "Restart node-3")
+                    .endsWith(
+                            "mlog server --advertise-client-addr="
+                                    + cluster.node(3).address()
+                                    + ".");
+            assertThat(why.await("SETTINGS_DIFFER").sentence())
+                    .contains("Restart node-3", "mlog server --election-wait-ms=");
         }
+    }
+
+    @Test
+    void aBrokerWithoutItsStoreSaysThatNothingIsUploaded(@TempDir Path directory) throws Exception {
+        String store = "file://" + Files.createDirectory(directory.resolve("store"));
+        try (BrokerProcess broker =
+                        BrokerProcess.in(directory.resolve("data"))
+                                .flag("--create-topics", "orders");
+                AdminClient admin = AdminClient.connect(broker.address())) {
+            broker.start(broker.launch().env("MLOG_REMOTE_STORE", store));
+            admin.commitOffset("readers", new TopicPartition("orders", 0), 0);
+            mlog(broker, "cluster backup");
+            broker.stop();
+            broker.start();
+            Why why = new Why(broker.address());
+            why.await("STORE_REMOVED");
+
+            for (String change : List.of("create clicks", "alter orders")) {
+                assertThat(
+                                mlog(
+                                                broker,
+                                                "topic "
+                                                        + change
+                                                        + " --config remote.storage.enable=true")
+                                        .err())
+                        .contains("has no remote store");
+            }
+            why.await("TIERING_INACTIVE");
+        }
+    }
+
+    private static Ran mlog(BrokerProcess broker, String arguments) throws Exception {
+        Ran ran = new Why(broker.address()).shell("mlog " + arguments);
+        ran.ok();
+        return ran;
     }
 
     @Test

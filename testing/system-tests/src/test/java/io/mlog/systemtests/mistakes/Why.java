@@ -51,7 +51,11 @@ record Why(String address) {
                 Pattern.compile(Pattern.quote(start) + ".*?(?=[.,;](\\s|$)|$)")
                         .matcher(finding.sentence());
         assertThat(command.find()).as("'%s' in: %s", start, finding.sentence()).isTrue();
-        String line = command.group() + " " + String.join(" ", moreArguments);
+        return shell(command.group() + " " + String.join(" ", moreArguments));
+    }
+
+    /** Runs a command line in which {@code mlog} connects to this address. */
+    Ran shell(String line) throws IOException, InterruptedException {
         return Commands.run(
                 LIMIT,
                 Launch.of("sh", "-c", line)

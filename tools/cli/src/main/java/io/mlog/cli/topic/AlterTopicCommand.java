@@ -71,6 +71,7 @@ final class AlterTopicCommand implements Callable<Integer> {
                     altered.partitions(),
                     "configs",
                     new TreeMap<>(altered.configs()));
+            TieringWarning.print(admin, name, configs, spec.commandLine().getErr());
         }
         return 0;
     }

@@ -13,7 +13,9 @@ import java.util.OptionalInt;
 import java.util.concurrent.Callable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
+import picocli.CommandLine.Spec;
 
 /** Creates a topic; it accepts records when the command ends. */
 @Command(
@@ -27,6 +29,7 @@ import picocli.CommandLine.Option;
             "  mlog topic create orders --config retention.ms=86400000"
         })
 final class CreateTopicCommand implements Callable<Integer> {
+    @Spec private CommandSpec spec = CommandSpec.create();
     @Mixin private ConnectOptions connect = new ConnectOptions();
     @Mixin private OutputOption output = new OutputOption();
     @Mixin private TopicOption topic = new TopicOption();
@@ -72,6 +75,7 @@ final class CreateTopicCommand implements Callable<Integer> {
                     created.topicId(),
                     "partitions",
                     created.partitions().stream().map(TopicJson::placement).toList());
+            TieringWarning.print(admin, name, configs, spec.commandLine().getErr());
         } catch (MlogException e) {
             if (!ifNotExists || e.code() != ErrorCode.TOPIC_ALREADY_EXISTS) {
                 throw e;

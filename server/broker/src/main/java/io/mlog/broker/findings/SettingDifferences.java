@@ -1,0 +1,65 @@
+package io.mlog.broker.findings;
+
+import io.mlog.broker.config.ChangeableSettings;
+import io.mlog.broker.config.Setting;
+import io.mlog.services.FindingReport;
+import io.mlog.services.text.ShellWord;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.StringJoiner;
+import java.util.TreeMap;
+
+/**
+ * Describes the settings that differ between brokers, and the commands that align them. One use.
+ */
+final class SettingDifferences {
+    private final StringJoiner differences = new StringJoiner("; ");
+    private final List<String> commands = new ArrayList<>();
+    private final Map<String, String> flagsByNode = new TreeMap<>();
+
+    /**
+     * Adds a setting that should have the value {@code proposed} on all brokers.
+     *
+     * @param overriding the nodes that have a dynamic value of their own
+     */
+    void add(
+            Setting<?> setting,
+            Map<String, String> byNode,
+            String proposed,
+            List<String> overriding) {
+        StringJoiner each = new StringJoiner(", ", setting.name() + " is ", "");
+        byNode.forEach((node, value) -> each.add(value + " on " + node));
+        differences.add(each.toString());
+        String assignment = setting.name() + "=" + ShellWord.of(proposed);
+        if (ChangeableSettings.contains(setting)) {
+            commands.add("mlog config --set " + assignment);
+            overriding.forEach(node ->
+                    commands.add(
+                            "mlog config --node=%s --set %s="
+                                    .formatted(ShellWord.of(node), setting.name())));
+        } else {
+            byNode.forEach((node, value) -> {
+                if (!value.equals(proposed)) {
+                    flagsByNode.merge(node, " --" + assignment, String::concat);
+                }
+            });
+        }
+    }
+
+    void report(FindingReport report) {
+        if (differences.length() == 0) {
+            return;
+        }
+        StringJoiner text = new StringJoiner(". ", "", ".");
+        text.add("Cluster-wide settings differ between brokers: " + differences);
+        flagsByNode.forEach((node, flags) ->
+                text.add(
+                        "Restart %s with its other settings and these: mlog server%s"
+                                .formatted(node, flags)));
+        if (!commands.isEmpty()) {
+            text.add("To use one value on all brokers, run " + String.join(" && ", commands));
+        }
+        report.cluster(FindingReport.Level.WARNING, "SETTINGS_DIFFER", text.toString());
+    }
+}
