@@ -81,6 +81,13 @@ final class ClusterFindings {
         return joined(all);
     }
 
+    /** The findings about a group that only brokers know. */
+    static List<Finding> ofGroup(LiveNodes nodes, String group) {
+        return of(nodes, Optional.empty(), OptionalInt.empty()).stream()
+                .filter(each -> each.about().equals("group") && each.name().equals(group))
+                .toList();
+    }
+
     static List<Finding> joined(List<Finding> all) {
         Set<String> explained =
                 all.stream()

@@ -153,8 +153,7 @@ final class GroupLags {
                 } catch (MlogException e) {
                     if (e.code() == ErrorCode.GROUP_AUTHORIZATION_FAILED) {
                         denied++;
-                    }
-                    if (e.code().retriable()) {
+                    } else if (e.code() != ErrorCode.GROUP_ID_NOT_FOUND) {
                         incomplete.add(node.id());
                     }
                     if (e.code() == ErrorCode.BROKER_NOT_AVAILABLE) {

@@ -20,6 +20,7 @@ import java.util.Optional;
 import java.util.OptionalInt;
 import java.util.TreeMap;
 import java.util.function.Predicate;
+import java.util.stream.Stream;
 
 /**
  * Searches records, measures consumer lag and reports problems as structured data. Created by
@@ -81,6 +82,18 @@ public final class Inspector {
     public List<Finding> findings(TopicPartition partition) {
         return ClusterFindings.of(
                 nodes(), Optional.of(partition.topic()), OptionalInt.of(partition.partition()));
+    }
+
+    /**
+     * Returns the causes of a group's lag and the brokers' findings about the group, most severe
+     * first.
+     */
+    public List<Finding> groupFindings(GroupLag lag) {
+        return Stream.concat(
+                        ClusterFindings.ofGroup(nodes(), lag.group().group()).stream(),
+                        lag.findings().stream())
+                .sorted(ClusterFindings.WEIGHTIEST_FIRST)
+                .toList();
     }
 
     /** Returns the brokers' notes, such as the balancer's plan, without examining any group. */

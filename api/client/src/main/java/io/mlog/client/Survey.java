@@ -65,11 +65,10 @@ public record Survey(
     static Survey of(ClusterCaller caller, Predicate<ListGroups.Group> wanted) {
         LiveNodes nodes = new LiveNodes(caller);
         List<DescribeLoad.Topic> topics = topics(nodes);
-        List<Finding> findings =
-                new ArrayList<>(ClusterFindings.of(nodes, Optional.empty(), OptionalInt.empty()));
-        List<Finding> notes =
-                new ArrayList<>(findings.stream().filter(ClusterFindings::isClusterNote).toList());
+        List<Finding> findings = new ArrayList<>();
+        List<Finding> notes = new ArrayList<>();
         List<GroupLag> groups = List.of();
+        List<String> silent = new ArrayList<>();
         try {
             GroupLags lags = new GroupLags(caller, nodes);
             groups = lags.all(wanted);
@@ -79,25 +78,25 @@ public record Survey(
                                 "%s could not be checked without the DESCRIBE permission."
                                         .formatted(Plural.of(lags.denied(), "group"))));
             }
-            // A broker with a finding of its own is told once.
-            List<String> silent =
-                    lags.incomplete().stream()
-                            .filter(id ->
-                                    findings.stream()
-                                            .noneMatch(each ->
-                                                    each.about().equals("broker")
-                                                            && ClusterFindings.isOfOutage(each)
-                                                            && each.name().equals(id)))
-                            .toList();
-            if (!silent.isEmpty()) {
-                findings.add(
-                        groupsUnknown(
-                                "Some of the groups coordinated by %s cannot be described right now."
-                                        .formatted(String.join(", ", silent))));
-            }
+            silent.addAll(lags.incomplete());
         } catch (MlogException e) {
             findings.add(
                     groupsUnknown("Consumer groups cannot be listed: %s.".formatted(e.reason())));
+        }
+        // After the groups, because describing a share group makes its leaders notice deleted
+        // records.
+        findings.addAll(0, ClusterFindings.of(nodes, Optional.empty(), OptionalInt.empty()));
+        notes.addAll(0, findings.stream().filter(ClusterFindings::isClusterNote).toList());
+        // A broker with a finding of its own is reported once.
+        findings.stream()
+                .filter(ClusterFindings::isOfOutage)
+                .map(Finding::name)
+                .forEach(silent::remove);
+        if (!silent.isEmpty()) {
+            findings.add(
+                    groupsUnknown(
+                            "Some of the groups coordinated by %s cannot be described right now."
+                                    .formatted(String.join(", ", silent))));
         }
         long partial = groups.stream().filter(GroupLag::isPartial).count();
         if (partial > 0) {

@@ -1,5 +1,6 @@
 package io.mlog.client;
 
+import io.mlog.client.why.GroupLag;
 import io.mlog.client.why.GroupOverview;
 import io.mlog.client.why.HoldingTransaction;
 import io.mlog.client.why.ShareProgress;
@@ -10,9 +11,11 @@ import io.mlog.model.TopicPartition;
 import io.mlog.protocol.DescribeCluster;
 import io.mlog.protocol.DescribeTopic;
 import io.mlog.protocol.Finding;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.OptionalInt;
+import java.util.function.Supplier;
 import java.util.stream.Stream;
 
 /** Collects what {@link Why} needs to explain a topic, a partition or a group. Blocks. */
@@ -26,10 +29,9 @@ final class WhyQueries {
     List<String> topic(String topic) {
         DescribeTopic.Response led = topicAsLed(topic);
         List<HoldingTransaction> holding = holding(led);
-        return withTiering(
+        return withFindings(
                 Why.topic(led, cluster(), holding, System.currentTimeMillis()),
-                led,
-                OptionalInt.empty());
+                () -> ofFeatures(topic, OptionalInt.empty()));
     }
 
     List<String> partition(TopicPartition partition) {
@@ -46,35 +48,36 @@ final class WhyQueries {
                                 new MlogException(
                                         ErrorCode.UNKNOWN_TOPIC_OR_PARTITION,
                                         "partition " + partition + " does not exist"));
-        return withTiering(sentences, led, OptionalInt.of(partition.partition()));
+        return withFindings(
+                sentences,
+                () -> ofFeatures(partition.topic(), OptionalInt.of(partition.partition())));
     }
 
-    /** Followers use the remote store too, so every broker is asked about a tiered topic. */
-    private List<String> withTiering(
-            List<String> sentences, DescribeTopic.Response topic, OptionalInt partition) {
-        boolean tiered =
-                topic.configs().stream()
-                                .anyMatch(config ->
-                                        config.name().equals("remote.storage.enable")
-                                                && config.value().equals(Optional.of("true")))
-                        || topic.partitions().stream()
-                                .anyMatch(each ->
-                                        each.log().flatMap(DescribeTopic.Log::remote).isPresent());
-        if (!tiered) {
-            return sentences;
+    private Stream<Finding> ofFeatures(String topic, OptionalInt partition) {
+        return ClusterFindings.of(new LiveNodes(caller), Optional.of(topic), partition).stream()
+                .filter(ClusterFindings::isOfFeature);
+    }
+
+    /** The sentences are useful without the findings, which brokers of an early release lack. */
+    private static List<String> withFindings(
+            List<String> sentences, Supplier<Stream<Finding>> findings) {
+        List<String> all = new ArrayList<>(sentences);
+        try {
+            findings.get().map(Finding::sentence).forEach(all::add);
+        } catch (MlogException e) {
+            if (e.code() != ErrorCode.UNKNOWN_TYPE) {
+                all.add("Not everything could be checked: %s.".formatted(e.reason()));
+            }
         }
-        Stream<String> found =
-                ClusterFindings.of(new LiveNodes(caller), Optional.of(topic.topic()), partition)
-                        .stream()
-                        .filter(ClusterFindings::isOfFeature)
-                        .map(Finding::sentence);
-        return Stream.concat(sentences.stream(), found).toList();
+        return all;
     }
 
     List<String> group(GroupOverview overview) {
         if (ShareProgress.appliesTo(overview.group())) {
+            LiveNodes nodes = new LiveNodes(caller);
             return Why.shareGroup(
-                    new GroupLags(caller, new LiveNodes(caller)).one(overview.group()));
+                    new GroupLags(caller, nodes).one(overview.group()),
+                    ClusterFindings.ofGroup(nodes, overview.group().group()));
         }
         List<HoldingTransaction> holding =
                 overview.heldBack().stream()
@@ -82,7 +85,14 @@ final class WhyQueries {
                         .distinct()
                         .flatMap(topic -> holding(topicAsLed(topic)).stream())
                         .toList();
-        return Why.group(overview, holding, System.currentTimeMillis());
+        return withFindings(
+                Why.group(overview, holding, System.currentTimeMillis()), () -> warnings(overview));
+    }
+
+    private Stream<Finding> warnings(GroupOverview overview) {
+        GroupLag lag = new GroupLags(caller, new LiveNodes(caller)).one(overview.group());
+        return new Inspector(caller)
+                .groupFindings(lag).stream().filter(each -> !each.level().equals(Finding.NOTE));
     }
 
     private DescribeCluster.Response cluster() {

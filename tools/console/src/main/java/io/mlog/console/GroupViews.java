@@ -179,7 +179,7 @@ final class GroupViews {
         return new Group(
                 Summary.of(lag),
                 group.state(),
-                lag.findings(),
+                visit.inspect().groupFindings(lag),
                 places.stream()
                         .map(place -> place.partition().topic())
                         .distinct()

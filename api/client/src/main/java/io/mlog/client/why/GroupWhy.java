@@ -51,7 +51,7 @@ final class GroupWhy {
 
     private void state() {
         say(
-                "Group %s uses the %s protocol and is %s in %s %d. Its coordinator is %s."
+                "Group %s uses the %s protocol and is %s in %s %s. Its coordinator is %s."
                         .formatted(
                                 group.group(),
                                 protocol(),

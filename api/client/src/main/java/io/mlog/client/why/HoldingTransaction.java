@@ -34,7 +34,7 @@ public record HoldingTransaction(
         String who =
                 status.map(known -> "Transaction '%s'".formatted(known.transactionalId()))
                         .orElse("A transaction");
-        return "%s from producer %d is open in %s. It started at offset %d at %s (%s ago). %s"
+        return "%s from producer %s is open in %s. It started at offset %s at %s (%s ago). %s"
                 .formatted(
                         who,
                         open.producerId(),
@@ -67,7 +67,7 @@ public record HoldingTransaction(
 
     private String unknownEnd() {
         return hangs()
-                ? "No coordinator knows this transaction, so it is hanging and will never time out. To abort it: mlog transaction abort --topic %s --partition %d --offset %d"
+                ? "No coordinator knows this transaction, so it is hanging and will never time out. To abort it: mlog transaction abort --topic %s --partition %s --offset %s"
                         .formatted(partition.topic(), partition.partition(), open.firstOffset())
                 : "Only its coordinator can end the transaction, and the coordinator was not found: %s."
                         .formatted(String.join("; ", gaps));

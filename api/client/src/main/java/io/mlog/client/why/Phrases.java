@@ -71,7 +71,7 @@ final class Phrases {
     static String some(List<String> names, int most) {
         return names.size() <= most
                 ? list(names)
-                : "%s and %d more"
+                : "%s and %s more"
                         .formatted(String.join(", ", names.subList(0, most)), names.size() - most);
     }
 }

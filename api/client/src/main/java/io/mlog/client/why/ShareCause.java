@@ -25,7 +25,14 @@ record ShareCause(String level, String code, int partitions, String reason, List
     }
 
     Finding finding(String group) {
+        // Records are being lost, so the overview shows the command too.
+        String remedy = code.equals("DEAD_LETTER_TOPIC") ? " " + details.get(0) : "";
         return new Finding(
-                level, code, "group", group, partitions, "%s: %s.".formatted(group, reason));
+                level,
+                code,
+                "group",
+                group,
+                partitions,
+                "%s: %s.%s".formatted(group, reason, remedy));
     }
 }

@@ -5,13 +5,14 @@ import io.mlog.model.TopicPartition;
 /** The commands that the explanation of a share group suggests, quoted for a POSIX shell. */
 final class ShareCommands {
     private static final String ENABLE = "--config errors.deadletterqueue.group.enable=true";
+    static final String WAIT = "errors.deadletterqueue.wait.enable=true";
     private static final int MAX_TOPIC_LENGTH = 249;
 
     private ShareCommands() {}
 
     /** Share groups read uncommitted records by default, so the command does too. */
     static String print(TopicPartition partition, long offset) {
-        return "mlog consume %s --partition %d --offset %d --max 1 --uncommitted"
+        return "mlog consume %s --partition %s --offset %s --max 1 --uncommitted"
                 .formatted(topic(partition.topic()), partition.partition(), offset);
     }
 
@@ -30,7 +31,8 @@ final class ShareCommands {
         return createDeadLetterTopic(name)
                 + " && "
                 + configure(group, "errors.deadletterqueue.topic.name=" + name)
-                + " --set errors.deadletterqueue.copy.record.enable=true --set errors.deadletterqueue.wait.enable=true";
+                + " --set errors.deadletterqueue.copy.record.enable=true --set "
+                + WAIT;
     }
 
     static String configure(String group, String setting) {

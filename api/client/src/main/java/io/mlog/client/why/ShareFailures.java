@@ -69,7 +69,13 @@ final class ShareFailures {
                                 share.deadLetterTopic().orElse(""),
                                 fault,
                                 waits() ? "wait, and will stop their partitions" : "are discarded"),
-                List.of(remedy));
+                List.of(
+                        waits()
+                                ? remedy
+                                : remedy
+                                        + " && "
+                                        + ShareCommands.configure(
+                                                group.group(), ShareCommands.WAIT)));
     }
 
     private boolean waits() {
@@ -133,7 +139,7 @@ final class ShareFailures {
     }
 
     private List<String> atTheLimit(int limit) {
-        String condition = "If delivery %d also fails, the record is ".formatted(limit);
+        String condition = "If delivery %s also fails, the record is ".formatted(limit);
         return switch (share.deadLetters()) {
             case NONE ->
                     List.of(

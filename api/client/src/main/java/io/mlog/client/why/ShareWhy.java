@@ -3,6 +3,7 @@ package io.mlog.client.why;
 import io.mlog.model.Plural;
 import io.mlog.protocol.DescribeDeliveries.Deliveries;
 import io.mlog.protocol.DescribeGroup;
+import io.mlog.protocol.Finding;
 import java.util.ArrayList;
 import java.util.LinkedHashSet;
 import java.util.List;
@@ -12,12 +13,12 @@ import java.util.Set;
 final class ShareWhy {
     private ShareWhy() {}
 
-    static List<String> sentences(GroupLag lag, ShareProgress share) {
+    static List<String> sentences(GroupLag lag, List<Finding> reported, ShareProgress share) {
         DescribeGroup.Response group = lag.group();
         // Two causes can have the same remedy.
         Set<String> lines = new LinkedHashSet<>();
         lines.add(
-                "Group %s is a share group with %s and is %s in epoch %d. Its coordinator is %s."
+                "Group %s is a share group with %s and is %s in epoch %s. Its coordinator is %s."
                         .formatted(
                                 group.group(),
                                 Plural.of(group.members().size(), "member"),
@@ -31,7 +32,8 @@ final class ShareWhy {
                     "The group has no partitions: no member has subscribed to a topic that exists and that you may describe.");
         }
         List<ShareCause> causes = ShareCause.of(lag, share);
-        if (causes.isEmpty() && !share.partitions().isEmpty()) {
+        reported.forEach(each -> lines.add(each.sentence()));
+        if (causes.isEmpty() && reported.isEmpty() && !share.partitions().isEmpty()) {
             lines.add("Nothing is wrong.");
         }
         for (ShareCause cause : causes) {
@@ -45,7 +47,7 @@ final class ShareWhy {
 
     private static String totals(ShareProgress share) {
         long deadLettered = share.total(Deliveries::deadLettered);
-        return "%s is %s, with %d in flight and %d awaiting redelivery. The leaders have counted %s and %s."
+        return "%s is %s, with %s in flight and %s awaiting redelivery. The leaders have counted %s and %s."
                 .formatted(
                         share.isComplete() ? "The backlog" : "The known backlog",
                         Plural.of(share.total(Deliveries::backlog), "record"),

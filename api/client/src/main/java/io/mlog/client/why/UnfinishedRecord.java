@@ -33,12 +33,12 @@ record UnfinishedRecord(TopicPartition partition, Deliveries deliveries, Unfinis
     }
 
     String name() {
-        return "the record at offset %d of %s".formatted(record.offset(), partition);
+        return "the record at offset %s of %s".formatted(record.offset(), partition);
     }
 
     /** The delivery count and the holder, as a clause. */
     String state(DescribeGroup.Response group) {
-        String delivery = "delivery %d of %d".formatted(count(), deliveries.deliveryLimit());
+        String delivery = "delivery %s of %s".formatted(count(), deliveries.deliveryLimit());
         return record.memberId()
                 .map(id ->
                         "%s is held by %s, and the lock expires in %s"

@@ -3,6 +3,7 @@ package io.mlog.client.why;
 import io.mlog.model.Plural;
 import io.mlog.protocol.DescribeCluster;
 import io.mlog.protocol.DescribeTopic;
+import io.mlog.protocol.Finding;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -72,7 +73,7 @@ public final class Why {
         List<String> sentences = new ArrayList<>();
         int all = topic.partitions().size();
         sentences.add(
-                "%s has %s and replication factor %d; %s."
+                "%s has %s and replication factor %s; %s."
                         .formatted(
                                 topic.topic(),
                                 Plural.of(all, "partition"),
@@ -139,8 +140,14 @@ public final class Why {
      * @throws IllegalArgumentException if the group is not a share group
      */
     public static List<String> shareGroup(GroupLag lag) {
+        return shareGroup(lag, List.of());
+    }
+
+    /** Explains a share group, including the findings that brokers have reported about it. */
+    public static List<String> shareGroup(GroupLag lag, List<Finding> reported) {
         return ShareWhy.sentences(
                 lag,
+                reported,
                 lag.share()
                         .orElseThrow(() ->
                                 new IllegalArgumentException(

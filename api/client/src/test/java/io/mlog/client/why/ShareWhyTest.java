@@ -221,7 +221,7 @@ class ShareWhyTest {
         assertThat(why())
                 .contains(
                         "The dead-letter topic dlq.failed does not exist",
-                        "mlog topic create dlq.failed --config errors.deadletterqueue.group.enable=true");
+                        "mlog topic create dlq.failed --config errors.deadletterqueue.group.enable=true && mlog config --group workers --set errors.deadletterqueue.wait.enable=true");
         assertThat(findings()).containsExactly("warning DEAD_LETTER_TOPIC");
 
         deadLetterTopic(DeadLetters.NOT_ENABLED);
@@ -321,7 +321,7 @@ class ShareWhyTest {
                         problem,
                         unfinished);
         List<Partition> partitions = new ArrayList<>(morePartitions);
-        partitions.addFirst(new Partition(JOBS, START, Optional.of(deliveries), Optional.empty()));
+        partitions.add(0, new Partition(JOBS, START, Optional.of(deliveries), Optional.empty()));
         return new GroupLag(
                 new DescribeGroup.Response(
                         name, "node-1", "share", "Stable", "share", 3, "simple", members, List.of(),

@@ -283,7 +283,11 @@ final class TopicPagesTest {
 
             groups.forEach(group -> admin.commitOffset(group, fresh, 5));
             groups.forEach(group -> admin.commitOffset(group, old, 0));
-            browser.open("/").see("At least").see("more groups may have issues").accessible();
+            browser.open("/")
+                    .see("At least")
+                    .see("more groups may have issues")
+                    .see("this page checks only 30 groups")
+                    .accessible();
         } finally {
             admin.deleteTopic("busy");
             admin.listGroups().stream()
@@ -291,6 +295,14 @@ final class TopicPagesTest {
                     .filter(groups::contains)
                     .forEach(admin::deleteGroup);
         }
+    }
+
+    @Test
+    void theOverviewSaysWhatAReaderCouldNotCheck() throws Exception {
+        console.asReader("/")
+                .see("The other checks require DESCRIBE on the cluster")
+                .miss("No issues found")
+                .accessible();
     }
 
     @Test

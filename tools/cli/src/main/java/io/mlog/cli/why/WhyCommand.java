@@ -134,7 +134,7 @@ public final class WhyCommand implements Callable<Integer> {
                 }
                 case TOPIC -> inspector.findings(name);
                 case PARTITION -> inspector.findings(partition());
-                case GROUP -> inspector.lag(name).findings();
+                case GROUP -> inspector.groupFindings(inspector.lag(name));
             };
         } catch (MlogException e) {
             if (e.code() == ErrorCode.UNKNOWN_TYPE && kind != Kind.CLUSTER) {

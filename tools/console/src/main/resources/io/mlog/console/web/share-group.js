@@ -67,10 +67,11 @@ function fate(state, topic) {
 function DeadLetters({ group, totals: { deadLetters: state, deadLetterTopic: name, deadLettered, awaitingDeadLetter, discarded } }) {
   const topic = name ?? `dlq.${group.replace(/[^\w.-]/g, '_')}`.slice(0, 249);
   const create = mlog('topic create', { topic, config: ENABLE });
+  const wait = mlog('config', { group, set: 'errors.deadletterqueue.wait.enable=true' });
   const remedy = {
     NONE: `${create}\n${mlog('config', { group, set: [`errors.deadletterqueue.topic.name=${topic}`, 'errors.deadletterqueue.copy.record.enable=true', 'errors.deadletterqueue.wait.enable=true'] })}`,
-    MISSING: create,
-    NOT_ENABLED: mlog('topic alter', { topic, config: ENABLE }),
+    MISSING: `${create}\n${wait}`,
+    NOT_ENABLED: `${mlog('topic alter', { topic, config: ENABLE })}\n${wait}`,
   }[state];
   return html`
     <h2>Dead letters</h2>
