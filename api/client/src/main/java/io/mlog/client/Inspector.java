@@ -3,6 +3,7 @@ package io.mlog.client;
 import io.mlog.client.why.GroupLag;
 import io.mlog.client.why.HoldingTransaction;
 import io.mlog.model.TopicPartition;
+import io.mlog.protocol.AcceptLoss;
 import io.mlog.protocol.DescribeHistory;
 import io.mlog.protocol.DescribeLoad;
 import io.mlog.protocol.DescribeSecurity;
@@ -94,6 +95,22 @@ public final class Inspector {
                         lag.findings().stream())
                 .sorted(ClusterFindings.WEIGHTIEST_FIRST)
                 .toList();
+    }
+
+    /**
+     * Accepts a loss that a finding reports for a share group, as {@link AcceptLoss} describes.
+     *
+     * @return whether the group had such a finding
+     */
+    public boolean acceptLoss(String group, boolean unreadable) {
+        LiveNodes nodes = nodes();
+        boolean found = false;
+        for (var node : nodes.members()) {
+            if (node.state().equals("up")) {
+                found |= nodes.ask(node, new AcceptLoss.Request(group, unreadable)).found();
+            }
+        }
+        return found;
     }
 
     /** Returns the brokers' notes, such as the balancer's plan, without examining any group. */

@@ -76,6 +76,7 @@ public sealed interface RpcRequest<R extends RpcResponse> extends Message
                 ProduceBatch.Request,
                 ReassignPartitions.Request,
                 ReleaseClaim.Request,
+                AcceptLoss.Request,
                 RestoreCluster.Request,
                 Search.Request,
                 SetOffsets.Request,

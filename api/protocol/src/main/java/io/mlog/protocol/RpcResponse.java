@@ -72,6 +72,7 @@ public sealed interface RpcResponse extends Message
                 ProduceBatch.Response,
                 ReassignPartitions.Response,
                 ReleaseClaim.Response,
+                AcceptLoss.Response,
                 RestoreCluster.Response,
                 Search.Response,
                 SetOffsets.Response,

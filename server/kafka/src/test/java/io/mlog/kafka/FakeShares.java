@@ -128,6 +128,11 @@ final class FakeShares implements ShareService {
     }
 
     @Override
+    public CompletableFuture<Boolean> acceptLoss(String group, boolean unreadable) {
+        throw new UnsupportedOperationException();
+    }
+
+    @Override
     public int lockDurationMs(String group) {
         return LOCK_MS;
     }

@@ -33,6 +33,9 @@ final class AcquiredSlice {
     /** The first range that does not end below {@link #readOffset}. */
     private int range;
 
+    /** The last offset of the batch that is being read, or whose read has failed. */
+    private long batchLastOffset = Long.MAX_VALUE;
+
     /** The space in one response, which its partitions share. */
     static final class Space {
         private final long maxBytes;
@@ -80,7 +83,9 @@ final class AcquiredSlice {
             if (!decompressing && BatchHeader.codecId(batches.buffer(), batches.at()) != 0) {
                 return false;
             }
+            batchLastOffset = lastOffset;
             readBatch(batches.buffer(), batches.at(), space, room);
+            batchLastOffset = Long.MAX_VALUE;
             if (!space.full) {
                 advanceTo(lastOffset + 1);
             }
@@ -145,7 +150,7 @@ final class AcquiredSlice {
 
     /**
      * Gaps for the offsets that were read and have no record, and the unread offsets as
-     * undelivered.
+     * undelivered. After a failure, only the unreadable batch stays locked.
      */
     List<Acknowledgement> notReturned(boolean releaseUnread) {
         List<Acknowledgement> rest = new ArrayList<>();
@@ -158,10 +163,9 @@ final class AcquiredSlice {
             }
             add(rest, first, Math.min(each.lastOffset(), readOffset - 1), Acknowledgement.GAP);
             long unread = Math.max(first, readOffset);
-            if (unread <= each.lastOffset()) {
-                byte type = releaseUnread ? Acknowledgement.RELEASE : Acknowledgement.RENEW;
-                rest.add(Acknowledgement.of(unread, each.lastOffset(), type).asUndelivered());
-            }
+            long lastLocked = releaseUnread ? -1 : Math.min(each.lastOffset(), batchLastOffset);
+            add(rest, unread, lastLocked, Acknowledgement.RENEW);
+            add(rest, Math.max(unread, lastLocked + 1), each.lastOffset(), Acknowledgement.RELEASE);
         }
         return rest;
     }
@@ -172,7 +176,7 @@ final class AcquiredSlice {
 
     private static void add(List<Acknowledgement> list, long first, long last, byte type) {
         if (first <= last) {
-            list.add(Acknowledgement.of(first, last, type));
+            list.add(new Acknowledgement(first, last, List.of(type), type != Acknowledgement.GAP));
         }
     }
 }

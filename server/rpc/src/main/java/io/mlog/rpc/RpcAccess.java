@@ -17,6 +17,7 @@ import io.mlog.model.ErrorCode;
 import io.mlog.model.MlogException;
 import io.mlog.protocol.AbortInPartition;
 import io.mlog.protocol.AbortTransaction;
+import io.mlog.protocol.AcceptLoss;
 import io.mlog.protocol.AdoptStore;
 import io.mlog.protocol.AlterAcls;
 import io.mlog.protocol.AlterConfigs;
@@ -182,6 +183,7 @@ final class RpcAccess {
                 caller.require(DESCRIBE, GROUP, r.group());
                 r.partitions().forEach(each -> caller.require(DESCRIBE, TOPIC, each.topic()));
             }
+            case AcceptLoss.Request r -> caller.require(DELETE, GROUP, r.group());
             case DeleteGroup.Request r -> caller.require(DELETE, GROUP, r.group());
             case DescribeTransaction.Request r ->
                     caller.require(DESCRIBE, TRANSACTIONAL_ID, r.transactionalId());

@@ -1,5 +1,6 @@
 package io.mlog.rpc;
 
+import io.mlog.protocol.AcceptLoss;
 import io.mlog.protocol.DescribeDeliveries;
 import io.mlog.protocol.DescribeShareOffsets;
 import io.mlog.protocol.RpcRequest;
@@ -39,6 +40,7 @@ final class ShareRequests {
                         ShareGroupHeartbeat.Request.class,
                         ShareFetch.Request.class,
                         ShareAcknowledge.Request.class,
+                        AcceptLoss.Request.class,
                         DescribeShareOffsets.Request.class,
                         DescribeDeliveries.Request.class)) {
             requests.on(type, this::serve);
@@ -59,6 +61,7 @@ final class ShareRequests {
             case DescribeShareOffsets.Request r -> new ShareGroupHandler(services).offsets(r, call);
             case DescribeDeliveries.Request r ->
                     withShares(call, shares -> new DeliveriesHandler(shares).describe(r, call));
+            case AcceptLoss.Request r -> withShares(call, shares -> acceptLoss(shares, r, call));
             default -> throw new IllegalStateException("no handler for " + request.type());
         }
     }
@@ -70,6 +73,16 @@ final class ShareRequests {
                         request,
                         call)
                 .start();
+    }
+
+    private static void acceptLoss(ShareService shares, AcceptLoss.Request request, Call call) {
+        call.answerWhenDone(
+                call.caller()
+                        .audited(
+                                "accept loss",
+                                "group " + request.group(),
+                                shares.acceptLoss(request.group(), request.unreadable())),
+                AcceptLoss.Response::new);
     }
 
     /** Starting the service blocks, so a worker does it. {@code next} runs on the event loop. */

@@ -119,12 +119,19 @@ class ShareRequestsTest {
         ByteBuffer corrupt = batch(1, 2, Codec.NONE);
         corrupt.put(corrupt.limit() - 10, (byte) 1);
         fetch(OptionalInt.empty());
-        rpc.acquire(acquired(List.of(new Range(0, 2, 1)), batch(0, 1, Codec.NONE), corrupt));
+        rpc.acquire(
+                acquired(
+                        List.of(new Range(0, 4, 1)),
+                        batch(0, 1, Codec.NONE),
+                        corrupt,
+                        batch(3, 2, Codec.NONE)));
 
         assertThat(returned()).containsExactly("0#1");
         assertThat(partition().error().map(Refusal::code)).contains(ErrorCode.CORRUPT_MESSAGE);
         assertThat(rpc.acknowledged)
-                .containsExactly(Acknowledgement.of(1, 2, Acknowledgement.RENEW).asUndelivered());
+                .containsExactly(
+                        Acknowledgement.of(1, 2, Acknowledgement.RENEW).asUndelivered(),
+                        Acknowledgement.of(3, 4, RELEASE).asUndelivered());
     }
 
     @Test

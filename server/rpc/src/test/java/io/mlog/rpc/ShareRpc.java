@@ -139,6 +139,11 @@ final class ShareRpc implements ShareService, JsonExchange {
     }
 
     @Override
+    public CompletableFuture<Boolean> acceptLoss(String group, boolean unreadable) {
+        throw new UnsupportedOperationException();
+    }
+
+    @Override
     public int lockDurationMs(String group) {
         return 30_000;
     }

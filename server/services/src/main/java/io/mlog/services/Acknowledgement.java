@@ -31,6 +31,11 @@ public record Acknowledgement(
         return new Acknowledgement(firstOffset, lastOffset, types, true);
     }
 
+    /** Whether the records could not be read, and stay locked. */
+    public boolean isFailedRead() {
+        return undelivered && types.contains(RENEW);
+    }
+
     /** The same type for the whole range. */
     public static Acknowledgement of(long firstOffset, long lastOffset, byte type) {
         return new Acknowledgement(firstOffset, lastOffset, List.of(type));

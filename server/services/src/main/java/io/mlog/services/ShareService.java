@@ -53,6 +53,12 @@ public interface ShareService {
      */
     CompletableFuture<DeliveryStatus> status(String group, TopicPartition partition);
 
+    /**
+     * Acknowledges the group's deleted records, or lets it reject the records that are reported as
+     * unreadable. Completes with whether this broker knew of any.
+     */
+    CompletableFuture<Boolean> acceptLoss(String group, boolean unreadable);
+
     /** The group's {@code share.record.lock.duration.ms}. */
     int lockDurationMs(String group);
 

@@ -132,6 +132,11 @@ public final class Shares implements ShareService, ShareStorage, Feature {
     }
 
     @Override
+    public CompletableFuture<Boolean> acceptLoss(String group, boolean unreadable) {
+        return deliveries.acceptLoss(group, unreadable);
+    }
+
+    @Override
     public int lockDurationMs(String group) {
         return new GroupSettings(group, broker.image()).lockDurationMs();
     }

@@ -20,7 +20,6 @@ import io.mlog.shares.cluster.DeadLetterRules;
 import io.mlog.shares.cluster.Peers;
 import io.mlog.shares.cluster.ShareContext;
 import io.mlog.shares.cluster.StateLogs;
-import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -31,7 +30,6 @@ import java.util.stream.IntStream;
 public final class TestBroker {
     public final int id;
     public MemoryBudget memory = new MemoryBudget(1L << 30);
-    public final List<String> deleted = new ArrayList<>();
     public DeadLetterRules rules = new DeadLetterRules("dlq.", false, 1 << 20);
     public Peers peers = Unused.service(Peers.class);
     public StateLogs stateLogs = Unused.service(StateLogs.class);
@@ -140,7 +138,9 @@ public final class TestBroker {
                                 image.topic(InternalTopics.SHARE_GROUP_STATE).orElseThrow()),
                 (broker, lane, frame) -> peers.exchange(broker, lane, frame),
                 () -> rules,
-                (_, offsets) -> deleted.add(offsets),
+                (_, _) -> {
+                    throw new AssertionError("this metadata version cannot store a loss");
+                },
                 timer,
                 memory);
     }

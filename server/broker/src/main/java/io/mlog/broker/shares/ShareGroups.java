@@ -12,6 +12,7 @@ import io.mlog.services.Feature;
 import io.mlog.services.FindingReport;
 import io.mlog.services.ShareService;
 import io.mlog.services.TopicService;
+import io.mlog.shares.delivery.MissedRecords;
 import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
@@ -93,11 +94,15 @@ public final class ShareGroups implements Feature {
 
     @Override
     public void report(FindingReport report) {
-        DeletedRecords.report(broker.log().image(), report);
         RunningShares current = running;
         if (current != null) {
             current.shares().report(report);
         }
+        // Second, because a loss moves from the memory to the metadata.
+        broker.log()
+                .image()
+                .missedOffsets()
+                .forEach((group, offsets) -> MissedRecords.report(group, offsets, report));
     }
 
     /** Idempotent. */

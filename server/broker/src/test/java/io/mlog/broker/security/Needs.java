@@ -194,7 +194,7 @@ final class Needs {
                     row("DescribeGroup DescribeShareOffsets", "DESCRIBE GROUP"),
                     row("ListGroups", "DESCRIBE GROUP").listing(),
                     row("ListGroupLags", "DESCRIBE GROUP", "DESCRIBE TOPIC").listing(),
-                    row("DeleteGroup", "DELETE GROUP"),
+                    row("DeleteGroup AcceptLoss", "DELETE GROUP"),
                     row("DescribeConfigs", "DESCRIBE_CONFIGS GROUP").with("group", true),
                     row("AlterConfigs", "ALTER_CONFIGS GROUP").with("group", true),
                     row("AbortTransaction", TRANSACTION),

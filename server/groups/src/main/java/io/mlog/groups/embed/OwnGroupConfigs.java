@@ -8,8 +8,6 @@ import org.apache.kafka.common.config.ConfigDef;
 public final class OwnGroupConfigs {
     public static final String DEAD_LETTER_WAIT = "errors.deadletterqueue.wait.enable";
 
-    public static final String DELETED_RECORDS = "share.deleted.records";
-
     static final ConfigDef DEFINITIONS =
             new ConfigDef()
                     .define(
@@ -17,13 +15,7 @@ public final class OwnGroupConfigs {
                             ConfigDef.Type.BOOLEAN,
                             false,
                             ConfigDef.Importance.MEDIUM,
-                            "Whether records wait, instead of being discarded, while the dead-letter topic is missing or rejects them.")
-                    .define(
-                            DELETED_RECORDS,
-                            ConfigDef.Type.STRING,
-                            "",
-                            ConfigDef.Importance.LOW,
-                            "Set by a broker when records were deleted before the group received them. Remove it to acknowledge the loss.");
+                            "Whether records wait, instead of being discarded, while the dead-letter topic is missing or rejects them.");
 
     private OwnGroupConfigs() {}
 

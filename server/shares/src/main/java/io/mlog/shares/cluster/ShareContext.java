@@ -1,14 +1,16 @@
 package io.mlog.shares.cluster;
 
 import io.mlog.core.metadata.image.MetadataImage;
+import io.mlog.core.metadata.image.MissedOffsets;
 import io.mlog.core.metadata.image.TopicImage;
 import io.mlog.services.MemoryBudget;
 import io.mlog.services.RecordService;
 import io.mlog.services.Timer;
 import io.mlog.services.TopicService;
 import java.util.concurrent.CompletableFuture;
-import java.util.function.BiConsumer;
+import java.util.function.BiFunction;
 import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
 
 /**
  * The parts of a broker that share groups use. The broker owns and closes them.
@@ -16,8 +18,7 @@ import java.util.function.Supplier;
  * @param currentImage returns the metadata after every change so far, or fails
  * @param stateTopic returns {@code __share_group_state}, and creates it if necessary
  * @param deadLetterRules the current settings
- * @param deletedRecords takes a group, and a description of offsets that were deleted before it
- *     received them
+ * @param storeMissed stores a group's missed offsets in the metadata; null removes them
  */
 public record ShareContext(
         int brokerId,
@@ -28,7 +29,7 @@ public record ShareContext(
         Supplier<CompletableFuture<TopicImage>> stateTopic,
         Peers peers,
         Supplier<DeadLetterRules> deadLetterRules,
-        BiConsumer<String, String> deletedRecords,
+        BiFunction<String, @Nullable MissedOffsets, CompletableFuture<?>> storeMissed,
         Timer timer,
         MemoryBudget memory) {
 

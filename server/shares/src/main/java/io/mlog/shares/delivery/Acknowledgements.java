@@ -19,9 +19,7 @@ final class Acknowledgements {
     static List<ShareAcknowledgementBatch> from(long startOffset, List<Acknowledgement> all) {
         List<ShareAcknowledgementBatch> batches = new ArrayList<>(all.size());
         for (Acknowledgement each : all) {
-            boolean staysLocked =
-                    each.undelivered() && each.types().contains(Acknowledgement.RENEW);
-            if (each.lastOffset() < startOffset || staysLocked) {
+            if (each.lastOffset() < startOffset || each.isFailedRead()) {
                 continue;
             }
             long first = Math.max(each.firstOffset(), startOffset);

@@ -1,6 +1,7 @@
 package io.mlog.shares.delivery;
 
 import io.mlog.model.MlogException;
+import io.mlog.services.LogSummary;
 import io.mlog.shares.deadletter.DeadLetterWriter;
 import io.mlog.shares.deadletter.DeadLetters;
 import java.util.ArrayDeque;
@@ -39,6 +40,7 @@ final class DeadLetterQueue implements ShareGroupDLQManager {
     private long discarded;
     private String problem = "";
     private long discardedAtMs;
+    private long reportedBefore;
 
     /** Offsets of which the first ones may have been written already. */
     private static final class Waiting {
@@ -99,12 +101,32 @@ final class DeadLetterQueue implements ShareGroupDLQManager {
                     if (closed) {
                         return;
                     }
+                    reportDeleted();
                     if (failure == null) {
                         wrote(ranges, lastOffset);
                     } else {
                         failed(ranges, MlogException.causeOf(failure));
                     }
                 });
+    }
+
+    /** Retention does not wait for a dead letter, which then lacks its key and value. */
+    private void reportDeleted() {
+        long logStartOffset =
+                context.broker()
+                        .records()
+                        .summary(lead.partition())
+                        .map(LogSummary::logStartOffset)
+                        .orElse(0L);
+        for (Waiting each : waiting) {
+            long first = Math.max(reportedBefore, each.rest.firstOffset());
+            long last = Math.min(logStartOffset - 1, each.rest.lastOffset());
+            if (first <= last) {
+                context.missed().add(lead, first, last);
+                reportedBefore = logStartOffset;
+                return;
+            }
+        }
     }
 
     /** The first ranges, as far as one pass over the log can read them. */
@@ -145,9 +167,10 @@ final class DeadLetterQueue implements ShareGroupDLQManager {
     }
 
     private void block(String reason) {
-        problem = "records wait for their dead letters, and delivery will stop, because " + reason;
-        if (context.totals().blocked.put(lead, problem) == null) {
-            LOG.warn("{}: {}", lead, problem);
+        problem = "records wait for their dead letters, and delivery will stop";
+        String inFull = problem + ", because " + reason;
+        if (context.totals().blocked.put(lead, inFull) == null) {
+            LOG.warn("{}: {}", lead, inFull);
         }
         context.after(BLOCKED_RETRY_MS, this::writeNext);
     }

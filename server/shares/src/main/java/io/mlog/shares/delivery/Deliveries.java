@@ -66,7 +66,8 @@ public final class Deliveries {
                         deadLetters,
                         owner,
                         new DeliveryMemory(broker.memory()),
-                        new DeliveryTotals());
+                        new DeliveryTotals(),
+                        new MissedRecords(broker));
     }
 
     /** See {@link ShareService#fetch}. */
@@ -171,6 +172,22 @@ public final class Deliveries {
                     lead(group, name), response, states -> states.release(memberId, response))) {
                 response.complete(null);
             }
+        });
+    }
+
+    /** See {@link ShareService#acceptLoss}. */
+    public CompletableFuture<Boolean> acceptLoss(String group, boolean unreadable) {
+        if (!unreadable) {
+            return context.missed().accept(group);
+        }
+        return onOwner(response -> {
+            boolean found = false;
+            for (GroupPartition each : all()) {
+                RecordStates states =
+                        each.lead().key().group().equals(group) ? each.states() : null;
+                found |= states != null && states.unreadable().giveUp();
+            }
+            response.complete(found);
         });
     }
 
@@ -320,6 +337,7 @@ public final class Deliveries {
                 .execute(() -> {
                     MetadataImage image = context.broker().image();
                     all().forEach(partition -> follow(partition, image));
+                    context.missed().store();
                 });
     }
 
@@ -338,6 +356,7 @@ public final class Deliveries {
 
     public void report(FindingReport report) {
         context.totals().report(report);
+        context.missed().report(report);
     }
 
     public void collect(Samples samples) {

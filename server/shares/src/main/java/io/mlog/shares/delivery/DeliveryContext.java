@@ -19,7 +19,8 @@ record DeliveryContext(
         DeadLetterWriter deadLetters,
         Executor owner,
         DeliveryMemory memory,
-        DeliveryTotals totals) {
+        DeliveryTotals totals,
+        MissedRecords missed) {
 
     long nowMs() {
         return broker.timer().nowMs();

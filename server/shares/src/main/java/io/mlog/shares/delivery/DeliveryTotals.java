@@ -19,11 +19,23 @@ final class DeliveryTotals {
     /** Why records wait for a dead-letter topic that an operator must repair. */
     final Map<Lead, String> blocked = new ConcurrentHashMap<>();
 
+    /** Which records cannot be read. */
+    final Map<Lead, String> unreadable = new ConcurrentHashMap<>();
+
     void report(FindingReport report) {
-        blocked.forEach((lead, problem) ->
+        report(report, FindingReport.Level.PROBLEM, "DEAD_LETTERS_BLOCKED", blocked);
+        report(report, FindingReport.Level.PROBLEM, "UNREADABLE_RECORDS", unreadable);
+    }
+
+    private static void report(
+            FindingReport report,
+            FindingReport.Level level,
+            String cause,
+            Map<Lead, String> problems) {
+        problems.forEach((lead, problem) ->
                 report.group(
-                        FindingReport.Level.PROBLEM,
-                        "DEAD_LETTERS_BLOCKED",
+                        level,
+                        cause,
                         lead.key().group(),
                         "%s: in %s, %s.".formatted(lead.key().group(), lead.partition(), problem)));
     }

@@ -51,6 +51,7 @@ final class RecordStates implements StateWrites.Listener {
     private final LockTimer locks;
     private final StateWrites writes;
     private final DeadLetterQueue deadLetters;
+    private final UnreadableRecords unreadable;
     private final Confirmations confirmations;
     private final OpenSharePartition partition;
     private final int stateEpoch;
@@ -85,6 +86,7 @@ final class RecordStates implements StateWrites.Listener {
                 new StateWrites(
                         context, lead.key(), loaded.state(), loaded.storedStartOffset(), this);
         deadLetters = new DeadLetterQueue(context, lead, settings);
+        unreadable = new UnreadableRecords(lead, context.totals());
         confirmations =
                 new Confirmations(
                         context, lead.leaderEpoch() > 0 && loaded.storedStartOffset() >= 0);
@@ -153,12 +155,7 @@ final class RecordStates implements StateWrites.Listener {
     void skipDeleted(long logStartOffset) {
         long next = partition.nextFetchOffset();
         if (next < logStartOffset) {
-            context.broker()
-                    .deletedRecords()
-                    .accept(
-                            lead.key().group(),
-                            "offsets %d to %d of %s"
-                                    .formatted(next, logStartOffset - 1, lead.partition()));
+            context.missed().add(lead, next, logStartOffset - 1);
         }
         skipTo(logStartOffset);
     }
@@ -290,10 +287,11 @@ final class RecordStates implements StateWrites.Listener {
                                     .formatted(all.getFirst().firstOffset(), lead.partition())));
             return;
         }
-        var batches = Acknowledgements.from(partition.startOffset(), all);
+        List<Acknowledgement> effective = unreadable.apply(all);
+        var batches = Acknowledgements.from(partition.startOffset(), effective);
         gapsBeingAcknowledged = Acknowledgements.gaps(batches);
         List<Runnable> undo = new ArrayList<>();
-        for (Acknowledgement each : all) {
+        for (Acknowledgement each : effective) {
             if (each.undelivered()) {
                 undo.add(
                         partition.uncountDelivery(memberId, each.firstOffset(), each.lastOffset()));
@@ -308,6 +306,10 @@ final class RecordStates implements StateWrites.Listener {
         } finally {
             gapsBeingAcknowledged = 0;
         }
+    }
+
+    UnreadableRecords unreadable() {
+        return unreadable;
     }
 
     void release(String memberId, CompletableFuture<Void> response) {
@@ -361,6 +363,7 @@ final class RecordStates implements StateWrites.Listener {
     /** Expires locks and confirmations. */
     void tick() {
         locks.expire();
+        unreadable.finishedBefore(partition.startOffset());
         confirmations.respond();
         if (partition.startOffset() > writes.storedStartOffset()
                 && context.nowMs() - lastStoredMs >= STORE_START_AFTER_MS) {
@@ -426,6 +429,7 @@ final class RecordStates implements StateWrites.Listener {
     void close(MlogException reason) {
         writes.stop();
         deadLetters.stop();
+        unreadable.clear();
         locks.close();
         confirmations.failAll(reason);
     }

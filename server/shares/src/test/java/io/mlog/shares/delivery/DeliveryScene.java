@@ -8,6 +8,7 @@ import io.mlog.model.TopicPartition;
 import io.mlog.services.Acknowledgement;
 import io.mlog.services.AcquiredRecords;
 import io.mlog.services.DeliveryStatus;
+import io.mlog.services.FindingReport;
 import io.mlog.services.MemoryBudget;
 import io.mlog.services.ShareFetchCommand;
 import io.mlog.services.WaitingFetch;
@@ -17,6 +18,7 @@ import io.mlog.shares.TestLog;
 import io.mlog.shares.TestRecords;
 import io.mlog.shares.delivery.FakeStore.Stored;
 import io.mlog.shares.state.StateKey;
+import java.lang.reflect.Proxy;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -145,6 +147,18 @@ abstract class DeliveryScene {
         var status = deliveries.status("g", JOBS);
         steps.run();
         return status.resultNow();
+    }
+
+    /** The sentences of the findings about groups. */
+    String findings() {
+        StringBuilder all = new StringBuilder();
+        deliveries.report(
+                (FindingReport)
+                        Proxy.newProxyInstance(
+                                FindingReport.class.getClassLoader(),
+                                new Class<?>[] {FindingReport.class},
+                                (_, _, arguments) -> all.append(arguments[3])));
+        return all.toString();
     }
 
     void configure(String name, Object value) {

@@ -383,12 +383,75 @@ class DurableDeliveryTest extends DeliveryScene {
         acknowledged("a", 0, 4, ACCEPT);
         log.deleteBefore(5);
         fetch("a");
-        assertThat(broker.deleted).isEmpty();
+        assertThat(findings()).isEmpty();
 
         log.append(3, 2);
         log.deleteBefore(8);
 
         assertThat(fetch("a")).isEqualTo("8-9");
-        assertThat(broker.deleted).containsExactly("offsets 5 to 7 of jobs-0");
+        assertThat(findings()).contains("offsets 5 to 7 of jobs-0");
+        assertThat(deliveries.acceptLoss("g", false)).isCompletedWithValue(true);
+        assertThat(findings()).isEmpty();
+    }
+
+    @Test
+    void theDeletionOfARecordThatWaitsForItsDeadLetterIsReportedOnce() {
+        configure("errors.deadletterqueue.topic.name", "dlq.jobs");
+        configure("errors.deadletterqueue.wait.enable", true);
+        deadLetters.error = () -> ErrorCode.INVALID_CONFIG;
+        log.append(2, 1);
+        fetch("a");
+        acknowledged("a", 1, 2, REJECT);
+
+        log.deleteBefore(2);
+        steps.pass(2_000);
+
+        assertThat(findings()).contains("offsets 1 to 1 of jobs-0");
+        assertThat(deliveries.acceptLoss("g", false)).isCompleted();
+        steps.pass(2_000);
+        assertThat(findings()).doesNotContain("deleted");
+    }
+
+    @Test
+    void onlyTheUnreadableRecordsThatWereReportedAreGivenUp() {
+        configure("errors.deadletterqueue.topic.name", "dlq.jobs");
+        log.append(2);
+        failToRead(1);
+        assertThat(findings()).isEmpty();
+        failToRead(1);
+        assertThat(findings()).contains("offsets 0 to 1 cannot be read");
+
+        var accepted = deliveries.acceptLoss("g", true);
+        log.append(1);
+        failToRead(2);
+
+        assertThat(accepted).isCompletedWithValue(true);
+        assertThat(deadLetters.written).containsExactly(0L, 1L);
+        assertThat(findings()).isEmpty();
+        assertThat(fetch("a")).isEqualTo("2-2");
+    }
+
+    @Test
+    void aRecordThatCanBeReadAgainEndsItsFinding() {
+        log.append(1);
+        failToRead(0);
+        failToRead(0);
+
+        fetch("a");
+        acknowledged("a", 0, 0, ACCEPT);
+
+        assertThat(findings()).isEmpty();
+    }
+
+    private void failToRead(long lastOffset) {
+        fetch("a");
+        assertThat(
+                        acknowledge(
+                                "a",
+                                true,
+                                Acknowledgement.of(0, lastOffset, Acknowledgement.RENEW)
+                                        .asUndelivered()))
+                .isCompleted();
+        steps.pass(LOCK_MS + 1_000);
     }
 }

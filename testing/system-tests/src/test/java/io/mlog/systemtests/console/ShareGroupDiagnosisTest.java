@@ -3,11 +3,14 @@ package io.mlog.systemtests.console;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.mlog.client.AdminClient;
+import io.mlog.console.Console;
 import io.mlog.fixtures.Await;
+import io.mlog.model.HostPort;
 import io.mlog.model.TopicPartition;
 import io.mlog.protocol.AlterConfigs;
 import io.mlog.protocol.ListGroups;
 import io.mlog.protocol.NewRecord;
+import io.mlog.services.Pages;
 import io.mlog.systemtests.harness.BrokerProcess;
 import io.mlog.systemtests.harness.Checkout;
 import io.mlog.systemtests.harness.Commands;
@@ -102,6 +105,16 @@ class ShareGroupDiagnosisTest {
         admin.produce(new TopicPartition("history", 0), NewRecord.of("new"));
         configure("late", "errors.deadletterqueue.topic.name", "dlq.late");
         awaitWhy("late", "the group has no members", "dead-letter topic dlq.late does not exist");
+        var network =
+                new Pages.Network(
+                        HostPort.parse(broker.address()),
+                        same -> same,
+                        Optional.empty(),
+                        List.of());
+        try (Console console = new Console(network)) {
+            assertThat(console.countGroupFindings().get())
+                    .containsEntry(new Pages.FindingKind("DEAD_LETTER_TOPIC", "warning"), 1);
+        }
         admin.createTopic("dlq.late");
         awaitWhy("late", "does not have the config errors.deadletterqueue.group.enable=true");
 

@@ -113,12 +113,20 @@ abstract class QueueMistakes {
         admin.produce(JOBS, NewRecord.of("deleted"));
         admin.produce(JOBS, NewRecord.of("kept"));
         admin.deleteRecords(JOBS, 2);
+        assertThat(admin.inspect().survey().findings())
+                .as("the first survey, before any fetch")
+                .anyMatch(each -> each.cause().equals("DELETED_BEFORE_DELIVERY"));
         assertThat(receive()).extracting(job -> job.path("value").asText()).containsExactly("kept");
 
+        broker.stop();
+        broker.start();
         var finding = why.await("DELETED_BEFORE_DELIVERY");
 
         assertThat(finding.sentence()).contains("offsets 1 to 1 of jobs-0");
-        why.run(finding, "mlog config").ok();
+        assertThat(admin.whyGroup("workers"))
+                .contains(finding.sentence())
+                .doesNotContain("Nothing is wrong.");
+        why.run(finding, "mlog group accept-loss").ok();
         why.awaitNo("DELETED_BEFORE_DELIVERY");
     }
 

@@ -19,6 +19,7 @@ public final class GroupCommand {
                 CommandTree.of(DescribeGroupCommand.class),
                 CommandTree.of(GroupLagCommand.class),
                 CommandTree.of(SeekGroupCommand.class),
+                CommandTree.of(AcceptLossCommand.class),
                 CommandTree.of(DeleteGroupCommand.class));
     }
 }

@@ -1,0 +1,52 @@
+package io.mlog.cli.group;
+
+import io.mlog.cli.terminal.ConnectOptions;
+import io.mlog.cli.terminal.OutputOption;
+import io.mlog.cli.terminal.Printable;
+import io.mlog.client.AdminClient;
+import java.util.concurrent.Callable;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Option;
+
+/** Ends a finding about the lost records of a share group. */
+@Command(
+        name = "accept-loss",
+        description = {
+            "Accept that a share group has lost records.",
+            "Without options, this ends the finding about records that were deleted too early."
+        },
+        mixinStandardHelpOptions = true,
+        footerHeading = "%nExamples:%n",
+        footer = "  mlog group accept-loss workers")
+final class AcceptLossCommand implements Callable<Integer> {
+    @Mixin private ConnectOptions connect = new ConnectOptions();
+    @Mixin private OutputOption output = new OutputOption();
+    @Mixin private GroupOption group = new GroupOption();
+
+    @Option(
+            names = "--unreadable",
+            description =
+                    "Reject the records that are reported as unreadable, if their next read fails too.")
+    private boolean unreadable;
+
+    @Override
+    public Integer call() {
+        String name = group.name();
+        try (AdminClient admin = AdminClient.connect(connect.connection())) {
+            boolean found = admin.inspect().acceptLoss(name, unreadable);
+            String done =
+                    unreadable
+                            ? "group %s will reject its unreadable records when their next read fails"
+                            : "accepted the loss of group %s";
+            output.tell(
+                    (found ? done : "no such loss is reported for group %s")
+                            .formatted(Printable.of(name)),
+                    "group",
+                    name,
+                    "accepted",
+                    found);
+        }
+        return 0;
+    }
+}
