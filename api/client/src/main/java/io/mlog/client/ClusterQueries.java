@@ -53,7 +53,8 @@ final class ClusterQueries {
                                 partition.replicas(),
                                 partition.isr(),
                                 Optional.empty(),
-                                partition.candidates()));
+                                partition.candidates(),
+                                partition.gaps()));
     }
 
     private CompletableFuture<DescribeTopic.Response> topic(

@@ -1,6 +1,7 @@
 package io.mlog.client;
 
 import io.mlog.client.why.GroupOverview;
+import io.mlog.model.OffsetGap;
 import io.mlog.model.TopicPartition;
 import io.mlog.protocol.DescribeTopic;
 import io.mlog.protocol.Fetch;
@@ -16,13 +17,14 @@ import java.util.concurrent.ConcurrentHashMap;
 
 /**
  * Finds the partitions in which a group is below the end and yet has nothing to read, because of
- * transactions. What cannot be asked counts as unread. One use; its results are gathered on the
- * event loop.
+ * transactions, and the offset gaps that are no lag. What cannot be asked counts as unread. One
+ * use; its results are gathered on the event loop.
  */
 final class GroupBacklog {
     private final ClusterCaller caller;
     private final Set<TopicPartition> drained = ConcurrentHashMap.newKeySet();
     private final Set<TopicPartition> heldBack = ConcurrentHashMap.newKeySet();
+    private final Map<TopicPartition, List<OffsetGap>> gaps = new ConcurrentHashMap<>();
 
     GroupBacklog(ClusterCaller caller) {
         this.caller = caller;
@@ -42,12 +44,17 @@ final class GroupBacklog {
         }
         return CompletableFuture.allOf(looks.toArray(CompletableFuture[]::new))
                 .handle((all, unanswered) ->
-                        new GroupOverview(overview.group(), overview.ends(), drained, heldBack));
+                        new GroupOverview(
+                                overview.group(), overview.ends(), drained, heldBack, gaps));
     }
 
     private CompletableFuture<Void> look(GroupOverview.Place place, DescribeTopic.Response topic) {
         TopicPartition partition = place.partition();
-        DescribeTopic.Log log = topic.partitions().get(partition.partition()).log().orElse(null);
+        DescribeTopic.Partition described = topic.partitions().get(partition.partition());
+        if (!described.gaps().isEmpty()) {
+            gaps.put(partition, described.gaps());
+        }
+        DescribeTopic.Log log = described.log().orElse(null);
         if (log == null || log.lastStableOffset().isEmpty()) {
             return CompletableFuture.completedFuture(null);
         }

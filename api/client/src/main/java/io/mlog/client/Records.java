@@ -150,8 +150,13 @@ public final class Records {
                         .thenCompose(start ->
                                 listOffset(partition, new ListOffsets.At.Latest())
                                         .thenCompose(end ->
-                                                new LastRecords(read, start.orElseThrow())
-                                                        .begin(end.orElseThrow(), count)));
+                                                LastRecords.begin(
+                                                        caller,
+                                                        partition,
+                                                        read,
+                                                        start.orElseThrow(),
+                                                        end.orElseThrow(),
+                                                        count)));
         found.whenComplete((offset, failure) -> ended.set(true));
         return found;
     }

@@ -74,7 +74,8 @@ record ShareLag(DescribeGroup.Response group, ShareProgress progress) {
                 lag.end(),
                 backlog,
                 backlog > 0 ? lag.nextMs() : OptionalLong.empty(),
-                lag.heldBack() && hasConfig("share.isolation.level", "read_committed"));
+                lag.heldBack() && hasConfig("share.isolation.level", "read_committed"),
+                lag.gaps());
     }
 
     /**

@@ -69,7 +69,8 @@ final class StartOffsets {
 
     private CompletableFuture<Long> lastOf(
             TopicPartition partition, long start, long end, long count) {
-        return new LastRecords(offset -> read(partition, offset), start).begin(end, count);
+        return LastRecords.begin(
+                caller, partition, offset -> read(partition, offset), start, end, count);
     }
 
     private CompletableFuture<FetchBatch.Response> read(TopicPartition partition, long offset) {

@@ -1,5 +1,6 @@
 package io.mlog.client;
 
+import io.mlog.model.OffsetGap;
 import io.mlog.protocol.DescribeVolume;
 import java.util.Arrays;
 import java.util.List;
@@ -8,7 +9,7 @@ import java.util.stream.LongStream;
 
 /**
  * A histogram of a topic's writes over time. It counts offsets, so transaction markers, aborted
- * records and compacted records are included.
+ * records and compacted records are included. The offsets that a restore has skipped are not.
  *
  * @param fromMs the start time of the first bar
  * @param barMs the duration of one bar
@@ -48,8 +49,10 @@ public record Volume(long fromMs, long barMs, List<Long> bars, int missing) {
         for (DescribeVolume.Log log : cut.logs().values()) {
             for (int bar = 0; bar < count; bar++) {
                 bars[bar] +=
-                        (bar == count - 1 ? log.end() : log.offsets().get(bar))
-                                - (bar == 0 ? log.start() : log.offsets().get(bar - 1));
+                        OffsetGap.records(
+                                log.gaps(),
+                                bar == 0 ? log.start() : log.offsets().get(bar - 1),
+                                bar == count - 1 ? log.end() : log.offsets().get(bar));
             }
         }
         return new Volume(

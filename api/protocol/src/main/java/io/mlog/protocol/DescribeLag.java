@@ -1,5 +1,6 @@
 package io.mlog.protocol;
 
+import io.mlog.model.OffsetGap;
 import java.util.List;
 import java.util.OptionalLong;
 
@@ -29,7 +30,7 @@ public final class DescribeLag {
             offsets = List.copyOf(offsets);
             Range.check(
                     !offsets.isEmpty() && offsets.size() <= MAX_OFFSETS,
-                    "field 'offsets' has %d elements, but must have between 1 and %d"
+                    "field 'offsets' has %s elements, but must have between 1 and %s"
                             .formatted(offsets.size(), MAX_OFFSETS));
         }
 
@@ -51,11 +52,12 @@ public final class DescribeLag {
      *
      * @param start the log start offset
      * @param end the high watermark
-     * @param records the number of offsets up to the high watermark; 0 if only transaction markers
-     *     and aborted records remain
+     * @param records the number of offsets up to the high watermark, without the gaps; 0 if only
+     *     transaction markers and aborted records remain
      * @param nextMs the timestamp of the next record to read; empty if there is no such record or
      *     it has no timestamp
      * @param heldBack whether an open transaction blocks the consumer
+     * @param gaps the offsets that restores have skipped
      */
     public record Lag(
             PartitionOffset at,
@@ -63,5 +65,21 @@ public final class DescribeLag {
             long end,
             long records,
             OptionalLong nextMs,
-            @OmitDefault boolean heldBack) {}
+            @OmitDefault boolean heldBack,
+            @OmitDefault List<OffsetGap> gaps) {
+        public Lag {
+            gaps = List.copyOf(gaps);
+        }
+
+        /** The lag in a partition that was never restored. */
+        public Lag(
+                PartitionOffset at,
+                long start,
+                long end,
+                long records,
+                OptionalLong nextMs,
+                boolean heldBack) {
+            this(at, start, end, records, nextMs, heldBack, List.of());
+        }
+    }
 }

@@ -1,6 +1,7 @@
 package io.mlog.protocol;
 
 import io.mlog.model.HostPort;
+import io.mlog.model.OffsetGap;
 import io.mlog.model.TopicId;
 import java.util.List;
 import java.util.Optional;
@@ -64,6 +65,7 @@ public final class DescribeTopic {
      * @param log the log of the responding broker's replica, empty when it has none
      * @param candidates while there is no leader: the replicas that were in sync or have reported
      *     their logs
+     * @param gaps the offsets that restores have skipped
      */
     public record Partition(
             @Default int partition,
@@ -73,11 +75,35 @@ public final class DescribeTopic {
             List<String> replicas,
             List<String> isr,
             @NullIfEmpty Optional<Log> log,
-            @OmitDefault List<Candidate> candidates) {
+            @OmitDefault List<Candidate> candidates,
+            @OmitDefault List<OffsetGap> gaps) {
         public Partition {
             replicas = List.copyOf(replicas);
             isr = List.copyOf(isr);
             candidates = List.copyOf(candidates);
+            gaps = List.copyOf(gaps);
+        }
+
+        /** A partition that was never restored. */
+        public Partition(
+                int partition,
+                Optional<String> leaderNodeId,
+                Optional<HostPort> leaderAddr,
+                int leaderEpoch,
+                List<String> replicas,
+                List<String> isr,
+                Optional<Log> log,
+                List<Candidate> candidates) {
+            this(
+                    partition,
+                    leaderNodeId,
+                    leaderAddr,
+                    leaderEpoch,
+                    replicas,
+                    isr,
+                    log,
+                    candidates,
+                    List.of());
         }
 
         /** A partition with a leader. */

@@ -1,5 +1,6 @@
 package io.mlog.protocol;
 
+import io.mlog.model.OffsetGap;
 import java.util.List;
 import java.util.OptionalInt;
 import java.util.OptionalLong;
@@ -72,6 +73,7 @@ public final class DescribeVolume {
      *     end}
      * @param firstMs timestamp of its first record
      * @param lastMs its largest timestamp
+     * @param gaps the offsets that restores have skipped
      */
     public record Log(
             int partition,
@@ -79,9 +81,22 @@ public final class DescribeVolume {
             long end,
             @Default List<Long> offsets,
             OptionalLong firstMs,
-            OptionalLong lastMs) {
+            OptionalLong lastMs,
+            @OmitDefault List<OffsetGap> gaps) {
         public Log {
             offsets = List.copyOf(offsets);
+            gaps = List.copyOf(gaps);
+        }
+
+        /** A log that was never restored. */
+        public Log(
+                int partition,
+                long start,
+                long end,
+                List<Long> offsets,
+                OptionalLong firstMs,
+                OptionalLong lastMs) {
+            this(partition, start, end, offsets, firstMs, lastMs, List.of());
         }
     }
 }

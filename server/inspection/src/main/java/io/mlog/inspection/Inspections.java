@@ -6,6 +6,8 @@ import io.mlog.core.metadata.image.PartitionImage;
 import io.mlog.core.metadata.image.TopicImage;
 import io.mlog.model.ErrorCode;
 import io.mlog.model.MlogException;
+import io.mlog.model.OffsetGap;
+import io.mlog.model.TopicPartition;
 import io.mlog.protocol.DecodeRecords;
 import io.mlog.protocol.DecodedRecord;
 import io.mlog.protocol.DescribeBalance;
@@ -201,7 +203,9 @@ public final class Inspections {
             LogSummary log = logs.summary(topic, partition.partition()).orElse(null);
             if (log != null) {
                 led++;
-                records += Math.max(0, log.highWatermark() - log.logStartOffset());
+                List<OffsetGap> gaps =
+                        logs.gaps(new TopicPartition(topic.name(), partition.partition()));
+                records += OffsetGap.records(gaps, log.logStartOffset(), log.highWatermark());
                 written += log.highWatermark();
                 bytes += log.sizeBytes();
                 remoteBytes += log.remoteBytes();

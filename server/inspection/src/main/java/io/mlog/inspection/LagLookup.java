@@ -1,6 +1,7 @@
 package io.mlog.inspection;
 
 import io.mlog.model.MlogException;
+import io.mlog.model.OffsetGap;
 import io.mlog.protocol.DescribeLag;
 import io.mlog.protocol.PartitionOffset;
 import io.mlog.records.LogRecord;
@@ -74,8 +75,10 @@ final class LagLookup {
 
     private Optional<DescribeLag.Lag> lag(
             PartitionOffset at, PartitionStatus log, boolean recordsOnly) {
-        long from = Math.max(at.offset(), log.logStartOffset());
+        List<OffsetGap> gaps = logs.gaps(log.partition());
+        long from = OffsetGap.next(gaps, Math.max(at.offset(), log.logStartOffset()));
         long end = log.highWatermark();
+        long records = OffsetGap.records(gaps, from, end);
         long stable = log.lastStableOffset();
         try {
             if (from > end) {
@@ -88,9 +91,10 @@ final class LagLookup {
                                 at,
                                 log.logStartOffset(),
                                 end,
-                                Math.max(0, end - from),
+                                records,
                                 OptionalLong.empty(),
-                                false));
+                                false,
+                                gaps));
             }
             // Whoever stands beyond the last stable offset reads uncommitted records.
             Next next =
@@ -108,9 +112,10 @@ final class LagLookup {
                             at,
                             log.logStartOffset(),
                             end,
-                            next.mayExist || heldBack ? end - from : 0,
+                            next.mayExist || heldBack ? records : 0,
                             nextMs < 0 ? OptionalLong.empty() : OptionalLong.of(nextMs),
-                            heldBack));
+                            heldBack,
+                            gaps));
         } catch (MlogException unreadable) {
             return Optional.empty(); // the caller misses it, and ListFindings says why
         }

@@ -3,6 +3,7 @@ package io.mlog.inspection;
 import io.mlog.core.metadata.image.TopicImage;
 import io.mlog.model.ErrorCode;
 import io.mlog.model.MlogException;
+import io.mlog.model.OffsetGap;
 import io.mlog.model.TopicPartition;
 import io.mlog.services.FetchCommand;
 import io.mlog.services.Isolation;
@@ -76,6 +77,10 @@ final class LedLogs {
         return leads(topic, partition)
                 ? services.records().summary(new TopicPartition(topic.name(), partition))
                 : Optional.empty();
+    }
+
+    List<OffsetGap> gaps(TopicPartition partition) {
+        return services.topics().metadata().gaps(partition);
     }
 
     private boolean leads(TopicImage topic, int partition) {

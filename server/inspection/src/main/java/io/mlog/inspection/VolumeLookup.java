@@ -79,7 +79,8 @@ final class VolumeLookup {
                                     : OptionalLong.empty(),
                             stamps
                                     ? stamp(name, new OffsetWanted.MaxTimestamp())
-                                    : OptionalLong.empty()));
+                                    : OptionalLong.empty(),
+                            logs.gaps(name)));
         } catch (MlogException unreadable) {
             return Optional.empty(); // the caller misses it, and ListFindings says why
         }

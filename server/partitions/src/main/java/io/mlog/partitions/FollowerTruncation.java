@@ -3,6 +3,7 @@ package io.mlog.partitions;
 import io.mlog.core.metadata.image.RemoteLog;
 import io.mlog.model.ErrorCode;
 import io.mlog.model.MlogException;
+import io.mlog.model.OffsetGap;
 import java.nio.ByteBuffer;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -92,7 +93,9 @@ record FollowerTruncation(
      */
     private void keepLost(ReplicaState replica) {
         String kept = kept(replica);
-        replica.lostRecords().addAndGet(committedEnd - offset);
+        replica.lostRecords()
+                .addAndGet(
+                        OffsetGap.records(replica.tiered().remote().gaps(), offset, committedEnd));
         LOG.error(
                 "{} has lost the committed records from offset {} to {}: the leader does not have them. They are truncated from this replica, and {}",
                 replica.name(),

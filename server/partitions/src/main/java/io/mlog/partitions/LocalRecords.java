@@ -7,6 +7,7 @@ import io.mlog.model.ErrorCode;
 import io.mlog.model.InternalTopics;
 import io.mlog.model.MlogException;
 import io.mlog.model.OffsetAndEpoch;
+import io.mlog.model.OffsetGap;
 import io.mlog.model.TopicPartition;
 import io.mlog.partitions.flush.WakeUps;
 import io.mlog.records.BadRecords;
@@ -397,9 +398,13 @@ public final class LocalRecords implements RecordService {
                     .leading()
                     .ifPresent(leader -> {
                         long logEnd = partition.log().logEndOffset();
+                        List<OffsetGap> gaps = partition.tiered().remote().gaps();
                         leader.followers()
                                 .forEach(each ->
-                                        lags.merge(each.brokerId(), each.lag(logEnd), Math::max));
+                                        lags.merge(
+                                                each.brokerId(),
+                                                each.lag(logEnd, gaps),
+                                                Math::max));
                     });
         }
         return lags;

@@ -61,7 +61,7 @@ public final class ReplicaMetrics implements MetricSource {
             samples.gauge(
                     "mlog_replica_lag_records",
                     "Number of records by which the follower lags behind the leader.",
-                    (double) follower.lag(logEnd),
+                    (double) follower.lag(logEnd, partition.tiered().remote().gaps()),
                     labels);
             samples.gauge(
                     "mlog_replica_lag_seconds",

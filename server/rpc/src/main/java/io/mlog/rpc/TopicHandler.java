@@ -7,6 +7,7 @@ import io.mlog.core.metadata.image.TopicImage;
 import io.mlog.core.producer.SavedProducer;
 import io.mlog.model.ErrorCode;
 import io.mlog.model.MlogException;
+import io.mlog.model.OffsetGap;
 import io.mlog.model.Operation;
 import io.mlog.model.ResourceType;
 import io.mlog.model.TopicPartition;
@@ -219,6 +220,8 @@ final class TopicHandler {
 
     private DescribeTopic.Partition partition(
             String topic, PartitionImage partition, AdvertisedNodes nodes) {
+        TopicPartition name = new TopicPartition(topic, partition.partition());
+        List<OffsetGap> gaps = services.topics().metadata().gaps(name);
         return new DescribeTopic.Partition(
                 partition.partition(),
                 nodes.leaderNodeId(partition),
@@ -226,10 +229,9 @@ final class TopicHandler {
                 partition.leaderEpoch(),
                 nodes.nodeIds(partition.replicas()),
                 nodes.nodeIds(partition.isr()),
-                services.records()
-                        .status(new TopicPartition(topic, partition.partition()))
-                        .map(status -> log(status, nodes)),
-                partition.hasLeader() ? List.of() : candidates(partition, nodes));
+                services.records().status(name).map(status -> log(status, gaps, nodes)),
+                partition.hasLeader() ? List.of() : candidates(partition, nodes),
+                gaps);
     }
 
     /** Empty below the metadata level from which replicas report their logs. */
@@ -255,7 +257,8 @@ final class TopicHandler {
                 log.lastEpoch(), log.startOffset(), log.endOffset(), log.highWatermark());
     }
 
-    private static DescribeTopic.Log log(PartitionStatus status, AdvertisedNodes nodes) {
+    private static DescribeTopic.Log log(
+            PartitionStatus status, List<OffsetGap> gaps, AdvertisedNodes nodes) {
         return new DescribeTopic.Log(
                 status.logStartOffset(),
                 status.highWatermark(),
@@ -268,7 +271,7 @@ final class TopicHandler {
                                 new DescribeTopic.Follower(
                                         nodes.nodeId(follower.brokerId()),
                                         follower.inSync(),
-                                        follower.lag(status.logEndOffset()),
+                                        follower.lag(status.logEndOffset(), gaps),
                                         follower.sinceCurrentMs()))
                         .toList(),
                 status.online(),

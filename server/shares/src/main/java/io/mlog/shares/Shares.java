@@ -6,6 +6,7 @@ import io.mlog.groups.embed.ShareStorage;
 import io.mlog.metrics.Samples;
 import io.mlog.model.ErrorCode;
 import io.mlog.model.MlogException;
+import io.mlog.model.OffsetGap;
 import io.mlog.model.TopicPartition;
 import io.mlog.services.Acknowledgement;
 import io.mlog.services.AcquiredRecords;
@@ -188,6 +189,11 @@ public final class Shares implements ShareService, ShareStorage, Feature {
     @Override
     public PartitionMetadataClient endOffsets() {
         return endOffsets;
+    }
+
+    @Override
+    public List<OffsetGap> gaps(TopicPartition partition) {
+        return broker.image().gaps(partition);
     }
 
     @Override

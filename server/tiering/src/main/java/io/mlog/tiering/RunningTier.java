@@ -15,6 +15,8 @@ import io.mlog.tiering.objects.RemotePointers;
 import io.mlog.tiering.read.ChunkCache;
 import io.mlog.tiering.read.RemoteIndex;
 import io.mlog.tiering.read.RemoteReader;
+import io.mlog.tiering.read.WholeLog;
+import io.mlog.tiering.restore.GapSearch;
 import io.mlog.tiering.write.ObjectAudit;
 import io.mlog.tiering.write.StoredRecords;
 import io.mlog.tiering.write.UploadSchedule;
@@ -125,6 +127,19 @@ final class RunningTier {
                         context.threads().rebuilds(),
                         settings.deleteDelayMs());
         repeat(ObjectAudit.TICK_MS, ObjectAudit.TICK_MS, audit::tick);
+        GapSearch gaps =
+                new GapSearch(
+                        pointers,
+                        id -> new WholeLog(objects, index, context.memory(), id),
+                        context.threads().rebuilds());
+        repeat(
+                GapSearch.TICK_MS,
+                GapSearch.TICK_MS,
+                () -> {
+                    if (leadsTheCluster()) {
+                        gaps.tick();
+                    }
+                });
         repeat(tickMs, stateMs, () -> checks.thenRun(this::backUp));
         repeat(
                 Math.min(stateMs, settings.deleteDelayMs()),

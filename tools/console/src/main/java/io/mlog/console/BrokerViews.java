@@ -1,6 +1,7 @@
 package io.mlog.console;
 
 import io.mlog.model.MlogException;
+import io.mlog.model.OffsetGap;
 import io.mlog.model.TopicPartition;
 import io.mlog.protocol.DescribeBalance;
 import io.mlog.protocol.DescribeCluster;
@@ -59,7 +60,7 @@ final class BrokerViews {
     static Rows<Reassignment> reassignments(Visit visit, Query query) {
         List<ListReassignments.Move> all = visit.admin().reassignments(query.optional("topic"));
         List<ListReassignments.Move> shown = all.stream().limit(MAX_MOVES).toList();
-        Map<TopicPartition, DescribeTopic.Log> logs = new HashMap<>();
+        Map<TopicPartition, DescribeTopic.Partition> logs = new HashMap<>();
         shown.stream()
                 .map(ListReassignments.Move::topic)
                 .distinct()
@@ -76,32 +77,39 @@ final class BrokerViews {
                                                                 new TopicPartition(
                                                                         move.topic(),
                                                                         move.partition())))
-                                                .flatMap(log -> percent(move.adding(), log))))
+                                                .flatMap(each -> percent(move.adding(), each))))
                         .toList());
     }
 
     private static void addLogs(
-            Visit visit, String topic, Map<TopicPartition, DescribeTopic.Log> logs) {
+            Visit visit, String topic, Map<TopicPartition, DescribeTopic.Partition> logs) {
         try {
             for (DescribeTopic.Partition each :
                     visit.admin().describeTopicByLeaders(topic).partitions()) {
-                each.log()
-                        .ifPresent(
-                                log -> logs.put(new TopicPartition(topic, each.partition()), log));
+                logs.put(new TopicPartition(topic, each.partition()), each);
             }
         } catch (MlogException deletedOrHidden) {
             // The topic's reassignments are listed without their progress.
         }
     }
 
-    static Optional<Long> percent(List<String> adding, DescribeTopic.Log log) {
+    private static Optional<Long> percent(List<String> adding, DescribeTopic.Partition partition) {
+        return partition.log().flatMap(log -> percent(adding, log, partition.gaps()));
+    }
+
+    static Optional<Long> percent(
+            List<String> adding, DescribeTopic.Log log, List<OffsetGap> gaps) {
         // A new replica of a tiered partition starts at the end of the uploaded records.
         long first =
                 log.remote()
                         .filter(remote -> !remote.keptLocally())
                         .map(DescribeTopic.Remote::endOffset)
                         .orElse(0L);
-        long records = Math.max(1, log.logEndOffset() - Math.max(first, log.logStartOffset()));
+        long records =
+                Math.max(
+                        1,
+                        OffsetGap.records(
+                                gaps, Math.max(first, log.logStartOffset()), log.logEndOffset()));
         return log.followers().stream()
                 .filter(follower -> adding.contains(follower.nodeId()))
                 .map(follower ->

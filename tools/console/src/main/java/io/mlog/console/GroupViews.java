@@ -9,15 +9,19 @@ import io.mlog.client.SeekPlan;
 import io.mlog.client.StartAt;
 import io.mlog.client.why.GroupLag;
 import io.mlog.client.why.GroupOverview;
+import io.mlog.model.OffsetGap;
 import io.mlog.model.TopicPartition;
 import io.mlog.protocol.DescribeGroup;
 import io.mlog.protocol.DescribeLag;
+import io.mlog.protocol.DescribeTopic;
 import io.mlog.protocol.Finding;
 import java.util.ArrayList;
 import java.util.Comparator;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.OptionalLong;
 import java.util.Set;
 import java.util.function.Function;
 import java.util.function.ToLongFunction;
@@ -88,6 +92,8 @@ final class GroupViews {
             long waitingMs,
             long committedAtMs,
             Optional<String> member) {}
+
+    record Move(TopicPartition partition, OptionalLong from, long to, List<OffsetGap> gaps) {}
 
     record Member(String id, String client, String host, int partitions) {}
 
@@ -210,7 +216,7 @@ final class GroupViews {
                 place.member().map(GroupViews::shortName));
     }
 
-    static List<SeekPlan.Move> plan(Visit visit, Query query) {
+    static List<Move> plan(Visit visit, Query query) {
         String to = query.text("to");
         StartAt where =
                 switch (to) {
@@ -223,13 +229,27 @@ final class GroupViews {
                                     "invalid value '%s' for 'to': expected start, end, time or offset"
                                             .formatted(to));
                 };
-        return SeekPlan.of(
+        SeekPlan plan =
+                SeekPlan.of(
                         visit.admin(),
                         query.text("group"),
                         query.optional("topic"),
                         query.optionalInt("partition").stream().boxed().collect(Collectors.toSet()),
-                        where)
-                .moves();
+                        where);
+        Map<String, DescribeTopic.Response> topics = new HashMap<>();
+        List<Move> moves = new ArrayList<>();
+        for (SeekPlan.Move move : plan.moves()) {
+            TopicPartition name = move.partition();
+            DescribeTopic.Response topic =
+                    topics.computeIfAbsent(name.topic(), visit.admin()::describeTopic);
+            moves.add(
+                    new Move(
+                            name,
+                            move.from(),
+                            move.to(),
+                            topic.partitions().get(name.partition()).gaps()));
+        }
+        return moves;
     }
 
     /** With the end of its id, since members often share the name of their client. */

@@ -10,7 +10,9 @@ import io.mlog.client.why.GroupLag;
 import io.mlog.model.ErrorCode;
 import io.mlog.model.InternalTopics;
 import io.mlog.model.MlogException;
+import io.mlog.model.OffsetGap;
 import io.mlog.model.TopicPartition;
+import io.mlog.protocol.DescribeGroup;
 import io.mlog.protocol.DescribeLag;
 import io.mlog.protocol.DescribeLoad;
 import io.mlog.protocol.DescribeTopic;
@@ -77,7 +79,12 @@ final class TopicViews {
 
     record Topic(Summary summary, boolean internal, List<Finding> findings) {}
 
-    record Extent(long start, long end, long bytes, Optional<DescribeTopic.Remote> remote) {}
+    record Extent(
+            long start,
+            long end,
+            long bytes,
+            Optional<DescribeTopic.Remote> remote,
+            List<OffsetGap> gaps) {}
 
     /** {@code readers} has an offset, or -1, for each row of {@link Partitions#readers}. */
     record Partition(
@@ -176,8 +183,24 @@ final class TopicViews {
     private static GroupLag within(String topic, GroupLag group) {
         Map<TopicPartition, DescribeLag.Lag> lags = new HashMap<>(group.lags());
         lags.keySet().removeIf(partition -> !partition.topic().equals(topic));
+        DescribeGroup.Response all = group.group();
+        // An offset in another topic would count as a partition whose lag is unknown.
+        List<DescribeGroup.Offset> offsets =
+                all.offsets().stream()
+                        .filter(each -> each.partition().topic().equals(topic))
+                        .toList();
         return new GroupLag(
-                group.group(),
+                new DescribeGroup.Response(
+                        all.group(),
+                        all.coordinatorNodeId(),
+                        all.groupType(),
+                        all.state(),
+                        all.protocolType(),
+                        all.epoch(),
+                        all.assignor(),
+                        all.members(),
+                        offsets,
+                        all.events()),
                 lags,
                 group.nowMs(),
                 group.share().map(share -> ShareViews.within(topic, share)));
@@ -204,7 +227,8 @@ final class TopicViews {
                                         log.logStartOffset(),
                                         log.highWatermark(),
                                         log.sizeBytes(),
-                                        log.remote())),
+                                        log.remote(),
+                                        partition.gaps())),
                 readers);
     }
 

@@ -2,6 +2,7 @@ package io.mlog.console;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.mlog.model.OffsetGap;
 import io.mlog.protocol.DescribeTopic;
 import java.util.List;
 import java.util.Optional;
@@ -14,6 +15,7 @@ final class BrokerViewsTest {
         assertThat(percent(Optional.empty())).contains(95L);
         assertThat(percent(uploadedTo900(false))).contains(50L);
         assertThat(percent(uploadedTo900(true))).contains(95L);
+        assertThat(percent(uploadedTo900(true), new OffsetGap(100, 900))).contains(75L);
     }
 
     private static Optional<DescribeTopic.Remote> uploadedTo900(boolean keptLocally) {
@@ -22,7 +24,8 @@ final class BrokerViewsTest {
     }
 
     /** Of a follower that lacks 50 of 1000 records. */
-    private static Optional<Long> percent(Optional<DescribeTopic.Remote> remote) {
+    private static Optional<Long> percent(
+            Optional<DescribeTopic.Remote> remote, OffsetGap... gaps) {
         List<DescribeTopic.Follower> followers =
                 List.of(new DescribeTopic.Follower("node-2", false, 50, 0));
         return BrokerViews.percent(
@@ -40,6 +43,7 @@ final class BrokerViewsTest {
                         List.of(),
                         OptionalLong.empty(),
                         List.of(),
-                        remote));
+                        remote),
+                List.of(gaps));
     }
 }

@@ -1,5 +1,6 @@
 package io.mlog.client.why;
 
+import io.mlog.model.OffsetGap;
 import io.mlog.model.Plural;
 import io.mlog.protocol.DescribeCluster;
 import io.mlog.protocol.DescribeTopic.Candidate;
@@ -22,10 +23,12 @@ public final class Candidates {
 
     /** A sentence for each replica that was in sync or has reported its log. */
     public static List<String> sentences(Partition partition) {
-        return partition.candidates().stream().map(Candidates::sentence).toList();
+        return partition.candidates().stream()
+                .map(each -> sentence(each, partition.gaps()))
+                .toList();
     }
 
-    private static String sentence(Candidate candidate) {
+    private static String sentence(Candidate candidate, List<OffsetGap> gaps) {
         String was = candidate.wasInSync() ? "was in sync" : "was not in sync";
         if (!candidate.usable()) {
             return "%s %s, but its replica is unusable.".formatted(candidate.nodeId(), was);
@@ -33,10 +36,13 @@ public final class Candidates {
         return candidate
                 .log()
                 .map(log ->
-                        "%s has %s, up to offset %d; it %s."
+                        "%s has %s, up to offset %s; it %s."
                                 .formatted(
                                         candidate.nodeId(),
-                                        Plural.of(log.endOffset() - log.startOffset(), "record"),
+                                        Plural.of(
+                                                OffsetGap.records(
+                                                        gaps, log.startOffset(), log.endOffset()),
+                                                "record"),
                                         log.endOffset(),
                                         was))
                 .orElseGet(() ->
@@ -76,10 +82,11 @@ public final class Candidates {
                         .max()
                         .orElse(end);
         List<String> losses = new ArrayList<>();
-        if (readable > end) {
+        long lost = OffsetGap.records(partition.gaps(), end, readable);
+        if (lost > 0) {
             losses.add(
-                    "%s that consumers could already read (from offset %d)"
-                            .formatted(Plural.of(readable - end, "record"), end));
+                    "%s that consumers could already read (from offset %s)"
+                            .formatted(Plural.of(lost, "record"), end));
         }
         List<String> silent =
                 partition.candidates().stream()
@@ -95,7 +102,7 @@ public final class Candidates {
         // The ISR then names a broker that has returned with another data directory.
         if (partition.candidates().stream().noneMatch(Candidate::wasInSync)) {
             losses.add(
-                    "all acknowledged records from offset %d on that only the previous data directory of %s has (their number is unknown)"
+                    "all acknowledged records from offset %s on that only the previous data directory of %s has (their number is unknown)"
                             .formatted(end, Phrases.list(partition.isr())));
         }
         return "An unclean election would make %s the leader and lose %s."

@@ -1,5 +1,6 @@
 package io.mlog.client.why;
 
+import io.mlog.model.OffsetGap;
 import io.mlog.protocol.DescribeTopic;
 import io.mlog.protocol.DescribeTopic.Partition;
 import java.util.List;
@@ -31,10 +32,14 @@ public final class DamagedLeader {
         List<String> others =
                 log.get().followers().stream()
                         .map(each ->
-                                "%s up to offset %d".formatted(each.nodeId(), end - each.lag()))
+                                "%s up to offset %s"
+                                        .formatted(
+                                                each.nodeId(),
+                                                OffsetGap.before(
+                                                        partition.gaps(), end, each.lag())))
                         .toList();
         return List.of(
-                "%s is the only in-sync replica, and its log, which ends at offset %d, is corrupt: %s."
+                "%s is the only in-sync replica, and its log, which ends at offset %s, is corrupt: %s."
                         .formatted(leader, end, log.get().problem().orElseThrow()),
                 "Records on the followers: %s.".formatted(Phrases.list(others)),
                 "An unclean election (mlog topic elect --unclean) would replace %s with the follower that has the longest log, and lose any records stored only on %s."

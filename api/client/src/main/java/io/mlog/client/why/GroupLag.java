@@ -1,5 +1,6 @@
 package io.mlog.client.why;
 
+import io.mlog.model.OffsetGap;
 import io.mlog.model.TopicPartition;
 import io.mlog.protocol.DescribeGroup;
 import io.mlog.protocol.DescribeLag;
@@ -68,14 +69,16 @@ public record GroupLag(
     /** Every partition that has a committed offset or is assigned to a member, in sorted order. */
     public List<GroupOverview.Place> places() {
         Map<TopicPartition, Long> ends = new HashMap<>();
+        Map<TopicPartition, List<OffsetGap>> gaps = new HashMap<>();
         Set<TopicPartition> drained = new HashSet<>();
         lags.forEach((partition, lag) -> {
             ends.put(partition, lag.end());
+            gaps.put(partition, lag.gaps());
             if (lag.records() == 0 && lag.at().offset() < lag.end()) {
                 drained.add(partition);
             }
         });
-        return new GroupOverview(group, ends, drained, Set.of()).places();
+        return new GroupOverview(group, ends, drained, Set.of(), gaps).places();
     }
 
     /** The causes of the lag, one finding per cause, most severe first. */

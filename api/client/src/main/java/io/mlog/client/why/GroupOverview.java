@@ -1,5 +1,6 @@
 package io.mlog.client.why;
 
+import io.mlog.model.OffsetGap;
 import io.mlog.model.TopicPartition;
 import io.mlog.protocol.DescribeGroup;
 import java.util.ArrayList;
@@ -21,16 +22,28 @@ import java.util.TreeSet;
  *     read
  * @param heldBack the partitions in which the group has read all committed records up to an open
  *     transaction
+ * @param gaps the offsets that restores have skipped, in the partitions that have a lag
  */
 public record GroupOverview(
         DescribeGroup.Response group,
         Map<TopicPartition, Long> ends,
         Set<TopicPartition> drained,
-        Set<TopicPartition> heldBack) {
+        Set<TopicPartition> heldBack,
+        Map<TopicPartition, List<OffsetGap>> gaps) {
     public GroupOverview {
         ends = Map.copyOf(ends);
         drained = Set.copyOf(drained);
         heldBack = Set.copyOf(heldBack);
+        gaps = Map.copyOf(gaps);
+    }
+
+    /** Creates an overview of a group whose partitions were never restored. */
+    public GroupOverview(
+            DescribeGroup.Response group,
+            Map<TopicPartition, Long> ends,
+            Set<TopicPartition> drained,
+            Set<TopicPartition> heldBack) {
+        this(group, ends, drained, heldBack, Map.of());
     }
 
     /** Creates an overview of a group whose partitions contain no transactions. */
@@ -46,6 +59,7 @@ public record GroupOverview(
      * @param end its high watermark; empty when unknown
      * @param member the member that reads it; empty when there is none
      * @param drained whether only markers and aborted records lie between the offset and the end
+     * @param gaps the offsets that restores have skipped
      */
     public record Place(
             TopicPartition partition,
@@ -53,7 +67,23 @@ public record GroupOverview(
             long committedAtMs,
             OptionalLong end,
             Optional<DescribeGroup.Member> member,
-            boolean drained) {
+            boolean drained,
+            List<OffsetGap> gaps) {
+        public Place {
+            gaps = List.copyOf(gaps);
+        }
+
+        /** Creates a position in a partition that was never restored. */
+        public Place(
+                TopicPartition partition,
+                OptionalLong committed,
+                long committedAtMs,
+                OptionalLong end,
+                Optional<DescribeGroup.Member> member,
+                boolean drained) {
+            this(partition, committed, committedAtMs, end, member, drained, List.of());
+        }
+
         /** Creates a position in a partition that contains no transactions. */
         public Place(
                 TopicPartition partition,
@@ -69,9 +99,12 @@ public record GroupOverview(
          * committed offset lies beyond the end.
          */
         public OptionalLong lag() {
-            return committed.isPresent() && end.isPresent()
-                    ? OptionalLong.of(drained ? 0 : end.getAsLong() - committed.getAsLong())
-                    : OptionalLong.empty();
+            if (committed.isEmpty() || end.isEmpty()) {
+                return OptionalLong.empty();
+            }
+            long from = committed.getAsLong();
+            long to = end.getAsLong();
+            return OptionalLong.of(drained ? 0 : to - from - OffsetGap.skipped(gaps, from, to));
         }
 
         /** What to do about a committed offset that lies beyond the end; empty when it does not. */
@@ -79,7 +112,7 @@ public record GroupOverview(
             long lag = lag().orElse(0);
             return lag < 0
                     ? Optional.of(
-                            "The committed offset of %s, %d, is %d past the end of the log, for example because the topic was recreated. Reset it with mlog group seek."
+                            "The committed offset of %s, %s, is %s past the end of the log, for example because the topic was recreated. Reset it with mlog group seek."
                                     .formatted(partition, committed.orElseThrow(), -lag))
                     : Optional.empty();
         }
@@ -110,7 +143,8 @@ public record GroupOverview(
                             offset == null ? -1 : offset.committedAtMs(),
                             end == null ? OptionalLong.empty() : OptionalLong.of(end),
                             Optional.ofNullable(readers.get(each)),
-                            drained.contains(each)));
+                            drained.contains(each),
+                            gaps.getOrDefault(each, List.of())));
         }
         return places;
     }

@@ -1,5 +1,6 @@
 package io.mlog.client.why;
 
+import io.mlog.model.OffsetGap;
 import io.mlog.model.Plural;
 import io.mlog.model.TopicPartition;
 import io.mlog.protocol.DescribeCluster;
@@ -130,7 +131,7 @@ final class PartitionWhy {
     private void lastStableOffset(DescribeTopic.Log log) {
         long stable = log.lastStableOffset().orElseThrow();
         say(
-                "Consumers that use read_committed stop at offset %d (the last stable offset), %d below the high watermark."
+                "Consumers that use read_committed stop at offset %s (the last stable offset), %s below the high watermark."
                         .formatted(stable, log.highWatermark() - stable));
         if (log.openTransactions().stream().noneMatch(each -> each.firstOffset() <= stable)) {
             say(
@@ -159,7 +160,7 @@ final class PartitionWhy {
         String leader = partition.leaderNodeId().get();
         String address = partition.leaderAddr().map(at -> " at " + at).orElse("");
         say(
-                "The leader of %s is %s%s (leader epoch %d)."
+                "The leader of %s is %s%s (leader epoch %s)."
                         .formatted(name, leader, address, partition.leaderEpoch()));
         if (partition.log().isEmpty()) {
             say(
@@ -170,7 +171,7 @@ final class PartitionWhy {
 
     private void leaderless() {
         say(
-                "%s has no leader and cannot be read or written until one is elected (the last leader epoch was %d)."
+                "%s has no leader and cannot be read or written until one is elected (the last leader epoch was %s)."
                         .formatted(name, partition.leaderEpoch()));
         if (partition.candidates().stream()
                 .anyMatch(each -> each.log().isPresent() || !each.usable())) {
@@ -280,7 +281,7 @@ final class PartitionWhy {
         int min = minInSync();
         if (partition.isr().size() < min) {
             say(
-                    "%s is %d but only %s in sync, so produce requests with acks=all are rejected (NOT_ENOUGH_REPLICAS) until %s caught up. Requests with acks=1 are still accepted."
+                    "%s is %s but only %s in sync, so produce requests with acks=all are rejected (NOT_ENOUGH_REPLICAS) until %s caught up. Requests with acks=1 are still accepted."
                             .formatted(
                                     MIN_ISR,
                                     min,
@@ -311,33 +312,33 @@ final class PartitionWhy {
         say(
                 remote.sizeBytes() == 0
                         ? "The remote store has no records of this partition."
-                        : "The remote store has the records below offset %d, and the leader's disk has those from offset %d."
+                        : "The remote store has the records below offset %s, and the leader's disk has those from offset %s."
                                 .formatted(
                                         remote.endOffset(),
                                         Math.max(log.logStartOffset(), remote.localStartOffset())));
     }
 
     private void highWatermark(DescribeTopic.Log log) {
-        long waiting = log.logEndOffset() - log.highWatermark();
+        long waiting = OffsetGap.records(partition.gaps(), log.highWatermark(), log.logEndOffset());
         if (waiting <= 0 && log.isHeldBack()) {
             return;
         }
         if (waiting <= 0 && log.lastStableOffset().isPresent()) {
             say(
-                    "No transaction is open. All committed records up to offset %d can be read."
+                    "No transaction is open. All committed records up to offset %s can be read."
                             .formatted(log.highWatermark()));
             return;
         }
         if (waiting <= 0) {
+            long records =
+                    OffsetGap.records(partition.gaps(), log.logStartOffset(), log.logEndOffset());
             say(
-                    "The log has %s, committed and readable up to offset %d."
-                            .formatted(
-                                    Plural.of(log.logEndOffset() - log.logStartOffset(), "record"),
-                                    log.highWatermark()));
+                    "The log has %s, committed and readable up to offset %s."
+                            .formatted(Plural.of(records, "record"), log.highWatermark()));
             return;
         }
         say(
-                "Consumers can read up to offset %d (the high watermark); %s not committed yet."
+                "Consumers can read up to offset %s (the high watermark); %s not committed yet."
                         .formatted(
                                 log.highWatermark(),
                                 Plural.of(waiting, "record above it is", "records above it are")));
@@ -349,7 +350,7 @@ final class PartitionWhy {
         holding.forEach(this::holds);
         if (log.flushedOffset() < log.logEndOffset() && holding.isEmpty()) {
             say(
-                    "The high watermark is waiting for the leader's disk, which has flushed up to offset %d."
+                    "The high watermark is waiting for the leader's disk, which has flushed up to offset %s."
                             .formatted(log.flushedOffset()));
         } else if (holding.isEmpty() && partition.isr().size() >= minInSync()) {
             say(

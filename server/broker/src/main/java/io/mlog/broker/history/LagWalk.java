@@ -4,6 +4,7 @@ import io.mlog.broker.history.LagSum.Position;
 import io.mlog.core.metadata.image.MetadataImage;
 import io.mlog.core.metadata.image.PartitionImage;
 import io.mlog.model.MlogException;
+import io.mlog.model.OffsetGap;
 import io.mlog.partitions.Partition;
 import io.mlog.protocol.DescribeLag;
 import io.mlog.protocol.PartitionOffset;
@@ -140,11 +141,14 @@ final class LagWalk {
         }
     }
 
-    private static long lag(Partition replica, long from, long end) {
+    private static long lag(Partition replica, long offset, long end) {
+        List<OffsetGap> gaps = replica.tiered().remote().gaps();
+        long from = OffsetGap.next(gaps, offset);
+        long records = OffsetGap.records(gaps, from, end);
         try {
-            return from < end && replica.skipHidden(from) < end ? end - from : 0;
+            return from < end && replica.skipHidden(from) < end ? records : 0;
         } catch (IOException | MlogException unreadable) {
-            return end - from;
+            return records;
         }
     }
 

@@ -92,9 +92,14 @@ final class RemoteDecider {
                         ? present
                         : present.cleared();
             }
+            case RemoteChange.Skipped skipped -> {
+                LevelDecider.require(image, MetadataLevel.SAFEGUARDS);
+                yield present.skipping(skipped.gap());
+            }
             case RemoteChange.Deleted deleted -> present.startingAt(deleted.start());
             case RemoteChange.Uploaded uploaded -> {
-                RemoteLog next = uploaded.log().startingAt(present.start());
+                RemoteLog next =
+                        uploaded.log().startingAt(present.start()).withGaps(present.gaps());
                 boolean continues = next.version().sequence() == present.version().sequence() + 1;
                 yield continues && next.end() >= present.end() ? next : present;
             }

@@ -1,5 +1,8 @@
 package io.mlog.core.replication;
 
+import io.mlog.model.OffsetGap;
+import java.util.List;
+
 /**
  * A leader's knowledge of a follower.
  *
@@ -9,7 +12,7 @@ package io.mlog.core.replication;
  */
 public record FollowerStatus(int brokerId, boolean inSync, long fetchOffset, long sinceCurrentMs) {
     /** Number of records below {@code logEndOffset} that the follower is not known to have. */
-    public long lag(long logEndOffset) {
-        return Math.max(0, logEndOffset - Math.max(0, fetchOffset));
+    public long lag(long logEndOffset, List<OffsetGap> gaps) {
+        return OffsetGap.records(gaps, Math.max(0, fetchOffset), logEndOffset);
     }
 }

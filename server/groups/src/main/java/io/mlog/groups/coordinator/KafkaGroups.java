@@ -121,7 +121,7 @@ public final class KafkaGroups implements GroupCoordination {
                                 storage,
                                 members,
                                 described,
-                                new ShareOffsets(service, admission, growth, journal)));
+                                new ShareOffsets(service, storage, admission, growth, journal)));
         shares = new JsonShares(storage, members, admission, states);
         markers = new TransactionalOffsets(service, admission);
         commits = new JsonCommits(service, requests, journal, admission);

@@ -1,7 +1,10 @@
 package io.mlog.groups.coordinator;
 
+import io.mlog.groups.embed.ShareStorage;
 import io.mlog.groups.journal.GroupJournal;
+import io.mlog.model.OffsetGap;
 import io.mlog.model.Operation;
+import io.mlog.model.TopicPartition;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.HashMap;
@@ -43,16 +46,19 @@ final class ShareOffsets {
     private static final Errors TOPIC_DENIED = Errors.TOPIC_AUTHORIZATION_FAILED;
 
     private final GroupCoordinator coordinator;
+    private final ShareStorage storage;
     private final GroupAdmission admission;
     private final ShareAdmission growth;
     private final GroupJournal journal;
 
     ShareOffsets(
             GroupCoordinator coordinator,
+            ShareStorage storage,
             GroupAdmission admission,
             ShareAdmission growth,
             GroupJournal journal) {
         this.coordinator = coordinator;
+        this.storage = storage;
         this.admission = admission;
         this.growth = growth;
         this.journal = journal;
@@ -64,6 +70,7 @@ final class ShareOffsets {
         for (DescribeShareGroupOffsetsRequestGroup group : request.groups()) {
             groups.add(
                     Futures.asked(() -> describe(group, caller))
+                            .thenApply(this::withoutGaps)
                             .exceptionally(failure ->
                                     DescribeShareGroupOffsetsRequest.getErrorDescribedGroup(
                                             group.groupId(), Futures.error(failure))));
@@ -108,6 +115,23 @@ final class ShareOffsets {
                         found.errorCode() == Errors.NONE.code()
                                 ? found.setTopics(concat(found.topics(), denied))
                                 : found);
+    }
+
+    /** Kafka's lag counts every offset up to the high watermark, which is above all gaps. */
+    private DescribeShareGroupOffsetsResponseGroup withoutGaps(
+            DescribeShareGroupOffsetsResponseGroup group) {
+        for (DescribeShareGroupOffsetsResponseTopic topic : group.topics()) {
+            for (DescribeShareGroupOffsetsResponsePartition each : topic.partitions()) {
+                if (each.lag() > 0) {
+                    List<OffsetGap> gaps =
+                            storage.gaps(
+                                    new TopicPartition(topic.topicName(), each.partitionIndex()));
+                    long skipped = OffsetGap.skipped(gaps, each.startOffset(), Long.MAX_VALUE);
+                    each.setLag(Math.max(0, each.lag() - skipped));
+                }
+            }
+        }
+        return group;
     }
 
     private static DescribeShareGroupOffsetsResponseTopic denied(

@@ -1,5 +1,8 @@
 package io.mlog.groups.embed;
 
+import io.mlog.model.OffsetGap;
+import io.mlog.model.TopicPartition;
+import java.util.List;
 import java.util.Optional;
 import java.util.function.Supplier;
 import org.apache.kafka.server.share.persister.Persister;
@@ -28,5 +31,10 @@ public record DeferredShareStorage(
     @Override
     public PartitionMetadataClient endOffsets() {
         return started.get().endOffsets();
+    }
+
+    @Override
+    public List<OffsetGap> gaps(TopicPartition partition) {
+        return started.get().gaps(partition);
     }
 }

@@ -1,5 +1,8 @@
 package io.mlog.groups.embed;
 
+import io.mlog.model.OffsetGap;
+import io.mlog.model.TopicPartition;
+import java.util.List;
 import java.util.Optional;
 import org.apache.kafka.server.share.persister.Persister;
 import org.apache.kafka.server.util.PartitionMetadataClient;
@@ -18,4 +21,9 @@ public interface ShareStorage {
 
     /** Finds the high watermarks of partitions on any broker. */
     PartitionMetadataClient endOffsets();
+
+    /** The offsets that restores have skipped. Called only after {@link #endOffsets}. */
+    default List<OffsetGap> gaps(TopicPartition partition) {
+        return List.of();
+    }
 }

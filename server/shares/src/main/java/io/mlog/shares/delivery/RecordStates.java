@@ -3,6 +3,7 @@ package io.mlog.shares.delivery;
 import io.mlog.kafka.api.KafkaErrors;
 import io.mlog.model.ErrorCode;
 import io.mlog.model.MlogException;
+import io.mlog.model.OffsetGap;
 import io.mlog.services.Acknowledgement;
 import io.mlog.services.AcquiredRecords;
 import io.mlog.services.DeliveryStatus;
@@ -153,11 +154,15 @@ final class RecordStates implements StateWrites.Listener {
 
     /** The records before that offset have been deleted. Reports those that awaited a delivery. */
     void skipDeleted(long logStartOffset) {
-        long next = partition.nextFetchOffset();
+        long next = OffsetGap.next(gaps(), partition.nextFetchOffset());
         if (next < logStartOffset) {
             context.missed().add(lead, next, logStartOffset - 1);
         }
         skipTo(logStartOffset);
+    }
+
+    private List<OffsetGap> gaps() {
+        return context.broker().image().gaps(lead.partition());
     }
 
     private void skipTo(long logStartOffset) {
@@ -413,7 +418,10 @@ final class RecordStates implements StateWrites.Listener {
                         .orElse("");
         return new DeliveryStatus(
                 partition.startOffset(),
-                Math.max(0, highWatermark - partition.startOffset() - census.finished()),
+                Math.max(
+                        0,
+                        OffsetGap.records(gaps(), partition.startOffset(), highWatermark)
+                                - census.finished()),
                 census.count(RecordState.ACQUIRED),
                 census.awaitingRedelivery(),
                 census.count(RecordState.ARCHIVING),

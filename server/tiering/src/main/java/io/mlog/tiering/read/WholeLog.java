@@ -33,6 +33,12 @@ public final class WholeLog {
 
     /** The first chunk may begin below the start of the log. */
     public void download(RemoteLog log, Consumer<ByteBuffer> sink) throws IOException {
+        download(log, 0, sink);
+    }
+
+    /** Downloads only the chunks that span at least {@code minOffsets}. */
+    public void download(RemoteLog log, long minOffsets, Consumer<ByteBuffer> sink)
+            throws IOException {
         var _ =
                 index.search(
                         partition,
@@ -40,8 +46,12 @@ public final class WholeLog {
                         log.start(),
                         Long.MIN_VALUE,
                         object -> {
+                            if (object.end() - object.base() < minOffsets) {
+                                return null;
+                            }
                             for (Footer.Chunk chunk : objects.footer(partition, object).chunks()) {
-                                if (chunk.end() > log.start()) {
+                                if (chunk.end() > log.start()
+                                        && chunk.end() - chunk.base() >= minOffsets) {
                                     download(object, chunk, sink);
                                 }
                             }

@@ -38,6 +38,7 @@ final class RestoreJob {
     private static final int TOPICS_AT_ONCE = 50;
 
     private static final int COMMAND_BYTES = 64 << 10;
+    private static final int MAX_TOPIC_BYTES = 800 << 10;
     private static final int ATTEMPTS = 3;
 
     private final RestoreContext context;
@@ -139,7 +140,7 @@ final class RestoreJob {
         runAll(work);
         List<RestoreStep> steps = new ArrayList<>();
         for (int i = 0; i < missing.size(); i++) {
-            steps.add(plan.creation(missing.get(i), List.of(logs.get(i))));
+            steps.add(creation(missing.get(i), List.of(logs.get(i))));
         }
         return steps;
     }
@@ -158,6 +159,16 @@ final class RestoreJob {
         } catch (IOException unreadable) {
             partial.noteUnreadable();
         }
+    }
+
+    /** Gaps that the metadata version or the command's size does not allow are recorded later. */
+    private RestoreStep creation(TopicImage topic, List<RemoteLog> logs) {
+        RestoreStep step = plan.creation(topic, logs);
+        return context.log().image().level() >= MetadataLevel.SAFEGUARDS
+                        && CommandCodec.encode(plan.command(List.of(step))).length
+                                <= MAX_TOPIC_BYTES
+                ? step
+                : plan.creation(topic, logs.stream().map(log -> log.withGaps(List.of())).toList());
     }
 
     /** The array that the added work fills. */

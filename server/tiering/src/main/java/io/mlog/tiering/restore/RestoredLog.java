@@ -3,6 +3,7 @@ package io.mlog.tiering.restore;
 import io.mlog.core.metadata.image.RemoteLog;
 import io.mlog.core.producer.ProducerStates;
 import io.mlog.core.producer.SavedProducer;
+import io.mlog.model.OffsetGap;
 import io.mlog.model.TopicIdPartition;
 import io.mlog.model.TopicPartition;
 import io.mlog.records.AbortedTransaction;
@@ -64,7 +65,8 @@ final class RestoredLog {
 
     /** A log without records, which starts above every offset that a consumer may have. */
     static RemoteLog emptyAfter(RemoteLog remote) {
-        return RemoteLog.NONE.startingAt((remote.end() / EMPTY_START + 1) * EMPTY_START);
+        long start = (remote.end() / EMPTY_START + 1) * EMPTY_START;
+        return RemoteLog.NONE.startingAt(start).skipping(new OffsetGap(0, start));
     }
 
     /**
@@ -93,11 +95,7 @@ final class RestoredLog {
                 before.aborting().stream()
                         .map(AbortedTransaction::producerId)
                         .collect(Collectors.toSet());
-        if (before.producers().hasRemaining()) {
-            for (SavedProducer producer : SavedProducer.read(before.producers())) {
-                partial.note(name, producer, aborted.contains(producer.producerId()));
-            }
-        }
+        partial.note(name, before);
         for (SavedProducer open : draft.producers().inTransaction(Integer.MAX_VALUE)) {
             addMarker(closing, open, !aborted.contains(open.producerId()), offset++, epoch);
         }
@@ -111,7 +109,9 @@ final class RestoredLog {
         draft.producers().clear();
         draft.add(closing, context.clock().millis());
         draft.startAt(remote.start());
-        return draft.write();
+        return draft.write()
+                .withGaps(remote.gaps())
+                .skipping(new OffsetGap(offset, offset + GAP_OFFSETS));
     }
 
     /** The transaction had ended in the source by the time of the last upload. */

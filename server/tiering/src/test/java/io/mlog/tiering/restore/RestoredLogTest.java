@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.mlog.core.metadata.image.RemoteLog;
 import io.mlog.fixtures.Unused;
+import io.mlog.model.OffsetGap;
 import io.mlog.services.MemoryBudget;
 import io.mlog.storage.remote.Extent;
 import io.mlog.storage.remote.Manifest;
@@ -72,6 +73,16 @@ class RestoredLogTest {
         // Retention still counts from the source's records.
         assertThat(after.oldest()).isEqualTo(before.oldest());
         assertThat(after.maxTimestampMs()).isEqualTo(before.maxTimestampMs());
+    }
+
+    @Test
+    void aRestoreKeepsTheGapsOfEarlierRestores() throws IOException {
+        RemoteLog source = upload(3).startingAt(50).skipping(new OffsetGap(3, 40));
+
+        assertThat(restore(source).gaps())
+                .containsExactly(new OffsetGap(3, 40), new OffsetGap(50, 50 + GAP));
+        assertThat(RestoredLog.emptyAfter(source).gaps())
+                .containsExactly(new OffsetGap(0, RestoredLog.EMPTY_START));
     }
 
     @Test

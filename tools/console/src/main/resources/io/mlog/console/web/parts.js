@@ -49,9 +49,14 @@ export function Behind({ known = true, records, waitingMs }) {
   return html`<span class=${waitingMs > 60_000 ? 'late' : ''}>${waitingMs ? duration(waitingMs) : 'lagging'}</span>`;
 }
 
+/** The number of offsets from `from` up to `to`, without the `gaps` that restores have skipped. */
+export const recordsBetween = (gaps, from, to) =>
+  gaps.reduce((left, gap) => left - Math.max(0, Math.min(to, gap.to) - Math.max(from, gap.from)), Math.max(0, to - from));
+
 /** A partition as a line from its start to its end, with a mark for each `{group, offset}`. */
-export function Track({ start, end, readers }) {
-  const share = offset => (end > start ? Math.min(1, Math.max(0, (offset - start) / (end - start))) : 1);
+export function Track({ start, end, gaps, readers }) {
+  const all = recordsBetween(gaps, start, end);
+  const share = offset => (all > 0 ? Math.min(1, recordsBetween(gaps, start, offset) / all) : 1);
   const x = offset => `${4 + 92 * share(offset)}%`;
   const told = reader => `${reader.group} at offset ${number(reader.offset)}`;
   return html`

@@ -4,7 +4,7 @@ import { url } from './address.js';
 import { ask, command } from './api.js';
 import { Dialog, useForm } from './dialog.js';
 import { fromField, iso, number, plural, toField } from './format.js';
-import { Field } from './parts.js';
+import { Field, recordsBetween } from './parts.js';
 import { mlog } from './shell.js';
 import { Table } from './table.js';
 
@@ -20,11 +20,12 @@ const setOffsets = (group, offsets) =>
   command('set-offsets', { group }, offsets.map(each => `${each.topic} ${each.partition} ${each.offset}`).join('\n'));
 
 function effect(moves) {
-  const sum = sign => moves.reduce((all, { from, to }) => all + Math.max(0, sign * (to - (from ?? to))), 0);
+  const again = moves.reduce((all, { from, to, gaps }) => all + recordsBetween(gaps, to, from ?? to), 0);
+  const skipped = moves.reduce((all, { from, to, gaps }) => all + recordsBetween(gaps, from ?? to, to), 0);
   const fresh = moves.filter(move => move.from === null).length;
   return [
-    sum(-1) && `${plural(sum(-1), 'record')} will be consumed again.`,
-    sum(1) && `${plural(sum(1), 'record')} will be skipped.`,
+    again && `${plural(again, 'record')} will be consumed again.`,
+    skipped && `${plural(skipped, 'record')} will be skipped.`,
     fresh && `${plural(fresh, 'partition')} had no committed offset, so the reset cannot be undone there.`,
   ].filter(Boolean).join(' ') || 'The committed offsets do not change.';
 }

@@ -6,9 +6,11 @@ import io.mlog.core.metadata.image.MetadataLevel;
 import io.mlog.core.metadata.image.RemoteImage;
 import io.mlog.core.metadata.image.RemoteLog;
 import io.mlog.core.metadata.image.StoreIdentity;
+import io.mlog.model.OffsetGap;
 import io.mlog.model.TopicId;
 import io.mlog.model.TopicIdPartition;
 import java.util.Comparator;
+import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 
@@ -21,6 +23,11 @@ final class RemoteFields {
     private static final int REBUILT = 2;
     private static final int RELEASED = 3;
     private static final int BACKLOG_BYTES = 3 * Long.BYTES + Integer.BYTES;
+    private static final int SKIPPED = 4;
+
+    /** No start offset has this value. It precedes the gaps of a log, from metadata version 11. */
+    private static final long GAPS = -1;
+
     private static final int LEAST_TOPIC_BYTES = 2 * Long.BYTES + Integer.BYTES;
     private static final Comparator<TopicId> BY_BITS =
             Comparator.comparingLong(TopicId::mostSignificantBits)
@@ -109,6 +116,11 @@ final class RemoteFields {
                             out.putByte(RELEASED);
                             out.putInt(released.leaderEpoch());
                         }
+                        case RemoteChange.Skipped skipped -> {
+                            out.putByte(SKIPPED);
+                            out.putInt(skipped.leaderEpoch());
+                            put(skipped.gap(), out);
+                        }
                         case RemoteChange.Rebuilt rebuilt -> {
                             out.putByte(REBUILT);
                             out.putInt(rebuilt.leaderEpoch());
@@ -128,12 +140,17 @@ final class RemoteFields {
             case DELETED -> new RemoteChange.Deleted(partition, in.takeInt(), in.takeLong());
             case UPLOADED -> new RemoteChange.Uploaded(partition, takeLog(in));
             case RELEASED -> new RemoteChange.Released(partition, in.takeInt());
+            case SKIPPED -> new RemoteChange.Skipped(partition, in.takeInt(), takeGap(in));
             case REBUILT -> new RemoteChange.Rebuilt(partition, in.takeInt());
             default -> throw in.damaged("an unknown change of a remote log " + kind);
         };
     }
 
     static void put(RemoteLog log, FieldWriter out) {
+        if (!log.gaps().isEmpty()) {
+            out.putLong(GAPS);
+            out.putList(log.gaps(), gap -> put(gap, out));
+        }
         out.putLong(log.start());
         out.putLong(log.end());
         out.putInt(log.lastEpoch());
@@ -149,14 +166,27 @@ final class RemoteFields {
     }
 
     static RemoteLog takeLog(FieldReader in) {
+        long first = in.takeLong();
+        List<OffsetGap> gaps =
+                first == GAPS ? in.takeList(2 * Long.BYTES, () -> takeGap(in)) : List.of();
         return new RemoteLog(
-                in.takeLong(),
+                first == GAPS ? in.takeLong() : first,
                 in.takeLong(),
                 in.takeInt(),
                 in.takeLong(),
                 in.takeLong(),
                 in.takeLong(),
                 new RemoteLog.Version(in.takeInt(), in.takeInt(), in.takeLong()),
-                new RemoteLog.Oldest(in.takeLong(), in.takeInt(), in.takeLong()));
+                new RemoteLog.Oldest(in.takeLong(), in.takeInt(), in.takeLong()),
+                gaps);
+    }
+
+    private static void put(OffsetGap gap, FieldWriter out) {
+        out.putLong(gap.from());
+        out.putLong(gap.to());
+    }
+
+    private static OffsetGap takeGap(FieldReader in) {
+        return new OffsetGap(in.takeLong(), in.takeLong());
     }
 }

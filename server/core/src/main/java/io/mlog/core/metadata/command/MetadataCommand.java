@@ -13,6 +13,7 @@ import io.mlog.core.metadata.image.SchemaIds;
 import io.mlog.core.metadata.image.StoreIdentity;
 import io.mlog.core.replication.IsrProposal;
 import io.mlog.model.HostPort;
+import io.mlog.model.OffsetGap;
 import io.mlog.model.TopicId;
 import io.mlog.model.TopicIdPartition;
 import io.mlog.model.TopicPartition;
@@ -349,6 +350,10 @@ public sealed interface MetadataCommand {
          * Tiering is disabled, and every replica has the remote records. From metadata version 11.
          */
         record Released(TopicIdPartition partition, int leaderEpoch) implements RemoteChange {}
+
+        /** A restore has skipped offsets without recording them. From metadata version 11. */
+        record Skipped(TopicIdPartition partition, int leaderEpoch, OffsetGap gap)
+                implements RemoteChange {}
     }
 
     /**

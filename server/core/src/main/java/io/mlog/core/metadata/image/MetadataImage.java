@@ -1,6 +1,7 @@
 package io.mlog.core.metadata.image;
 
 import io.mlog.core.access.AccessImage;
+import io.mlog.model.OffsetGap;
 import io.mlog.model.PeerId;
 import io.mlog.model.TopicId;
 import io.mlog.model.TopicPartition;
@@ -109,6 +110,12 @@ public record MetadataImage(
         return topic == null || partition.partition() >= topic.partitions().size()
                 ? Optional.empty()
                 : Optional.of(topic.partitions().get(partition.partition()));
+    }
+
+    /** The offsets that restores have skipped in a partition, in ascending order. */
+    public List<OffsetGap> gaps(TopicPartition partition) {
+        TopicImage topic = topicsByName.get(partition.topic());
+        return topic == null ? List.of() : remote.of(topic.id(), partition.partition()).gaps();
     }
 
     /** The broker that registered under the operator's name. */
