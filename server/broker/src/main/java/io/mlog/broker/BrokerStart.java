@@ -513,7 +513,7 @@ final class BrokerStart {
         providers.shares().serve(topics);
         GroupService groupService =
                 groups.service(self, topics, clientTopics, log::barrier, broker.timer());
-        metrics.add(new GroupLagMetrics(groups::coordinates, groupService, hosted, scans, clock));
+        metrics.add(new GroupLagMetrics(groups::coordinates, groupService, broker, scans, clock));
         LazyRegistry registry =
                 features.add(new LazyRegistry(broker, topics, groupService, given.security()));
         validation.complete(registry);

@@ -1,12 +1,15 @@
 package io.mlog.broker.groups;
 
+import io.mlog.broker.feature.FeatureContext;
+import io.mlog.core.metadata.image.MetadataImage;
+import io.mlog.core.metadata.image.PartitionImage;
 import io.mlog.core.metadata.image.RemoteLog;
 import io.mlog.core.tiering.TierPlan;
 import io.mlog.metrics.MetricSource;
 import io.mlog.metrics.Samples;
 import io.mlog.model.MlogException;
+import io.mlog.model.OffsetGap;
 import io.mlog.model.TopicPartition;
-import io.mlog.partitions.HostedPartitions;
 import io.mlog.partitions.Partition;
 import io.mlog.records.BatchHeader;
 import io.mlog.records.RecordsSlice;
@@ -18,6 +21,7 @@ import java.nio.ByteBuffer;
 import java.time.InstantSource;
 import java.util.ArrayList;
 import java.util.Collections;
+import java.util.HashMap;
 import java.util.Iterator;
 import java.util.List;
 import java.util.Map;
@@ -28,8 +32,8 @@ import java.util.function.BooleanSupplier;
 
 /**
  * How far the groups of this broker's coordinator are behind, in the partitions that this broker
- * has a replica of. Each scrape shows what was found since the one before, and begins the next
- * search, which may read from the disk. Any thread.
+ * has a replica of, and what that leaves out. Each scrape shows what was found since the one
+ * before, and begins the next search, which may read from the disk. Any thread.
  */
 public final class GroupLagMetrics implements MetricSource {
     /** Most figures: a page of more is no use to anybody. */
@@ -40,13 +44,27 @@ public final class GroupLagMetrics implements MetricSource {
 
     private final BooleanSupplier coordinates;
     private final GroupService groups;
-    private final HostedPartitions hosted;
+    private final FeatureContext broker;
     private final Executor work;
     private final InstantSource clock;
     private final AtomicBoolean searching = new AtomicBoolean();
-    private volatile List<Lag> found = List.of();
+    private volatile Found found = new Found();
 
     private record Lag(String group, TopicPartition partition, long records, double seconds) {}
+
+    /** A group's partitions of one topic that have no current lag here. */
+    private record Unknown(String group, String topic, int partitions) {}
+
+    /** The steps of one search fill it in turn, and then it no longer changes. */
+    private static final class Found {
+        final List<Lag> lags = new ArrayList<>();
+        final List<Unknown> unknown = new ArrayList<>();
+        int omittedGroups;
+
+        boolean isFull() {
+            return lags.size() >= MOST || unknown.size() >= MOST;
+        }
+    }
 
     /**
      * Searches nothing before the first scrape.
@@ -57,19 +75,34 @@ public final class GroupLagMetrics implements MetricSource {
     public GroupLagMetrics(
             BooleanSupplier coordinates,
             GroupService groups,
-            HostedPartitions hosted,
+            FeatureContext broker,
             Executor work,
             InstantSource clock) {
         this.coordinates = coordinates;
         this.groups = groups;
-        this.hosted = hosted;
+        this.broker = broker;
         this.work = work;
         this.clock = clock;
     }
 
     @Override
     public void collect(Samples samples) {
-        for (Lag lag : found) {
+        Found last = found;
+        samples.gauge(
+                "mlog_group_lag_omitted_groups",
+                "Groups of this coordinator that the lag metrics leave out, entirely or for some topics.",
+                last.omittedGroups);
+        for (Unknown each : last.unknown) {
+            samples.gauge(
+                    "mlog_group_lag_unknown_partitions",
+                    "The group's partitions of the topic whose lag is not reported, or may be too low.",
+                    each.partitions,
+                    "group",
+                    each.group,
+                    "topic",
+                    each.topic);
+        }
+        for (Lag lag : last.lags) {
             String[] labels = {
                 "group", lag.group,
                 "topic", lag.partition.topic(),
@@ -87,22 +120,20 @@ public final class GroupLagMetrics implements MetricSource {
                     labels);
         }
         if (coordinates.getAsBoolean() && searching.compareAndSet(false, true)) {
-            search().whenComplete((lags, failure) -> {
-                found = lags == null ? List.of() : lags;
+            search().whenComplete((next, failure) -> {
+                found = next == null ? new Found() : next;
                 searching.set(false);
             });
         }
     }
 
-    private CompletableFuture<List<Lag>> search() {
-        CompletableFuture<List<Lag>> done = new CompletableFuture<>();
+    private CompletableFuture<Found> search() {
+        CompletableFuture<Found> done = new CompletableFuture<>();
         groups.list()
                 .whenComplete((all, failure) ->
                         searchNext(
-                                all == null
-                                        ? Collections.emptyIterator()
-                                        : all.stream().filter(GroupLagMetrics::isShown).iterator(),
-                                new ArrayList<>(),
+                                all == null ? Collections.emptyIterator() : all.iterator(),
+                                new Found(),
                                 done));
         return done;
     }
@@ -115,40 +146,69 @@ public final class GroupLagMetrics implements MetricSource {
 
     /** One group at a time, until the page is full. */
     private void searchNext(
-            Iterator<GroupListing> rest, List<Lag> lags, CompletableFuture<List<Lag>> done) {
-        while (rest.hasNext() && lags.size() < MOST) {
-            CompletableFuture<?> added = add(rest.next().group(), lags);
+            Iterator<GroupListing> rest, Found next, CompletableFuture<Found> done) {
+        while (rest.hasNext()) {
+            GroupListing group = rest.next();
+            if (group.type().equals("share")) {
+                continue;
+            }
+            if (!isShown(group) || next.isFull()) {
+                next.omittedGroups++;
+                continue;
+            }
+            CompletableFuture<?> added = add(group.group(), next);
             if (!added.isDone()) {
-                added.thenRun(() -> searchNext(rest, lags, done));
+                added.thenRun(() -> searchNext(rest, next, done));
                 return;
             }
         }
-        done.complete(List.copyOf(lags));
+        done.complete(next);
     }
 
-    /** A group that was deleted meanwhile has no lag. */
-    private CompletableFuture<?> add(String group, List<Lag> lags) {
+    private CompletableFuture<?> add(String group, Found next) {
         return groups.committed(group)
-                .thenAcceptAsync(committed -> add(group, committed, lags), work)
-                .exceptionally(gone -> null);
+                .thenAcceptAsync(committed -> add(group, committed, next), work)
+                .exceptionally(unreadable -> {
+                    next.omittedGroups++;
+                    return null;
+                });
     }
 
-    private void add(String group, Map<TopicPartition, CommittedOffset> committed, List<Lag> lags) {
+    private void add(String group, Map<TopicPartition, CommittedOffset> committed, Found next) {
+        MetadataImage image = broker.log().image();
+        Map<String, Integer> unknown = new HashMap<>();
         committed.forEach((name, position) -> {
-            Partition partition = hosted.find(name);
-            if (partition != null && lags.size() < MOST) {
-                long end = partition.highWatermark();
-                long unread =
-                        position.offset() < end ? firstUnread(partition, position.offset()) : end;
-                long records = unread < end ? end - position.offset() : 0;
-                double seconds =
-                        records == 0
-                                ? 0
-                                : Math.max(
-                                        ageOf(partition, unread), remoteAgeOf(partition, unread));
-                lags.add(new Lag(group, name, records, seconds));
+            Partition replica = next.isFull() ? null : broker.hosted().find(name);
+            if (replica != null) {
+                next.lags.add(lag(group, replica, position.offset()));
             }
+            image.partition(name)
+                    .map(partition -> replica != null && isCurrent(partition) ? 0 : 1)
+                    .ifPresent(count -> unknown.merge(name.topic(), count, Integer::sum));
         });
+        if (next.unknown.size() + unknown.size() > MOST) {
+            next.omittedGroups++;
+        } else {
+            unknown.forEach((topic, count) -> next.unknown.add(new Unknown(group, topic, count)));
+        }
+    }
+
+    /** Whether this broker's replica knows the high watermark. */
+    private boolean isCurrent(PartitionImage partition) {
+        return partition.hasLeader() && partition.isr().contains(broker.self().brokerId());
+    }
+
+    private Lag lag(String group, Partition partition, long committed) {
+        List<OffsetGap> gaps = partition.tiered().remote().gaps();
+        long from = OffsetGap.next(gaps, committed);
+        long end = partition.highWatermark();
+        long unread = from < end ? firstUnread(partition, from) : end;
+        long records = unread < end ? OffsetGap.records(gaps, from, end) : 0;
+        double seconds =
+                records == 0
+                        ? 0
+                        : Math.max(ageOf(partition, unread), remoteAgeOf(partition, unread));
+        return new Lag(group, partition.name(), records, seconds);
     }
 
     private static long firstUnread(Partition partition, long committed) {
@@ -164,10 +224,11 @@ public final class GroupLagMetrics implements MetricSource {
      * empty. A single remaining offset may be a transaction marker, which is no lag.
      */
     private double remoteAgeOf(Partition partition, long offset) {
-        if (!partition.tiered().isOnlyRemote(offset) || partition.highWatermark() - offset <= 1) {
+        RemoteLog remote = partition.tiered().remote();
+        if (!partition.tiered().isOnlyRemote(offset)
+                || OffsetGap.records(remote.gaps(), offset, partition.highWatermark()) <= 1) {
             return 0;
         }
-        RemoteLog remote = partition.tiered().remote();
         long newestMs =
                 offset < remote.oldest().end()
                         ? remote.oldest().ageFromMs()

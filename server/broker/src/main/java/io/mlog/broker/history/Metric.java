@@ -9,7 +9,9 @@ enum Metric {
     DISK_SIZE("diskSize", Kind.LEVEL),
     PRODUCE_P50("produceP50", Kind.SPARSE),
     PRODUCE_P99("produceP99", Kind.SPARSE),
-    LAG("lag", Kind.PEAK);
+    LAG("lag", Kind.PEAK),
+    /** Takes the place of LAG while the lag of a partition is unknown. */
+    PARTIAL_LAG("partialLag", Kind.PEAK);
 
     enum Kind {
         /** Amounts are added, and read per second. No measurement means zero. */
@@ -32,5 +34,9 @@ enum Metric {
     Metric(String label, Kind kind) {
         this.label = label;
         this.kind = kind;
+    }
+
+    boolean isOfGroup() {
+        return this == LAG || this == PARTIAL_LAG;
     }
 }

@@ -66,7 +66,7 @@ final class Sampler {
         sampleGroups(_ -> true);
         MetadataImage image = broker.log().image();
         store.removeIf(key ->
-                key.metric() != Metric.LAG
+                !key.metric().isOfGroup()
                         && !key.name().isEmpty()
                         && image.topic(key.name()).isEmpty());
         store.expire();
@@ -92,7 +92,10 @@ final class Sampler {
                         .toList();
         if (!groups.isEmpty()) {
             sampleGroups(groups::contains);
-            groups.forEach(group -> keys.add(new SeriesStore.Key(Metric.LAG, group)));
+            for (String group : groups) {
+                keys.add(new SeriesStore.Key(Metric.LAG, group));
+                keys.add(new SeriesStore.Key(Metric.PARTIAL_LAG, group));
+            }
         }
         return store.read(selection.period(), keys, caller::sees);
     }
@@ -140,15 +143,13 @@ final class Sampler {
         new LagWalk(sources, _ -> true, this::record).run(wanted);
     }
 
-    /** A group gets no value while the lag of one of its partitions is unknown. */
     private void record(LagSum sum) {
-        if (sum.isKnown()) {
-            HistoryService.GroupTotal total = sum.total();
-            store.record(
-                    new SeriesStore.Key(Metric.LAG, total.group()),
-                    (double) total.records(),
-                    (double) total.records(),
-                    sum.topics());
-        }
+
+        HistoryService.GroupTotal total = sum.total();
+        store.record(
+                new SeriesStore.Key(sum.isKnown() ? Metric.LAG : Metric.PARTIAL_LAG, total.group()),
+                (double) total.records(),
+                (double) total.records(),
+                sum.topics());
     }
 }

@@ -130,7 +130,7 @@ final class SeriesStore {
 
     /** The broker's few totals are always recorded. */
     private boolean reserve(Key key, long bytes) {
-        if (bytes <= 0 || (key.name.isEmpty() && key.metric != Metric.LAG)) {
+        if (bytes <= 0 || (key.name.isEmpty() && !key.metric.isOfGroup())) {
             memory.add(MemoryKind.HISTORY, bytes);
             return true;
         }
@@ -173,7 +173,10 @@ final class SeriesStore {
         List<Line> lines = new ArrayList<>();
         for (Key key : keys) {
             Series series = all.getOrDefault(key, new Series(key.metric.kind.blank()));
-            if (series.topics.stream().allMatch(visible)) {
+            boolean applies =
+                    key.metric != Metric.PARTIAL_LAG
+                            || (all.containsKey(key) && series.writtenMs >= first * period.stepMs);
+            if (applies && series.topics.stream().allMatch(visible)) {
                 lines.add(
                         new Line(
                                 key.metric.label,

@@ -2,12 +2,14 @@ package io.mlog.systemtests.console;
 
 import io.mlog.client.AdminClient;
 import io.mlog.fixtures.Await;
+import io.mlog.protocol.PartitionOffset;
 import io.mlog.protocol.RecordFilter;
 import io.mlog.systemtests.harness.ClusterProcesses;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
+import java.util.stream.IntStream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
@@ -84,6 +86,15 @@ final class ConsoleClusterTest {
                                     .map(each -> each.cause() + " " + each.partitions())
                                     .toList()
                                     .equals(List.of("BROKER_AWAY 6")));
+
+            admin.setOffsets(
+                    "readers",
+                    IntStream.range(0, 3)
+                            .mapToObj(each -> new PartitionOffset("fragile", each, 0))
+                            .toList());
+            browser.open("/groups?name=readers")
+                    .play("chartShows", "Partial lag", "readers 0\\+")
+                    .accessible();
         }
     }
 }

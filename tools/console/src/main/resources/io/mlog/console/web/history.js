@@ -9,12 +9,14 @@ import { Answered } from './parts.js';
 const MIN_INTERVALS = 20;
 
 const perSecond = count => `${bytes(count)}/s`;
+const groupLine = name => ({ label: name, href: groupUrl(name) });
 
 /** Each chart has a title, a format, and for each of its metrics a function that labels a line. */
 const CHARTS = [
   ['Throughput', perSecond, { bytesIn: () => ({ label: 'In' }), bytesOut: () => ({ label: 'Out' }) }],
   ['Produce latency', micros, { produceP50: () => ({ label: 'Median' }), produceP99: () => ({ label: '99th percentile' }) }],
-  ['Consumer lag in records', compact, { lag: name => ({ label: name, href: groupUrl(name) }) }],
+  ['Consumer lag in records', compact, { lag: groupLine }],
+  ['Partial lag, without unavailable partitions', count => `${compact(count)}+`, { partialLag: groupLine }],
   ['Size on disk, without replicas', bytes, { size: () => ({ label: 'Size' }) }],
   ['Disk use', bytes, { diskUsed: name => ({ label: name, href: brokerUrl(name) }) }],
 ];
