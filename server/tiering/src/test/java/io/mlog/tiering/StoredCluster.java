@@ -53,11 +53,15 @@ public final class StoredCluster implements MetadataLog {
     }
 
     public StoredCluster(String id, ObjectStore store) {
+        this(id, store, MetadataLevel.NEWEST);
+    }
+
+    public StoredCluster(String id, ObjectStore store, int level) {
         timer.pass(1_800_000_000_000L);
         this.store = store;
         objects = objectsOf(id);
         HostPort address = new HostPort("127.0.0.1", 1);
-        apply(new MetadataCommand.CreateCluster(id));
+        apply(new MetadataCommand.CreateCluster(id, level));
         apply(
                 new MetadataCommand.RegisterBroker(
                         "node-1",

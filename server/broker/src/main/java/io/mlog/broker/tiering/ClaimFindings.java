@@ -17,9 +17,11 @@ final class ClaimFindings {
     static void report(List<ClaimReport> claims, long nowMs, FindingReport report) {
         Map<String, String> byCause = new TreeMap<>();
         for (ClaimReport claim : claims) {
-            String sentence =
-                    "%s, run mlog remote release --cluster=%s --yes."
-                            .formatted(describe(claim, nowMs), claim.cluster());
+            String command =
+                    claim instanceof ClaimReport.AwaitingUpgrade
+                            ? "mlog cluster finish-upgrade"
+                            : "mlog remote release --cluster=%s --yes".formatted(claim.cluster());
+            String sentence = "%s, run %s.".formatted(describe(claim, nowMs), command);
             byCause.merge(causeOf(claim), sentence, (earlier, next) -> earlier + " " + next);
         }
         byCause.forEach(
@@ -29,7 +31,8 @@ final class ClaimFindings {
     private static String causeOf(ClaimReport claim) {
         return switch (claim) {
             case ClaimReport.Used _, ClaimReport.Unreadable _ -> "OBJECTS_CLAIMED";
-            case ClaimReport.Returned _, ClaimReport.Unrestored _ -> "TAKE_OVER_HELD";
+            case ClaimReport.Returned _, ClaimReport.AwaitingUpgrade _, ClaimReport.Unrestored _ ->
+                    "TAKE_OVER_HELD";
         };
     }
 
@@ -50,6 +53,9 @@ final class ClaimFindings {
             case ClaimReport.Returned returned ->
                     "Cluster %s was taken over, but has run since the restored backup, so none of its objects are deleted. If it is permanently stopped and its newer records may be deleted"
                             .formatted(returned.cluster());
+            case ClaimReport.AwaitingUpgrade waiting ->
+                    "The take-over deletes no objects of cluster %s while the metadata version is held. If you no longer need a rollback"
+                            .formatted(waiting.cluster());
             case ClaimReport.Unrestored unrestored ->
                     "The take-over keeps %s of cluster %s with records that were left out, or uploaded after the restored backup. To permanently delete those records"
                             .formatted(

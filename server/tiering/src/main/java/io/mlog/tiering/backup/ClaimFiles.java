@@ -1,6 +1,7 @@
 package io.mlog.tiering.backup;
 
 import io.mlog.core.metadata.image.MetadataImage;
+import io.mlog.core.metadata.image.MetadataLevel;
 import io.mlog.core.metadata.image.RemoteLog;
 import io.mlog.core.metadata.image.TopicImage;
 import io.mlog.model.TopicIdPartition;
@@ -48,6 +49,24 @@ public final class ClaimFiles {
         this.store = store;
         this.directory = cluster + "/claims/";
         store.forEach(directory, names::add);
+    }
+
+    /** A cluster that may still be rolled back writes nothing in this directory. */
+    public static boolean areWrittenBy(MetadataImage cluster) {
+        return cluster.level() >= MetadataLevel.SAFEGUARDS;
+    }
+
+    /** The clusters whose unfinished restores need a backup of {@code source}. */
+    public static List<String> restoringFrom(ObjectStore store, String source) throws IOException {
+        ClaimFiles ofSource = new ClaimFiles(store, source);
+        List<String> restoring = new ArrayList<>();
+        for (String other : StoredLogs.clusters(store)) {
+            if (ofSource.releasedAt(other).isEmpty()
+                    && !new ClaimFiles(store, other).unfinishedOn(List.of(source)).isEmpty()) {
+                restoring.add(other);
+            }
+        }
+        return restoring;
     }
 
     /**
@@ -118,8 +137,11 @@ public final class ClaimFiles {
         return names.stream().filter(CLAIM.asMatchPredicate());
     }
 
-    boolean isFinished() {
-        return names.contains(FINISHED);
+    /** The claims on backups of these clusters, unless the restore has finished. */
+    List<Claim> unfinishedOn(List<String> sources) throws IOException {
+        return names.contains(FINISHED)
+                ? List.of()
+                : read().stream().filter(claim -> sources.contains(claim.source())).toList();
     }
 
     /** Call it only when the metadata has all restored topics. */

@@ -44,12 +44,7 @@ final class Claimant {
         // A restore finishes after it has written its manifests, so the claims are listed first.
         ClaimFiles files = new ClaimFiles(objects.store(), cluster);
         this.claimedMs = files.claimedMs();
-        this.unfinished =
-                files.isFinished()
-                        ? List.of()
-                        : files.read().stream()
-                                .filter(claim -> owners.contains(claim.source()))
-                                .toList();
+        this.unfinished = files.unfinishedOn(owners);
         this.topics = new HashSet<>(StoredLogs.topics(objects.store(), cluster));
         for (Claim claim : unfinished) {
             for (Claim.Log log : claim.logs()) {

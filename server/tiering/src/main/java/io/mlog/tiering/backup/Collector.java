@@ -167,7 +167,7 @@ public final class Collector {
     /**
      * Stops keeping objects for another cluster. Blocks.
      *
-     * @throws MlogException if the store has no such cluster
+     * @throws MlogException if the store has no such cluster, or the metadata version is held
      */
     public void release(String cluster) throws IOException {
         ObjectStore store = objects.store();
@@ -176,6 +176,12 @@ public final class Collector {
                     ErrorCode.INVALID_REQUEST,
                     "the remote store has no other cluster with the ID '%s': run 'mlog why cluster' to list the claims"
                             .formatted(cluster));
+        }
+        if (!ClaimFiles.areWrittenBy(log.image())) {
+            throw new MlogException(
+                    ErrorCode.INVALID_REQUEST,
+                    "a release cannot be stored at metadata version %d: run 'mlog cluster finish-upgrade' first"
+                            .formatted(log.image().level()));
         }
         boolean takenOver =
                 log.image()
@@ -223,7 +229,7 @@ public final class Collector {
     /** Replaces a claim that was deleted, or that an earlier version never wrote. */
     private void renewClaim(MetadataImage now) throws IOException {
         RestoreState state = now.remote().restore().orElse(null);
-        if (state == null) {
+        if (state == null || !ClaimFiles.areWrittenBy(now)) {
             return;
         }
         ClaimFiles own = new ClaimFiles(objects.store(), objects.cluster());

@@ -39,6 +39,7 @@ final class InheritedObjects {
     private final Map<String, RemoteLog.Version> collected = new ConcurrentHashMap<>();
 
     private final Set<String> returned = ConcurrentHashMap.newKeySet();
+    private final Set<String> awaitingUpgrade = ConcurrentHashMap.newKeySet();
     private final Map<String, Set<TopicIdPartition>> unrestored = new ConcurrentHashMap<>();
 
     /**
@@ -90,9 +91,16 @@ final class InheritedObjects {
                             || backups.stream()
                                     .anyMatch(backup -> isNewer(backup, state, claims))) {
                 returned.add(cluster);
+                awaitingUpgrade.remove(cluster);
                 break;
             }
             returned.remove(cluster);
+            if (claims.isEmpty() && !backups.isEmpty() && !ClaimFiles.areWrittenBy(image)) {
+                // Until the claim is written, only the backup says which records were restored.
+                awaitingUpgrade.add(cluster);
+                break;
+            }
+            awaitingUpgrade.remove(cluster);
             owners.add(
                     released.isPresent()
                             ? new Owner(cluster, backups, Optional.empty(), Set.of())
@@ -113,7 +121,9 @@ final class InheritedObjects {
 
     private static boolean isNewer(Backup backup, RestoreState state, List<Claim> claims) {
         if (backup.cluster().equals(state.source())) {
-            return backup.index() > state.backupIndex();
+            return backup.index() > state.backupIndex()
+                    || (backup.index() == state.backupIndex()
+                            && backup.timeMs() > state.backupTimeMs());
         }
         return claims.isEmpty()
                 ? backup.timeMs() > state.backupTimeMs()
@@ -182,8 +192,12 @@ final class InheritedObjects {
         }
         kept.remove(partition);
         if (names.removeIf(name -> references.contains(owner.cluster, name))) {
-            // If the owner returns, it needs this manifest to read the objects that remain.
-            restored.map(Keys::manifest).ifPresent(names::remove);
+            // If the owner returns, it needs its newest manifest to read the objects that remain.
+            restored.ifPresent(version ->
+                    names.removeIf(name ->
+                            name.endsWith(".manifest")
+                                    && Keys.versionOf(name).orElseThrow().sequence()
+                                            >= version.sequence()));
         }
         Sweep sweep = new Sweep(objects, owner.cluster, partition, claimants, delete);
         for (String name : names) {
@@ -208,7 +222,9 @@ final class InheritedObjects {
 
     Stream<ClaimReport> reports() {
         return Stream.concat(
-                returned.stream().map(ClaimReport.Returned::new),
+                Stream.concat(
+                        returned.stream().map(ClaimReport.Returned::new),
+                        awaitingUpgrade.stream().map(ClaimReport.AwaitingUpgrade::new)),
                 unrestored.entrySet().stream()
                         .filter(each ->
                                 !each.getValue().isEmpty() && !returned.contains(each.getKey()))

@@ -21,6 +21,7 @@ public final class MetadataBackups {
     private final BackupCipher cipher;
     private final AtomicBoolean warnedOfUsers = new AtomicBoolean();
     private final AtomicBoolean busy = new AtomicBoolean();
+    private final AtomicBoolean checking = new AtomicBoolean();
     private volatile long savedIndex = -1;
 
     /** When the store was first found to lack the present metadata; 0 while it has it. */
@@ -41,6 +42,27 @@ public final class MetadataBackups {
         if (image.appliedIndex() != savedIndex && busy.compareAndSet(false, true)) {
             behindSinceMs = behindSinceMs == 0 ? clock.millis() : behindSinceMs;
             workers.execute(() -> save(image));
+        } else if (checking.compareAndSet(false, true)) {
+            workers.execute(this::checkSaved);
+        }
+    }
+
+    /** An idle cluster would otherwise never replace a backup that someone else has deleted. */
+    private void checkSaved() {
+        long index = savedIndex;
+        try {
+            if (index >= 0
+                    && Backup.list(objects.store(), objects.cluster()).stream()
+                            .noneMatch(backup -> backup.index() >= index)) {
+                LOG.warn(
+                        "backup {} of the metadata is missing from the remote store, and will be written again",
+                        index);
+                savedIndex = -1;
+            }
+        } catch (IOException failure) {
+            LOG.debug("the backups in the remote store cannot be listed", failure);
+        } finally {
+            checking.set(false);
         }
     }
 

@@ -37,6 +37,12 @@ record RestoreClaim(RestoreContext context, StoredBackups.Found found, RestorePl
                     "cluster %s has released this cluster's claim: %s, so restore a new cluster instead"
                             .formatted(source, risk));
         }
+        if (!isPossible(context)) {
+            warnings.add(
+                    "this cluster cannot claim the objects of cluster %s at metadata version %d: keep that cluster stopped during the restore, or run 'mlog cluster finish-upgrade' first"
+                            .formatted(source, context.log().image().level()));
+            return warnings;
+        }
         try {
             own().probe();
         } catch (IOException failure) {
@@ -49,7 +55,7 @@ record RestoreClaim(RestoreContext context, StoredBackups.Found found, RestorePl
      * @throws MlogException if the objects are not protected afterwards
      */
     void store() throws IOException {
-        if (plan.topics().stream().noneMatch(plan::isBackedUp)) {
+        if (!isPossible(context) || plan.topics().stream().noneMatch(plan::isBackedUp)) {
             return;
         }
         Map<TopicIdPartition, RemoteLog> logs = new HashMap<>();
@@ -78,6 +84,10 @@ record RestoreClaim(RestoreContext context, StoredBackups.Found found, RestorePl
                     "the backup %s was deleted before it could be claimed: run the command again to use a newer one"
                             .formatted(found.backup().key()));
         }
+    }
+
+    static boolean isPossible(RestoreContext context) {
+        return ClaimFiles.areWrittenBy(context.log().image());
     }
 
     private ClaimFiles own() throws IOException {

@@ -8,6 +8,7 @@ import io.mlog.core.metadata.command.MetadataCommand;
 import io.mlog.core.metadata.command.RestoreStep;
 import io.mlog.core.metadata.image.MetadataImage;
 import io.mlog.core.metadata.image.MetadataLevel;
+import io.mlog.core.metadata.image.RemoteLog;
 import io.mlog.core.metadata.image.TopicImage;
 import io.mlog.model.TopicId;
 import io.mlog.model.TopicIdPartition;
@@ -196,6 +197,56 @@ class ClaimsTest {
     }
 
     @Test
+    void aRestoreAtAHeldVersionWarnsAndWritesNoClaim() throws IOException {
+        Member held = new Member("held", MetadataLevel.TIERED_STORAGE);
+        held.beforePut = key -> assertThat(key).doesNotContain("/claims/");
+        assertThat(held.restorer.plan(order("source", true)).warnings())
+                .anyMatch(each -> each.contains("cannot claim"));
+
+        held.restore(order("source", true));
+        held.deleteTopic();
+
+        assertThat(bucket.keys("")).contains(data);
+        assertThat(held.collector.claims())
+                .containsExactly(new ClaimReport.AwaitingUpgrade("source"));
+        assertThatThrownBy(() -> held.collector.release("source"))
+                .hasMessageContaining("finish-upgrade");
+
+        held.beforePut = _ -> {};
+        held.cluster.apply(new MetadataCommand.RaiseLevel(MetadataLevel.SAFEGUARDS));
+        held.collect();
+        assertThat(bucket.keys("")).doesNotContain(data);
+        assertThat(held.collector.claims()).isEmpty();
+    }
+
+    @Test
+    void anIdleSourceAtAHeldVersionShowsThatItRunsWithoutANewFormat() throws IOException {
+        Member held = new Member("held", MetadataLevel.TIERED_STORAGE);
+        held.restore(order("source", false));
+        held.collect();
+        drill.restore(order("held", true));
+
+        held.collector.survey();
+        drill.deleteTopic();
+
+        assertThat(bucket.keys("held/claims/")).isEmpty();
+        assertThat(drill.collector.claims()).containsExactly(new ClaimReport.Returned("held"));
+    }
+
+    @Test
+    void aTakeOverKeepsAManifestThatTheSourceWroteAfterItsBackup() throws IOException {
+        String newest =
+                Keys.directory("source", ID)
+                        + Keys.manifest(new RemoteLog.Version(2, StoredCluster.EPOCH, 0));
+        bucket.put(newest);
+
+        drill.restore(order("source", true));
+        drill.collect();
+
+        assertThat(bucket.keys("source/logs/")).contains(data, newest);
+    }
+
+    @Test
     void aDryRunFindsAMissingObjectAndLeavesNothing() throws IOException {
         assertThat(drill.restorer.plan(order("source", false)).incomplete()).isZero();
         bucket.store.delete(data);
@@ -350,7 +401,11 @@ class ClaimsTest {
         Visitor beforeDelete = _ -> {};
 
         Member(String id) {
-            cluster = new StoredCluster(id, this);
+            this(id, MetadataLevel.NEWEST);
+        }
+
+        Member(String id, int level) {
+            cluster = new StoredCluster(id, this, level);
             collector =
                     new Collector(cluster.objects, cluster, Runnable::run, cluster.timer, DELAY_MS);
             restorer =
