@@ -257,9 +257,12 @@ public final class AdminClient implements AutoCloseable {
     /**
      * Makes the controller's remote store the cluster's store. The backups that another copy of the
      * cluster has written there are permanently deleted.
+     *
+     * @param dryRun whether to change nothing
+     * @return what the adoption gives up, as sentences
      */
-    public void adoptStore() {
-        read(new AdoptStore.Request());
+    public List<String> adoptStore(boolean dryRun) {
+        return read(new AdoptStore.Request(dryRun)).losses();
     }
 
     /** Makes the controller carry out the balancer's plan now, and returns when it has begun. */

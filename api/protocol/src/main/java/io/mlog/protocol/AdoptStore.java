@@ -1,5 +1,7 @@
 package io.mlog.protocol;
 
+import java.util.List;
+
 /**
  * Makes the controller's remote store the cluster's store, and discards the backups that another
  * copy of the cluster has written there.
@@ -7,14 +9,18 @@ package io.mlog.protocol;
 public final class AdoptStore {
     private AdoptStore() {}
 
-    /** The request; it has no fields. */
-    public record Request() implements RpcRequest<Response> {
+    /** The request. With {@code dryRun}, nothing is changed. */
+    public record Request(@OmitDefault boolean dryRun) implements RpcRequest<Response> {
         @Override
         public Class<Response> responseType() {
             return Response.class;
         }
     }
 
-    /** The store is adopted. */
-    public record Response() implements RpcResponse {}
+    /** What the adoption gives up, as sentences for the operator. */
+    public record Response(@OmitDefault List<String> losses) implements RpcResponse {
+        public Response {
+            losses = List.copyOf(losses);
+        }
+    }
 }

@@ -80,7 +80,7 @@ final class RemoteFindings {
                             Finding.WARNING,
                             "WRONG_STORE",
                             0,
-                            "%s uploads nothing and applies no local retention, because %s. Mount the store, finish copying it, or correct remote-store; every broker must see the same store. Only if the cluster's store is lost for good, and the controller sees its replacement, run mlog remote adopt --yes."
+                            "%s uploads nothing and applies no local retention, because %s. Mount the store, finish copying it, or correct remote-store; every broker must see the same store. Only if the cluster's store is lost for good, and the controller sees its replacement, run mlog remote adopt."
                                     .formatted(node, store.detail()));
             case FOREIGN_HISTORY ->
                     findings.add(
@@ -90,7 +90,7 @@ final class RemoteFindings {
                                     "cluster",
                                     "",
                                     0,
-                                    "Another copy of this cluster has written to the remote store, so uploads, backups, deletions and local retention have stopped. Either a clone was started, or this cluster runs on old metadata. To keep the other copy's records, stop this cluster, and use that copy or restore its backup into a new cluster. To keep this cluster and permanently delete what only the other copy has stored, stop that copy and run mlog remote adopt --yes."));
+                                    "Another copy of this cluster has written to the remote store, so uploads, backups, deletions and local retention have stopped. Either a clone was started, or this cluster runs on old metadata. To keep the other copy's records, stop this cluster, and use that copy or restore its backup into a new cluster. To keep this cluster and permanently delete what only the other copy has stored, stop that copy and run mlog remote adopt."));
             case BACKUP_AVAILABLE ->
                     findings.add(
                             new Finding(

@@ -19,7 +19,7 @@ record RestoreHandler(Services services) {
         requests.on(RestoreCluster.Request.class, this::restore)
                 .on(ReleaseClaim.Request.class, this::release)
                 .on(CountServed.Request.class, (_, call) -> count(call))
-                .on(AdoptStore.Request.class, (_, call) -> adopt(call));
+                .on(AdoptStore.Request.class, this::adopt);
     }
 
     private void restore(RestoreCluster.Request request, Call call) {
@@ -97,18 +97,20 @@ record RestoreHandler(Services services) {
         }
     }
 
-    private void adopt(Call call) {
+    private void adopt(AdoptStore.Request request, Call call) {
         if (!ControllerRedirect.sent(services, call, "the adoption of a store")) {
+            var losses = services.restore().adoptStore(request.dryRun());
             call.answerWhenDone(
-                    call.caller()
-                            .audited(
-                                    "adopt the remote store",
-                                    Caller.resource(
-                                            ResourceType.CLUSTER, ResourceType.CLUSTER_NAME),
-                                    services.restore()
-                                            .adoptStore()
-                                            .thenApply(done -> new AdoptStore.Response())),
-                    response -> response);
+                    request.dryRun()
+                            ? losses
+                            : call.caller()
+                                    .audited(
+                                            "adopt the remote store",
+                                            Caller.resource(
+                                                    ResourceType.CLUSTER,
+                                                    ResourceType.CLUSTER_NAME),
+                                            losses),
+                    AdoptStore.Response::new);
         }
     }
 

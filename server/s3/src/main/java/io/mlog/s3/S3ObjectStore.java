@@ -262,6 +262,11 @@ final class S3ObjectStore implements ObjectStore {
     }
 
     @Override
+    public boolean canBeUnmounted() {
+        return false;
+    }
+
+    @Override
     public void close() {
         client.close();
     }

@@ -27,8 +27,11 @@ public interface RestoreService {
     /** The backup of this cluster, from which another one can be restored. */
     BackupService backup();
 
-    /** Continues with this broker's store and this cluster's history, instead of a restore. */
-    CompletableFuture<Void> adoptStore();
+    /**
+     * Continues with this broker's store and this cluster's history, and returns what that gives
+     * up.
+     */
+    CompletableFuture<List<String>> adoptStore(boolean dryRun);
 
     /**
      * What an operator asks for.

@@ -13,6 +13,7 @@ import io.mlog.core.metadata.image.RemoteLog;
 import io.mlog.storage.remote.ObjectStore;
 import io.mlog.tiering.backup.Backup;
 import io.mlog.tiering.backup.BackupCipher;
+import io.mlog.tiering.backup.ClaimFiles;
 import io.mlog.tiering.identity.StoreGuard;
 import io.mlog.tiering.identity.StoreGuard.State;
 import io.mlog.tiering.objects.Keys;
@@ -112,7 +113,12 @@ final class StoreGuardTest {
         work(1);
         Broker replaced = new Broker(cluster, elsewhere.store, true).expect(State.WRONG_STORE);
 
-        replaced.guard.adopt().join();
+        assertThat(replaced.guard.adopt(true).join())
+                .singleElement()
+                .asString()
+                .contains("1 of 1 checked partition", "orders-0");
+        assertThat(elsewhere.keys("")).isEmpty();
+        replaced.guard.adopt(false).join();
 
         replaced.expect(State.CONFIRMED).objects.confirm();
         controller.cannotChange();
@@ -154,12 +160,56 @@ final class StoreGuardTest {
         controller.expect(State.FOREIGN_HISTORY).cannotChange();
         clone.expect(State.FOREIGN_HISTORY).cannotChange();
 
-        controller.guard.adopt().join();
+        controller.guard.adopt(false).join();
         controller.expect(State.CONFIRMED);
         clone.expect(State.FOREIGN_HISTORY);
         assertThat(Backup.list(cluster.store, "c"))
                 .singleElement()
                 .matches(own -> own.index() < 1000);
+    }
+
+    @Test
+    void anOriginalThatStartsAfterItsCloneStopsItOnlyBeforeADeletion() throws IOException {
+        work(1);
+        elsewhere.goBackTo(cluster.image());
+        Broker clone = new Broker(elsewhere, cluster.store, true).expect(State.CONFIRMED);
+        backUp(elsewhere.image());
+        Broker original = new Broker(cluster, cluster.store, true).expect(State.FOREIGN_HISTORY);
+        original.expect(State.FOREIGN_HISTORY);
+        clone.expect(State.CONFIRMED);
+
+        elsewhere.apply(new MetadataCommand.DeleteTopic("orders", StoredCluster.ID.topicId()));
+        backUp(elsewhere.image());
+        original.expect(State.FOREIGN_HISTORY);
+        clone.expect(State.FOREIGN_HISTORY).cannotChange();
+
+        clone.guard.adopt(false).join();
+        List<String> chosen = cluster.keys("");
+        original.expect(State.FOREIGN_HISTORY);
+        assertThat(cluster.keys("")).isEqualTo(chosen);
+        clone.expect(State.CONFIRMED);
+    }
+
+    @Test
+    void anAdoptionNamesTheOtherCopysUploadsAndWaitsForTheirRestore() throws IOException {
+        work(1);
+        elsewhere.goBackTo(cluster.image());
+        work(1);
+        backUp(cluster.image());
+        Broker old = new Broker(elsewhere, cluster.store, true).expect(State.FOREIGN_HISTORY);
+        List<String> before = cluster.keys("c/");
+
+        assertThat(old.guard.adopt(true).join())
+                .anyMatch(each -> each.contains("permanently deleted: orders-0"));
+        ClaimFiles restore = new ClaimFiles(cluster.store, "rescue");
+        restore.claim(cluster.image(), Map.of(), 1, 1);
+        assertThatThrownBy(() -> old.guard.adopt(false).join())
+                .hasMessageContaining("unfinished restore of cluster rescue");
+        assertThat(cluster.keys("c/")).isEqualTo(before);
+
+        restore.finish();
+        old.guard.adopt(false).join();
+        old.expect(State.CONFIRMED);
     }
 
     @Test
@@ -187,7 +237,7 @@ final class StoreGuardTest {
         work(5);
         long index = cluster.appliedIndex();
 
-        controller.expect(State.CONFIRMED).guard.adopt().join();
+        controller.expect(State.CONFIRMED).guard.adopt(false).join();
 
         assertThat(cluster.appliedIndex()).isEqualTo(index);
         assertThat(cluster.keys("c/identity/")).filteredOn(key -> key.endsWith(".mark")).hasSize(2);
@@ -214,7 +264,7 @@ final class StoreGuardTest {
         cluster.goBackTo(cluster.image().stepped(20));
         controller.expect(State.FOREIGN_HISTORY).cannotChange();
 
-        controller.guard.adopt().join();
+        controller.guard.adopt(false).join();
 
         controller.expect(State.CONFIRMED);
         assertThat(cluster.keys("c/identity/")).isEmpty();

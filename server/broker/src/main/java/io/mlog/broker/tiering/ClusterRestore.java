@@ -17,7 +17,6 @@ import io.mlog.services.FindingReport;
 import io.mlog.services.PartitionStatus;
 import io.mlog.services.RestoreService;
 import io.mlog.tiering.Tiering;
-import io.mlog.tiering.identity.StoreGuard;
 import io.mlog.tiering.restore.RestoreContext;
 import io.mlog.tiering.restore.Restorer;
 import java.io.IOException;
@@ -189,9 +188,9 @@ public final class ClusterRestore implements Feature, RestoreService {
     }
 
     @Override
-    public CompletableFuture<Void> adoptStore() {
+    public CompletableFuture<List<String>> adoptStore(boolean dryRun) {
         return tiering.guard()
-                .map(StoreGuard::adopt)
+                .map(guard -> guard.adopt(dryRun))
                 .orElseGet(() ->
                         CompletableFuture.failedFuture(
                                 new MlogException(

@@ -78,6 +78,11 @@ public interface ObjectStore extends Closeable {
      */
     List<String> list(String directory, String after) throws IOException;
 
+    /** Whether another store can take this one's place during a call, as beneath a mount point. */
+    default boolean canBeUnmounted() {
+        return true;
+    }
+
     /** Receives the names of {@link #forEach}. */
     interface Visitor {
         void visit(String name) throws IOException;

@@ -20,7 +20,7 @@ import java.util.regex.Pattern;
  * <pre>
  * CLUSTER_ID/identity/ID.store             written before the metadata records the ID
  *                     SEQUENCE-NONCE.mark  written after the metadata records the mark
- *                     ID.contested         a running copy of the cluster has seen a foreign mark
+ *                     ID.contested         one copy of the cluster stops the other
  * </pre>
  */
 record IdentityObjects(ObjectStore store, String cluster, List<String> names) {

@@ -25,6 +25,16 @@ final class StoreContents {
 
     /** The keys of the newest manifests that the metadata names. */
     static List<String> manifests(MetadataImage image) {
+        return newestLogs(image).stream().map(id -> manifest(image, id)).toList();
+    }
+
+    static String manifest(MetadataImage image, TopicIdPartition id) {
+        return Keys.directory(image.clusterId(), id)
+                + Keys.manifest(image.remote().of(id).version());
+    }
+
+    /** The partitions with the newest uploads. */
+    static List<TopicIdPartition> newestLogs(MetadataImage image) {
         return partitions(image)
                 .filter(id ->
                         image.remote().of(id).hasManifest() && !image.remote().of(id).isEmpty())
@@ -33,10 +43,24 @@ final class StoreContents {
                                         -image.remote().of(id).uploadedMs())
                                 .thenComparing(TopicIdPartition::toString))
                 .limit(MOST_MANIFESTS)
-                .map(id ->
-                        Keys.directory(image.clusterId(), id)
-                                + Keys.manifest(image.remote().of(id).version()))
                 .toList();
+    }
+
+    /** Whether {@code other} has given up a remote log that {@code own} can still read. Blocks. */
+    static boolean endangers(ObjectStore store, MetadataImage other, MetadataImage own)
+            throws IOException {
+        List<TopicIdPartition> deleted =
+                partitions(own)
+                        .filter(id ->
+                                !own.remote().of(id).isEmpty() && other.remote().of(id).isEmpty())
+                        .limit(MOST_MANIFESTS)
+                        .toList();
+        for (TopicIdPartition id : deleted) {
+            if (IdentityObjects.exists(store, manifest(own, id))) {
+                return true;
+            }
+        }
+        return false;
     }
 
     /** The first of the keys that the store lacks. Blocks. */
@@ -85,7 +109,7 @@ final class StoreContents {
         return false;
     }
 
-    private static Stream<TopicIdPartition> partitions(MetadataImage image) {
+    static Stream<TopicIdPartition> partitions(MetadataImage image) {
         return image.remote().logs().entrySet().stream()
                 .flatMap(topic ->
                         topic.getValue().keySet().stream()

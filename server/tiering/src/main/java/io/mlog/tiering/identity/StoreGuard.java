@@ -68,8 +68,8 @@ public final class StoreGuard implements RemoteObjects.Gate {
             RandomGenerator random,
             BackupCipher cipher) {}
 
-    private interface Step {
-        CompletableFuture<Void> run() throws IOException;
+    private interface Step<T> {
+        CompletableFuture<T> run() throws IOException;
     }
 
     /** What a check has read, and the metadata from before it began. */
@@ -89,6 +89,7 @@ public final class StoreGuard implements RemoteObjects.Gate {
     private volatile long markedCommands = -1;
     private volatile @Nullable Backup ownBackup;
     private volatile @Nullable Backup foreignBackup;
+    private volatile @Nullable Backup examinedBackup;
 
     public StoreGuard(Context context) {
         this.context = context;
@@ -151,18 +152,19 @@ public final class StoreGuard implements RemoteObjects.Gate {
     }
 
     /**
-     * Makes this broker's store the cluster's store, and this cluster's history the valid one. The
-     * backups of another history are deleted, because a restore or the collector would use them.
+     * Makes this broker's store the cluster's store, and this cluster's history the valid one.
+     *
+     * @return what is given up
      */
-    public synchronized CompletableFuture<Void> adopt() {
-        CompletableFuture<Void> adopted =
+    public synchronized CompletableFuture<List<String>> adopt(boolean dryRun) {
+        CompletableFuture<List<String>> adopted =
                 after(
                         after(running, this::barrier),
                         () -> {
                             Seen seen = read();
-                            return after(barrier(), () -> adopt(seen));
+                            return after(barrier(), () -> adopt(seen, dryRun));
                         });
-        running = adopted.exceptionally(reported -> null);
+        running = adopted.thenRun(() -> {}).exceptionally(reported -> null);
         return adopted.exceptionally(thrown -> {
             Throwable cause = MlogException.causeOf(thrown);
             throw cause instanceof MlogException known
@@ -173,17 +175,21 @@ public final class StoreGuard implements RemoteObjects.Gate {
         });
     }
 
-    private CompletableFuture<Void> adopt(Seen seen) throws IOException {
-        MetadataImage image = log.image();
+    private CompletableFuture<List<String>> adopt(Seen seen, boolean dryRun) throws IOException {
+        Adoption adoption =
+                new Adoption(
+                        seen.listed.store(),
+                        log.image(),
+                        identity().contested() || isForeign(seen));
+        List<String> losses = adoption.losses();
+        return (dryRun ? done() : carryOut(adoption, seen)).thenApply(ended -> losses);
+    }
+
+    private CompletableFuture<Void> carryOut(Adoption adoption, Seen seen) throws IOException {
+        MetadataImage image = adoption.image();
         StoreIdentity identity = image.remote().identity();
-        ObjectStore store = seen.listed.store();
-        if (identity.contested() || isForeign(seen)) {
-            Backup own = Backup.write(store, image, context.clock.millis(), context.cipher);
-            for (Backup other : Backup.list(store, image.clusterId())) {
-                if (!other.equals(own)) {
-                    store.delete(other.key());
-                }
-            }
+        if (adoption.foreign()) {
+            adoption.replaceBackups(context.clock.millis(), context.cipher);
         } else if (seen.listed.confirms(seen.before.remote().identity())) {
             return inspect();
         }
@@ -204,6 +210,9 @@ public final class StoreGuard implements RemoteObjects.Gate {
     private CompletableFuture<Void> inspect() throws IOException {
         if (identity().contested()) {
             decide(State.FOREIGN_HISTORY, identity(), FOREIGN);
+            if (context.isController.getAsBoolean()) {
+                objectToDeletions();
+            }
             return done();
         }
         Seen seen = read();
@@ -277,6 +286,32 @@ public final class StoreGuard implements RemoteObjects.Gate {
             seen.listed.add(IdentityObjects.objection(identity));
         }
         return commit(identity, identity.asContested());
+    }
+
+    /**
+     * Of two equal copies, the one that starts second looks outdated, although it may be the
+     * original. It stops the other copy only if that copy is about to delete a remote log that this
+     * one reads.
+     */
+    private void objectToDeletions() throws IOException {
+        MetadataImage image = log.image();
+        StoreIdentity identity = image.remote().identity();
+        ObjectStore store = context.store.open();
+        List<Backup> backups = Backup.list(store, image.clusterId());
+        if (backups.isEmpty() || backups.getLast().equals(examinedBackup)) {
+            return;
+        }
+        MetadataImage other = StoreContents.newest(store, backups);
+        StoreIdentity its = other.remote().identity();
+        // An adoption has chosen the other copy, and has deleted this copy's ID.
+        IdentityObjects listed = IdentityObjects.list(store, image.clusterId());
+        if (listed.names().contains(IdentityObjects.label(identity))
+                && its.sequence() >= identity.sequence()
+                && its.nonce() != identity.nonce()
+                && StoreContents.endangers(store, other, image)) {
+            listed.add(IdentityObjects.objection(identity));
+        }
+        examinedBackup = backups.getLast();
     }
 
     /** Accepts a store without a current identity if it holds what the metadata names. */
@@ -392,7 +427,7 @@ public final class StoreGuard implements RemoteObjects.Gate {
                 });
     }
 
-    private CompletableFuture<Void> after(CompletableFuture<Void> first, Step next) {
+    private <T> CompletableFuture<T> after(CompletableFuture<Void> first, Step<T> next) {
         return first.thenComposeAsync(
                 ended -> {
                     try {

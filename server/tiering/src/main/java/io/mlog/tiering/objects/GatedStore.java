@@ -11,8 +11,10 @@ record GatedStore(ObjectStore store, RemoteObjects.Gate gate) implements ObjectS
     public void put(String key, Content content) throws IOException {
         gate.confirm(store);
         store.put(key, content);
-        // If a mount has vanished meanwhile, the object may be in the directory beneath it.
-        gate.confirm(store);
+        if (store.canBeUnmounted()) {
+            // If a mount has vanished meanwhile, the object may be in the directory beneath it.
+            gate.confirm(store);
+        }
     }
 
     @Override

@@ -10,6 +10,7 @@ import io.mlog.systemtests.harness.BrokerProcess;
 import io.mlog.systemtests.harness.ClusterProcesses;
 import io.mlog.systemtests.harness.Folders;
 import io.mlog.systemtests.harness.KafkaClients;
+import io.mlog.systemtests.harness.Ran;
 import io.mlog.systemtests.harness.SeaweedFs;
 import io.mlog.systemtests.harness.SharedSeaweedFs;
 import java.io.IOException;
@@ -103,7 +104,9 @@ abstract class WrongStoreMistakes {
             Finding wrong = why.await("WRONG_STORE");
             assertThat(other.list("", "")).isEmpty();
 
-            why.run(wrong, ADOPT).ok();
+            assertThat(why.run(wrong, ADOPT, "--dry-run").ok().out()).contains("found nothing");
+            assertThat(other.list("", "")).isEmpty();
+            why.run(wrong, ADOPT, "--yes").ok();
 
             why.awaitNo("WRONG_STORE");
             awaitOffset(broker, OffsetSpec.earliestLocal(), 1);
@@ -129,7 +132,10 @@ abstract class WrongStoreMistakes {
         try (BrokerProcess old = on(store, BrokerProcess.in(copy))) {
             old.start();
             produce(old);
-            new Why(old.address()).await("FOREIGN_HISTORY");
+            Why why = new Why(old.address());
+            Ran unconfirmed = why.run(why.await("FOREIGN_HISTORY"), ADOPT);
+            assertThat(unconfirmed.exit()).isOne();
+            assertThat(unconfirmed.out()).contains("permanently deleted: orders-0");
             old.stop();
         }
         assertThat(files(store)).isEqualTo(before);
@@ -156,7 +162,7 @@ abstract class WrongStoreMistakes {
                 Finding foreign = new Why(clone.address()).await("FOREIGN_HISTORY");
 
                 Why why = new Why(original.address());
-                why.run(foreign, ADOPT).ok();
+                why.run(foreign, ADOPT, "--yes").ok();
 
                 why.awaitNo("FOREIGN_HISTORY");
                 produce(original);

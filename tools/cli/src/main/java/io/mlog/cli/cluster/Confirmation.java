@@ -11,11 +11,11 @@ import java.util.Set;
 import java.util.function.Consumer;
 
 /** Asks the operator at the terminal whether to continue. */
-final class Confirmation {
+public final class Confirmation {
     private Confirmation() {}
 
     /** Whether the operator agrees. Otherwise {@code say} receives the reason to print. */
-    static boolean ask(PrintWriter prompt, Consumer<String> say) throws IOException {
+    public static boolean ask(PrintWriter prompt, Consumer<String> say) throws IOException {
         if (!Terminal.is(Terminal.Stream.IN)) {
             say.accept("nothing was changed: add --yes to confirm");
             return false;

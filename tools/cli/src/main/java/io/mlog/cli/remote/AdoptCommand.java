@@ -1,14 +1,18 @@
 package io.mlog.cli.remote;
 
+import io.mlog.cli.cluster.Confirmation;
 import io.mlog.cli.terminal.BrokerOptions;
 import io.mlog.cli.terminal.OutputOption;
 import io.mlog.client.AdminClient;
-import io.mlog.model.ErrorCode;
-import io.mlog.model.MlogException;
+import java.io.IOException;
+import java.io.PrintWriter;
+import java.util.List;
 import java.util.concurrent.Callable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
+import picocli.CommandLine.Spec;
 
 /** Lets a cluster continue on a remote store that it cannot confirm. */
 @Command(
@@ -18,29 +22,43 @@ import picocli.CommandLine.Option;
             "Use it if the cluster's store is lost for good, or to choose this cluster over a copy"
                     + " that has written to the same store. The copy's backups, and later the"
                     + " records that only the copy has uploaded, are permanently deleted."
+                    + " The command shows what is given up and asks for confirmation."
         },
         mixinStandardHelpOptions = true,
         footerHeading = "%nExamples:%n",
-        footer = "  mlog remote adopt --yes")
+        footer = {"  mlog remote adopt --dry-run", "  mlog remote adopt"})
 final class AdoptCommand implements Callable<Integer> {
+    @Spec private CommandSpec spec = CommandSpec.create();
     @Mixin private BrokerOptions connect = new BrokerOptions();
     @Mixin private OutputOption output = new OutputOption();
 
     @Option(
             names = {"-y", "--yes"},
-            description =
-                    "Confirm that records in another store, or of another copy, are given up.")
+            description = "Do not ask for confirmation.")
     private boolean yes;
 
+    @Option(names = "--dry-run", description = "Show what would be given up, but change nothing.")
+    private boolean dryRun;
+
     @Override
-    public Integer call() {
-        if (!yes) {
-            throw new MlogException(
-                    ErrorCode.INVALID_REQUEST,
-                    "nothing was changed: add --yes to give up the records that only another store, or another copy of this cluster, has");
-        }
+    public Integer call() throws IOException {
+        PrintWriter err = spec.commandLine().getErr();
         try (AdminClient admin = AdminClient.connect(connect.connection())) {
-            admin.adoptStore();
+            List<String> losses = admin.adoptStore(true);
+            output.tell(
+                    losses.isEmpty()
+                            ? "the check found nothing that the adoption gives up"
+                            : String.join("\n", losses),
+                    "losses",
+                    losses);
+            if (dryRun) {
+                return 0;
+            }
+            if (!yes && !Confirmation.ask(err, line -> err.println("mlog: " + line))) {
+                err.flush();
+                return 1;
+            }
+            admin.adoptStore(false);
         }
         output.tell("the cluster has adopted the controller's remote store", "adopted", true);
         return 0;
