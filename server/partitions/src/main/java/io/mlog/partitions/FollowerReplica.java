@@ -47,7 +47,9 @@ final class FollowerReplica implements Role {
     /** Whether this replica is in sync and too few replicas would be without it. */
     private boolean needed;
 
-    /** The log start offset taken from the leader; nothing is fetched until it is durable (R13). */
+    /**
+     * A log start offset that the leader relies on; nothing is fetched until it is durable (R13).
+     */
     private long takenLogStart;
 
     /**
@@ -96,6 +98,11 @@ final class FollowerReplica implements Role {
     /** The replica has taken this role: it has to fetch soon, with a log that is durable enough. */
     void begin(PartitionView view) {
         replica.flushUnlessSafe();
+        if (!replica.tiered().remote().isEmpty() && replica.tiered().policy().isDisabled()) {
+            // The leader deletes the remote log on the evidence of the reported start offset.
+            takenLogStart = replica.log().logStartOffset();
+            replica.saveLogStartSoon();
+        }
         damaged =
                 replica.log().isDamaged()
                         && !view.isr().contains(replica.context().self().brokerId());

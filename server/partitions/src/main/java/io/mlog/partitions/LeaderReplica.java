@@ -16,7 +16,9 @@ import io.mlog.services.ReplicaFetchPartition;
 import io.mlog.services.ReplicaIdentity;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.function.IntPredicate;
 import java.util.function.LongConsumer;
@@ -406,14 +408,18 @@ final class LeaderReplica implements Role {
     // ---- followers
 
     /** The local start offsets of all replicas; empty until each has fetched up to {@code end}. */
-    List<Long> localStarts(long end) {
+    Map<Integer, Long> startsByBroker(long end) {
         if (leadership.followers(replica.nowMs()).stream()
                 .anyMatch(each -> !each.inSync() || each.fetchOffset() < end)) {
-            return List.of();
+            return Map.of();
         }
-        List<Long> starts = new ArrayList<>(leadership.followerLogStarts());
-        starts.add(replica.log().logStartOffset());
-        return List.copyOf(starts);
+        Map<Integer, Long> starts = new HashMap<>(leadership.followerLogStarts());
+        starts.put(replica.context().self().brokerId(), replica.log().logStartOffset());
+        return Map.copyOf(starts);
+    }
+
+    List<Long> localStarts(long end) {
+        return List.copyOf(startsByBroker(end).values());
     }
 
     /** The brokers that have a replica. */

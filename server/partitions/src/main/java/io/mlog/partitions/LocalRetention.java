@@ -5,7 +5,9 @@ import io.mlog.core.metadata.image.TopicSettings;
 import io.mlog.model.MlogException;
 import io.mlog.storage.log.RetentionLimits;
 import java.io.IOException;
+import java.util.Optional;
 import java.util.concurrent.atomic.AtomicBoolean;
+import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -18,12 +20,17 @@ final class LocalRetention {
     private static final Logger LOG = LoggerFactory.getLogger(Partition.class);
     private static final long RETRY_MS = 1000;
 
+    /** A check may also fail because an upload has just replaced the manifest. */
+    private static final long REPORT_MS = 5000;
+
     private final ReplicaState replica;
     private final PartitionMaintenance maintenance;
     private final AtomicBoolean checking = new AtomicBoolean();
     private volatile long expiredEnd;
     private volatile long notBeforeMs = Long.MIN_VALUE;
-    private volatile boolean failing;
+    private volatile @Nullable Failure failure;
+
+    private record Failure(long sinceMs, long atMs, String problem) {}
 
     LocalRetention(ReplicaState replica, PartitionMaintenance maintenance) {
         this.replica = replica;
@@ -54,11 +61,18 @@ final class LocalRetention {
 
     /** Starts to look for the expired segments' records in the store. Called without the lock. */
     void checkStore() {
-        if (expiredEnd > replica.log().logStartOffset()
-                && uptimeMs() >= notBeforeMs
-                && checking.compareAndSet(false, true)) {
+        if (expiredEnd <= replica.log().logStartOffset()) {
+            failure = null;
+        } else if (uptimeMs() >= notBeforeMs && checking.compareAndSet(false, true)) {
             replica.tiered().tier().background().execute(this::check);
         }
+    }
+
+    /** Why expired segments have been kept for some time. Any thread. */
+    Optional<String> problem() {
+        return Optional.ofNullable(failure)
+                .filter(last -> last.atMs - last.sinceMs >= REPORT_MS)
+                .map(Failure::problem);
     }
 
     private void check() {
@@ -76,10 +90,10 @@ final class LocalRetention {
             if (stored < wanted) {
                 failed("the remote store lacks offset " + stored);
             } else {
-                failing = false;
+                failure = null;
             }
-        } catch (IOException | MlogException failure) {
-            failed(String.valueOf(failure.getMessage()));
+        } catch (IOException | MlogException thrown) {
+            failed(String.valueOf(thrown.getMessage()));
         } finally {
             checking.set(false);
         }
@@ -92,7 +106,7 @@ final class LocalRetention {
                 dropped[0] =
                         replica.log().deleteExpired(limits(storedEnd), replica.nowMs(), uptimeMs());
                 if (!replica.leads()) {
-                    // The leader learns only a durable start, and needs it when tiering ends.
+                    // The leader learns only a durable start, and needs it if objects are lost.
                     replica.saveLogStartSoon();
                 }
             }
@@ -103,13 +117,14 @@ final class LocalRetention {
     }
 
     private void failed(String problem) {
-        if (!failing && replica.stopped() == null && applies()) {
+        Failure earlier = failure;
+        if (earlier == null && replica.stopped() == null && applies()) {
             LOG.warn(
                     "{} keeps its segments beyond local retention (will retry): {}",
                     replica.name(),
                     problem);
         }
-        failing = true;
+        failure = new Failure(earlier == null ? uptimeMs() : earlier.sinceMs, uptimeMs(), problem);
         notBeforeMs = uptimeMs() + RETRY_MS;
     }
 

@@ -12,6 +12,7 @@ import io.mlog.storage.file.Damage;
 import io.mlog.storage.journal.JournalRound;
 import io.mlog.storage.log.RetentionLimits;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
@@ -160,6 +161,25 @@ public final class PartitionMaintenance implements FlushTarget {
         localRetention.checkStore();
         replica.log().unloadIdleSegments();
         return dropped[0];
+    }
+
+    /**
+     * Each replica's local start offset by broker ID; empty unless all are known. Takes the lock.
+     */
+    public Map<Integer, Long> localStarts() {
+        replica.lock();
+        try {
+            return replica.role() instanceof LeaderReplica leader
+                    ? leader.startsByBroker(replica.tiered().remote().end())
+                    : Map.of();
+        } finally {
+            replica.unlock();
+        }
+    }
+
+    /** Why local retention keeps expired segments, if it does. Any thread. */
+    public Optional<String> localRetentionProblem() {
+        return localRetention.problem();
     }
 
     /** Called without the lock, after retention has dropped that many segments. */

@@ -106,6 +106,7 @@ final class RemoteRestart {
         }
         try {
             ByteBuffer producers = tiered.tier().producers(tiered.id(), remote);
+            requireSkippedRecords(remote, leaderStart);
             long firstOnlyLocal = tiered.firstOnlyLocal(remote);
             LOG.info(
                     "resetting the log of {} to offset {}, the end of its remote log",
@@ -115,6 +116,18 @@ final class RemoteRestart {
                     FollowerTruncation.after(remote, producers, firstOnlyLocal, highWatermark));
         } catch (IOException | MlogException failure) {
             return failed(failure);
+        }
+    }
+
+    /** A new replica may replace the last one that has these records on its disk. */
+    private void requireSkippedRecords(RemoteLog remote, long leaderStart) throws IOException {
+        TieredLog tiered = replica.tiered();
+        if (replica.log().logStartOffset() == replica.log().logEndOffset()) {
+            long from = Math.max(leaderStart, replica.log().logEndOffset());
+            long stored = tiered.tier().storedEnd(tiered, remote, from, remote.end());
+            if (stored < remote.end()) {
+                throw new IOException("the remote store lacks offset " + stored);
+            }
         }
     }
 

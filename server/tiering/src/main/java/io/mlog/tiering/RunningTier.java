@@ -37,6 +37,7 @@ final class RunningTier {
     final RemoteObjects objects;
     final RemoteIndex index;
     final StoredRecords stored;
+    final ObjectAudit audit;
     final RemoteReader reader;
     final MetadataBackups backups;
     final StallGuard restarts;
@@ -81,6 +82,13 @@ final class RunningTier {
         this.index = new RemoteIndex(objects, heapBytes);
         this.stored =
                 new StoredRecords(objects, () -> pointers.image().remote().identity().isRecorded());
+        this.audit =
+                new ObjectAudit(
+                        context.hosted(),
+                        stored,
+                        threads.timer(),
+                        threads.rebuilds(),
+                        settings.deleteDelayMs());
         this.cache = new ChunkCache(context.cache(), heapBytes, threads.timer());
         this.reader =
                 new RemoteReader(
@@ -119,13 +127,7 @@ final class RunningTier {
         long tickMs = Math.clamp(stateMs / 10, LEAST_TICK_MS, MOST_TICK_MS);
         repeat(0, tickMs, () -> checks.tick(uploader::tick));
         repeat(MOST_TICK_MS, MOST_TICK_MS, cache::shrink);
-        ObjectAudit audit =
-                new ObjectAudit(
-                        context.hosted(),
-                        stored,
-                        context.threads().timer(),
-                        context.threads().rebuilds(),
-                        settings.deleteDelayMs());
+
         repeat(ObjectAudit.TICK_MS, ObjectAudit.TICK_MS, audit::tick);
         GapSearch gaps =
                 new GapSearch(

@@ -23,7 +23,7 @@ import io.mlog.tiering.identity.StoreGuard;
 import io.mlog.tiering.objects.RemoteObjects;
 import io.mlog.tiering.objects.RemotePointers;
 import io.mlog.tiering.read.WholeLog;
-import io.mlog.tiering.write.MissingObjectFindings;
+import io.mlog.tiering.write.ReplicaFindings;
 import io.mlog.tiering.write.UploadSchedule;
 import java.io.IOException;
 import java.nio.ByteBuffer;
@@ -243,7 +243,8 @@ public final class Tiering implements Feature, RemoteTier {
     public void report(FindingReport report) {
         RunningTier present = running;
         if (present != null) {
-            MissingObjectFindings.report(present.context.hosted(), report);
+            new ReplicaFindings(pointers.image(), report).add(present.context.hosted());
+            present.audit.report(report);
         }
     }
 

@@ -6,9 +6,13 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.mlog.core.metadata.image.RemoteLog;
 import io.mlog.core.replication.PartitionView;
+import io.mlog.fixtures.LogLines;
+import io.mlog.services.FindingReport;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
+import java.lang.reflect.Proxy;
 import java.nio.file.Path;
+import java.util.Arrays;
 import java.util.List;
 import java.util.Map;
 import org.junit.jupiter.api.Test;
@@ -20,15 +24,27 @@ class MissingObjectsTest {
 
     @ParameterizedTest
     @ValueSource(strings = {".manifest", ".data"})
-    void aSegmentStaysWhileItsObjectsCannotBeRead(String kind) throws IOException {
+    void aSegmentStaysWhileItsObjectsCannotBeRead(String kind) throws Exception {
         TieredPartition log = uploaded(3);
         log.denied = key -> key.endsWith(kind);
         log.uploadAndDropLocally();
         assertThat(log.partition.log().logStartOffset()).isZero();
 
+        assertThat(findings(log)).as("after one failure").isEmpty();
+        for (int round = 0; round < 20; round++) {
+            log.uploadAndDropLocally();
+        }
+        assertThat(findings(log))
+                .contains("LOCAL_RETENTION_BLOCKED", "access denied", "were not checked");
+
         log.denied = key -> false;
-        log.uploadAndDropLocally();
+        try (LogLines lines = LogLines.of(Class.forName("io.mlog.storage.log.Retention"))) {
+            log.uploadAndDropLocally();
+            assertThat(lines.has("offsets 0 to 2 of orders-0", "local.retention.ms=0")).isTrue();
+        }
         assertThat(log.partition.log().logStartOffset()).isEqualTo(3);
+        log.pass(3 * DELETE_DELAY_MS);
+        assertThat(findings(log)).isEmpty();
     }
 
     @Test
@@ -85,6 +101,29 @@ class MissingObjectsTest {
                 .extracting("from", "to")
                 .containsExactly(1L, 3L);
         assertThat(log.read(0, 1)).isNotEmpty();
+        assertThat(findings(log))
+                .contains(
+                        "Offsets 0 to 0 are intact",
+                        "mlog consume orders --partition 0 --max 1",
+                        "--before-offset 3");
+
+        log.partition.apply(
+                new PartitionView(1, 1, 1, List.of(1, 2), List.of(1), 1, Map.of(1, 10L)));
+        assertThat(findings(log)).contains("may still have them").doesNotContain("delete-records");
+    }
+
+    @Test
+    void anIdleClusterReplacesItsDeletedBackup() throws IOException {
+        TieredPartition log = uploaded(1);
+        log.pass(3 * DELETE_DELAY_MS);
+        Path backups = Path.of("/store/cluster/cluster");
+        for (Path backup : log.files.list(backups)) {
+            log.files.delete(backup);
+        }
+
+        log.pass(3 * UPLOAD_MS);
+
+        assertThat(log.files.list(backups)).hasSize(1);
     }
 
     @Test
@@ -108,6 +147,18 @@ class MissingObjectsTest {
         log.pass(UPLOAD_MS + records * 200L);
         assertThat(log.remote().end()).isEqualTo(records);
         return log;
+    }
+
+    /** The arguments of every finding. */
+    private static String findings(TieredPartition log) {
+        StringBuilder text = new StringBuilder();
+        log.tiering.report(
+                (FindingReport)
+                        Proxy.newProxyInstance(
+                                FindingReport.class.getClassLoader(),
+                                new Class<?>[] {FindingReport.class},
+                                (_, _, arguments) -> text.append(Arrays.toString(arguments))));
+        return text.toString();
     }
 
     private static void follow(TieredPartition log) {

@@ -250,6 +250,11 @@ public final class MetadataTopics implements TopicService {
             if (tiering.hasStore() && before.isPresent()) {
                 tiering.check(topic, before.get(), change.after(before.get(), image.level()));
             }
+            image.topic(topic)
+                    .filter(found -> !image.remote().of(found.id()).isEmpty())
+                    .ifPresent(found ->
+                            TieringRules.checkDisabling(
+                                    image, found, change.after(found.configs(), image.level())));
             return configuring(before.orElse(Map.of()), command, validateOnly);
         });
     }

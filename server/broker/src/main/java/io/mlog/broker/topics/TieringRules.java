@@ -14,8 +14,10 @@ import io.mlog.broker.config.RemoteSettings;
 import io.mlog.broker.config.SchemaSettings;
 import io.mlog.broker.config.SettingValues;
 import io.mlog.broker.config.TieringDefaults;
+import io.mlog.core.metadata.image.MetadataImage;
 import io.mlog.core.metadata.image.MetadataLevel;
 import io.mlog.core.metadata.image.TopicConfigs;
+import io.mlog.core.metadata.image.TopicImage;
 import io.mlog.model.ErrorCode;
 import io.mlog.model.InternalTopics;
 import io.mlog.model.MlogException;
@@ -90,6 +92,25 @@ public final class TieringRules {
     void check(String topic, Map<String, String> before, Map<String, String> after) {
         if (hasStore()) {
             new Change(topic, before, after, topicDefaults.get()).check();
+        }
+    }
+
+    /**
+     * Below metadata version 11, disabling deletes the remote log at once, and the next leader
+     * change could lose records. All releases must decide a command alike, so the broker rejects
+     * it.
+     *
+     * @throws MlogException INVALID_CONFIG
+     */
+    static void checkDisabling(MetadataImage image, TopicImage topic, Map<String, String> after) {
+        if (image.level() < MetadataLevel.SAFEGUARDS
+                && TopicConfigs.enablesTiering(topic.configs())
+                && !TopicConfigs.enablesTiering(after)
+                && image.remote().of(topic.id()).keySet().stream()
+                        .anyMatch(index -> image.remote().mayServeReplicas(topic, index, after))) {
+            throw Change.invalid(
+                    "at metadata version %d, disabling remote.storage.enable can lose records that only some replicas of topic '%s' have: run 'mlog cluster finish-upgrade' first, or set remote.log.copy.disable=true to stop uploads"
+                            .formatted(image.level(), topic.name()));
         }
     }
 

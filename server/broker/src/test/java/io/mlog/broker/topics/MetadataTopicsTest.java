@@ -5,6 +5,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.mlog.broker.config.BrokerConfig;
 import io.mlog.core.metadata.command.MetadataCommand;
 import io.mlog.core.metadata.image.MetadataImage;
+import io.mlog.core.metadata.image.MetadataLevel;
+import io.mlog.core.metadata.image.RemoteLog;
 import io.mlog.core.metadata.image.TopicImage;
 import io.mlog.core.metadata.image.TopicSettings;
 import io.mlog.core.replication.IsrMember;
@@ -114,12 +116,47 @@ class MetadataTopicsTest {
         assertThat(created.partitions().getFirst().replicas()).hasSize(2);
     }
 
+    @Test
+    void aHeldVersionRejectsDisablingTheTieringOfAReplicatedTopic() {
+        log.submit(new MetadataCommand.CreateCluster("c", MetadataLevel.TIERED_STORAGE));
+        takeIntoService(1, MetadataLevel.told("0", ""));
+        takeIntoService(2, MetadataLevel.told("0", ""));
+        TopicIdPartition id = new TopicIdPartition(new TopicId(1, 1), 0);
+        log.submit(
+                new MetadataCommand.CreateTopic(
+                        "orders",
+                        id.topicId(),
+                        1,
+                        2,
+                        List.of(),
+                        Map.of("remote.storage.enable", "true")));
+        RemoteLog remote =
+                new RemoteLog(
+                        0, 9, 0, 1, 1, 1, new RemoteLog.Version(1, 0, 0), RemoteLog.Oldest.NONE);
+        log.submit(
+                new MetadataCommand.CommitRemote(
+                        List.of(new MetadataCommand.RemoteChange.Uploaded(id, remote))));
+        Map<String, String> disabled = Map.of("remote.log.delete.on.disable", "true");
+        MetadataTopics topics = topics(Runnable::run);
+
+        assertThat(refusal(topics.replaceConfigs("orders", disabled, false)).reason())
+                .contains("finish-upgrade");
+
+        log.submit(new MetadataCommand.RaiseLevel(MetadataLevel.SAFEGUARDS));
+        topics.replaceConfigs("orders", disabled, false).join();
+        assertThat(log.image().remote().of(id)).isEqualTo(remote);
+    }
+
     private void takeIntoService(int id) {
+        takeIntoService(id, "0.1");
+    }
+
+    private void takeIntoService(int id, String version) {
         HostPort address = new HostPort("127.0.0.1", 9094 + id);
         log.submit(new MetadataCommand.CreateCluster("c"));
         log.submit(
                 new MetadataCommand.RegisterBroker(
-                        "node-" + id, "dir-" + id, 1, null, address, address, null, "0.1"));
+                        "node-" + id, "dir-" + id, 1, null, address, address, null, version));
         log.submit(new MetadataCommand.UnfenceBroker(id, 1, List.of()));
     }
 

@@ -137,21 +137,18 @@ final class RemoteDecider {
                     "disabling remote.storage.enable deletes the remote records of topic '%s': also set remote.log.delete.on.disable=true to confirm that, or set remote.log.copy.disable=true to stop uploads and keep the records"
                             .formatted(topic.name()));
         }
-        if (image.level() >= MetadataLevel.SAFEGUARDS
-                && isSet(topic.configs(), TopicConfigs.REMOTE_STORAGE_ENABLE)
-                && !isCompacted(after)
-                && !InternalTopics.contains(topic.name())) {
-            // Replicas may start at different offsets, so their leader decides what can be deleted.
-            logs.entrySet()
-                    .removeIf(each ->
-                            !each.getValue().isEmpty()
-                                    && topic.partitions().get(each.getKey()).replicas().size() > 1);
-        }
+        boolean defers = image.level() >= MetadataLevel.SAFEGUARDS;
         List<MetadataRecord> records = new ArrayList<>();
-        logs.forEach((index, log) ->
-                records.add(
-                        new RemoteLogChanged(
-                                new TopicIdPartition(topic.id(), index), log.cleared())));
+        logs.forEach((index, log) -> {
+            TopicIdPartition id = new TopicIdPartition(topic.id(), index);
+            if (!defers || !image.remote().mayServeReplicas(topic, index, after)) {
+                records.add(new RemoteLogChanged(id, log.cleared()));
+            } else if (topic.partitions().get(index).hasLeader()) {
+                // The leader decides what can be deleted. A follower that fetches in the next epoch
+                // has stopped its local retention, so the start offset that it reports is final.
+                records.add(nextEpoch(image, id));
+            }
+        });
         return List.copyOf(records);
     }
 

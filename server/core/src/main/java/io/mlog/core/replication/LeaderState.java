@@ -4,7 +4,9 @@ import io.mlog.core.replication.HighWatermark.Durability;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
+import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -170,9 +172,12 @@ public final class LeaderState {
                 .toList();
     }
 
-    /** The log start offsets that the followers have reported. */
-    public List<Long> followerLogStarts() {
-        return Arrays.stream(followers).map(each -> each.logStartOffset()).toList();
+    /** The log start offsets that the followers have reported, by broker ID. */
+    public Map<Integer, Long> followerLogStarts() {
+        return Arrays.stream(followers)
+                .collect(
+                        Collectors.toMap(
+                                FollowerProgress::brokerId, each -> each.logStartOffset()));
     }
 
     /** Whether that follower has reported a log start offset at or below {@code offset}. */

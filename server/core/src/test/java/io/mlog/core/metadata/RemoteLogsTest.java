@@ -83,7 +83,9 @@ class RemoteLogsTest {
         cluster.done(new ReplaceTopicConfigs("t", Map.of("remote.log.delete.on.disable", "true")));
         assertThat(remote().end()).as("a replica may lack the records").isEqualTo(10);
         commit(new RemoteChange.Released(id, 0));
-        commit(upload(2, 0, 20));
+        assertThat(remote().end()).as("local retention may have run in that epoch").isEqualTo(10);
+        commit(new RemoteChange.Released(id, 1));
+        commit(upload(2, 1, 20));
 
         assertThat(remote().isEmpty()).isTrue();
         assertThat(remote().hasManifest()).isFalse();
@@ -98,9 +100,22 @@ class RemoteLogsTest {
         commit(new RemoteChange.Deleted(id, 0, start), upload(1, 0, start + 10));
 
         cluster.done(new ReplaceTopicConfigs("t", Map.of("remote.log.delete.on.disable", "true")));
-        commit(new RemoteChange.Released(id, 0));
+        commit(new RemoteChange.Released(id, 1));
 
         assertThat(List.of(remote().start(), remote().end())).containsExactly(start, start);
+    }
+
+    @Test
+    void aRepeatedConfirmationDoesNotDeleteWhatAReplicaMayLack() {
+        commit(upload(1, 0, 10));
+
+        for (String confirmed : List.of("true", "false", "true")) {
+            cluster.done(
+                    new ReplaceTopicConfigs(
+                            "t", Map.of("remote.log.delete.on.disable", confirmed)));
+        }
+
+        assertThat(remote().end()).isEqualTo(10);
     }
 
     @Test

@@ -2,19 +2,24 @@ package io.mlog.tiering.write;
 
 import io.mlog.core.metadata.image.RemoteLog;
 import io.mlog.model.MlogException;
+import io.mlog.model.Plural;
 import io.mlog.partitions.HostedPartitions;
 import io.mlog.partitions.Partition;
 import io.mlog.partitions.PartitionWriter;
+import io.mlog.services.FindingReport;
 import io.mlog.services.Timer;
 import java.io.IOException;
 import java.util.ArrayDeque;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.Executor;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
  * Looks for missing objects, with one step of {@link StoredRecords} per tick. A leader checks its
- * whole remote log, and a follower the part that it could upload again. The state belongs to the
+ * whole remote log, and a follower the part that it could upload again. The queues belong to the
  * timer's thread.
  */
 public final class ObjectAudit {
@@ -32,12 +37,15 @@ public final class ObjectAudit {
     private final long passMs;
     private final ArrayDeque<Range> pass = new ArrayDeque<>();
     private final ArrayDeque<Range> rechecks = new ArrayDeque<>();
+    private final Map<Partition, Failure> failures = new ConcurrentHashMap<>();
     private long nextPassMs;
     private long nextRecheckMs;
     private boolean recheckTurn;
     private boolean busy;
 
     private record Range(Partition partition, long from, long to) {}
+
+    private record Failure(Range rest, String problem, boolean repeated) {}
 
     /** A pass over all partitions begins at most once in {@code passMs}. */
     public ObjectAudit(
@@ -81,6 +89,18 @@ public final class ObjectAudit {
         });
     }
 
+    /** Reports the partitions whose check keeps failing. Any thread. */
+    public void report(FindingReport report) {
+        List<Failure> lasting = failures.values().stream().filter(Failure::repeated).toList();
+        if (!lasting.isEmpty()) {
+            report.notChecked(
+                    "The remote objects of %s were not checked: %s."
+                            .formatted(
+                                    Plural.of(lasting.size(), "partition"),
+                                    lasting.getFirst().problem));
+        }
+    }
+
     private void plan(long nowMs) {
         if (pass.isEmpty() && nowMs >= nextPassMs) {
             nextPassMs = nowMs + passMs;
@@ -95,7 +115,12 @@ public final class ObjectAudit {
         }
         if (rechecks.isEmpty() && nowMs >= nextRecheckMs) {
             nextRecheckMs = nowMs + RECHECK_MS;
+            failures.keySet().removeIf(partition -> hosted.find(partition.name()) != partition);
             for (Partition partition : hosted.all()) {
+                Failure failure = failures.get(partition);
+                if (failure != null) {
+                    rechecks.add(failure.rest);
+                }
                 partition
                         .tiered()
                         .missing()
@@ -105,16 +130,23 @@ public final class ObjectAudit {
         }
     }
 
-    /** Returns the offset at which to continue. After a failure, the next pass tries again. */
+    /** Returns the offset at which to continue. After a failure, a recheck tries again. */
     private long step(Range range) {
         RemoteLog remote = range.partition.tiered().remote();
         long from = Math.max(range.from, remote.start());
         try {
-            return from < Math.min(range.to, remote.end())
-                    ? stored.step(range.partition.tiered(), remote, from, range.to).end()
-                    : range.to;
+            long next =
+                    from < Math.min(range.to, remote.end())
+                            ? stored.step(range.partition.tiered(), remote, from, range.to).end()
+                            : range.to;
+            failures.computeIfPresent(
+                    range.partition, (_, last) -> last.rest.from == range.from ? null : last);
+            return next;
         } catch (IOException | MlogException failure) {
-            LOG.info(
+            String problem = String.valueOf(failure.getMessage());
+            failures.compute(
+                    range.partition, (_, last) -> new Failure(range, problem, last != null));
+            LOG.debug(
                     "the remote objects of {} cannot be checked now: {}",
                     range.partition.name(),
                     failure.getMessage());

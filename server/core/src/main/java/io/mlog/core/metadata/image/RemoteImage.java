@@ -1,5 +1,6 @@
 package io.mlog.core.metadata.image;
 
+import io.mlog.model.InternalTopics;
 import io.mlog.model.TopicId;
 import io.mlog.model.TopicIdPartition;
 import java.util.Map;
@@ -34,6 +35,16 @@ public record RemoteImage(
     /** Whether a restore has begun and not finished. */
     public boolean isRestoring() {
         return restore.isPresent() && !restore.get().finished();
+    }
+
+    /**
+     * Whether, with these configs, a replica may need the store for records that another one has.
+     */
+    public boolean mayServeReplicas(TopicImage topic, int partition, Map<String, String> configs) {
+        return !of(topic.id(), partition).isEmpty()
+                && topic.partitions().get(partition).replicas().size() > 1
+                && !configs.getOrDefault(TopicConfigs.CLEANUP_POLICY, "").contains("compact")
+                && !InternalTopics.contains(topic.name());
     }
 
     /** The remote logs of a topic, by partition number. */
