@@ -5,23 +5,21 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.mlog.client.AdminClient;
 import io.mlog.fixtures.Await;
 import io.mlog.protocol.Finding;
-import io.mlog.storage.file.RealFileStore;
-import io.mlog.storage.remote.DirectoryObjectStore;
 import io.mlog.storage.remote.ObjectStore;
 import io.mlog.systemtests.harness.BrokerProcess;
 import io.mlog.systemtests.harness.KafkaClients;
 import io.mlog.systemtests.harness.Ran;
+import io.mlog.systemtests.harness.SeaweedFs;
+import io.mlog.systemtests.harness.SharedSeaweedFs;
 import io.mlog.systemtests.restore.BackupStore;
 import io.mlog.tiering.backup.Backup;
 import java.io.IOException;
-import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
-import java.util.stream.Stream;
 import org.apache.kafka.clients.admin.Admin;
 import org.apache.kafka.clients.admin.NewTopic;
 import org.apache.kafka.clients.admin.OffsetSpec;
@@ -30,9 +28,11 @@ import org.apache.kafka.common.TopicPartition;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Mistakes with clusters that share objects after a restore. The records are only in the store. */
+/** Mistakes with clusters that share objects after a restore. The records are only in S3. */
+@ExtendWith(SharedSeaweedFs.class)
 abstract class ClaimMistakes {
     private static final Duration LIMIT = Duration.ofSeconds(60);
     private static final String TOPIC = "orders";
@@ -40,13 +40,13 @@ abstract class ClaimMistakes {
 
     @TempDir Path directory;
     private final List<BrokerProcess> brokers = new ArrayList<>();
-    private BackupStore store;
+    private Bucket store;
     private BrokerProcess source;
     private String sourceId;
 
     @BeforeEach
-    void fillTheSource() throws Exception {
-        store = BackupStore.in(directory);
+    void fillTheSource(SeaweedFs server) throws Exception {
+        store = Bucket.on(server);
         source = start("source");
         try (Admin admin = KafkaClients.admin(source.address());
                 var producer = KafkaClients.producer(source.address(), Map.of())) {
@@ -70,12 +70,13 @@ abstract class ClaimMistakes {
                                             .offset()
                                     == RECORDS);
         }
-        sourceId = store.awaitBackup(source.address(), Set.of());
+        sourceId = BackupStore.awaitBackup(store.objects(), source.address(), Set.of());
     }
 
     @AfterEach
-    void stop() {
+    void stop() throws IOException {
         brokers.forEach(BrokerProcess::close);
+        store.close();
     }
 
     @Test
@@ -121,9 +122,7 @@ abstract class ClaimMistakes {
         source.kill9();
         BrokerProcess empty = start("empty");
         restore(empty, "--dry-run").ok();
-        for (Path object : dataOfSource()) {
-            Files.delete(object);
-        }
+        store.lose(sourceId + "/logs/", ".data");
 
         Ran ran = restore(empty, "--dry-run");
 
@@ -134,9 +133,7 @@ abstract class ClaimMistakes {
     private BrokerProcess start(String name) throws Exception {
         BrokerProcess broker = BrokerProcess.in(directory.resolve(name));
         brokers.add(broker);
-        broker.flag("--remote-store", store.url(), "--remote-upload-ms", "200")
-                .flag("--remote-delete-delay-ms", "300", "--retention-check-interval-ms", "100")
-                .start();
+        store.configure(broker).start();
         return broker;
     }
 
@@ -161,7 +158,7 @@ abstract class ClaimMistakes {
 
     /** Creates a topic, and waits for a round of the collector whose horizon has it. */
     private void awaitRound(BrokerProcess broker, String topic) throws Exception {
-        ObjectStore objects = new DirectoryObjectStore(new RealFileStore(), store.root());
+        ObjectStore objects = store.objects();
         try (Admin admin = KafkaClients.admin(broker.address())) {
             String cluster = admin.describeCluster().clusterId().get();
             admin.createTopics(List.of(new NewTopic(topic, 1, (short) 1))).all().get();
@@ -191,13 +188,7 @@ abstract class ClaimMistakes {
         return finding;
     }
 
-    private List<Path> dataOfSource() throws IOException {
-        Path logs = store.root().resolve(sourceId).resolve("logs");
-        if (!Files.exists(logs)) {
-            return List.of();
-        }
-        try (Stream<Path> all = Files.walk(logs)) {
-            return all.filter(path -> path.toString().endsWith(".data")).toList();
-        }
+    private List<String> dataOfSource() throws IOException {
+        return store.keys(sourceId + "/logs/", ".data");
     }
 }

@@ -1,21 +1,32 @@
 package io.mlog.systemtests.mistakes;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.mlog.protocol.Finding;
 import io.mlog.systemtests.harness.BrokerProcess;
+import io.mlog.systemtests.harness.Checkout;
+import io.mlog.systemtests.harness.Commands;
 import io.mlog.systemtests.harness.KafkaClients;
+import io.mlog.systemtests.harness.Launch;
+import io.mlog.systemtests.harness.SeaweedFs;
+import io.mlog.systemtests.harness.SharedSeaweedFs;
+import io.mlog.systemtests.harness.Tools;
 import io.mlog.systemtests.tiering.Numbered;
 import io.mlog.systemtests.tiering.StoreDirectory;
 import io.mlog.systemtests.tiering.TieredCluster;
 import io.mlog.systemtests.tiering.TieredTopic;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import org.apache.kafka.clients.admin.Admin;
 import org.apache.kafka.common.ElectionType;
+import org.apache.kafka.common.errors.InvalidTimestampException;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Objects that leave the remote store while a topic still needs them. */
@@ -23,23 +34,23 @@ abstract class LostObjectMistakes {
     private static final Map<String, String> TIERED = Map.of("remote.storage.enable", "true");
 
     @Test
-    void objectsThatALifecycleRuleDeletesAreUploadedAgainOrReported(@TempDir Path directory)
-            throws Exception {
-        StoreDirectory store = StoreDirectory.in(directory);
-        try (BrokerProcess broker =
-                        BrokerProcess.in(directory.resolve("data")).flag(store.flags());
+    @ExtendWith(SharedSeaweedFs.class)
+    void objectsThatALifecycleRuleDeletesAreUploadedAgainOrReported(
+            SeaweedFs server, @TempDir Path directory) throws Exception {
+        try (Bucket store = Bucket.on(server);
+                BrokerProcess broker = store.configure(BrokerProcess.in(directory));
                 Admin admin = KafkaClients.admin(broker.address())) {
             broker.start();
             TieredTopic topic = TieredTopic.with(admin, "orders", List.of(1), TIERED);
             Numbered.write(broker.address(), topic, 20);
             topic.awaitUploaded();
 
-            lose(store, topic);
+            store.lose("", topic.id());
             topic.set(Map.of("local.retention.ms", "1"));
             topic.awaitOnlyRemote(20);
             Numbered.verify(broker.address(), topic, 0, 20);
 
-            lose(store, topic);
+            store.lose("", topic.id());
             Numbered.write(broker.address(), topic, 10);
             Why why = new Why(broker.address());
             why.run(why.await("REMOTE_OBJECT_MISSING"), "mlog topic delete-records").ok();
@@ -47,6 +58,51 @@ abstract class LostObjectMistakes {
             why.awaitNo("REMOTE_OBJECT_MISSING");
             topic.awaitOnlyRemote(30);
             Numbered.verify(broker.address(), topic, 20, 30);
+
+            Numbered.write(broker.address(), topic, 1);
+            topic.awaitOnlyRemote(31);
+            store.lose("", "0030.data");
+            Finding hole = why.await("REMOTE_OBJECT_MISSING");
+            assertThat(hole.sentence()).contains("Offsets 20 to 29 are intact");
+            assertThat(why.run(hole, "mlog consume").ok().out()).hasLineCount(10);
+        }
+    }
+
+    @Test
+    void anUploadWithASlowClockDoesNotExpireThePartition(@TempDir Path directory) throws Exception {
+        Tools.requireOrSkip("gcc");
+        String library = directory.resolve("slow-clock.so").toString();
+        Path source = Checkout.root().resolve("testing/system-tests/src/test/c/slow-clock.c");
+        Commands.run(
+                        Duration.ofMinutes(1),
+                        Launch.of("gcc", "-shared", "-fPIC", "-o", library, source.toString()))
+                .ok();
+        Path slow = directory.resolve("slow");
+        try (BrokerProcess broker =
+                        BrokerProcess.in(directory.resolve("data"))
+                                .flag(StoreDirectory.in(directory).flags())
+                                .environment("LD_PRELOAD", library)
+                                .environment("SLOW_CLOCK", slow.toString());
+                Admin admin = KafkaClients.admin(broker.address())) {
+            broker.start();
+            TieredTopic topic =
+                    TieredTopic.with(
+                            admin, "orders", List.of(1), Map.of("retention.ms", "604800000"));
+            Numbered.write(broker.address(), topic, 20);
+
+            Files.createFile(slow);
+            assertThatThrownBy(() -> Numbered.write(broker.address(), topic, 1))
+                    .as("the broker's clock is slow")
+                    .hasCauseInstanceOf(InvalidTimestampException.class);
+            topic.set(TIERED);
+            topic.awaitUploaded();
+            Files.delete(slow);
+
+            // The leader applies retention before each upload.
+            Numbered.write(broker.address(), topic, 1);
+            topic.awaitUploaded();
+            assertThat(topic.start()).isZero();
+            Numbered.verify(broker.address(), topic, 0, 21);
         }
     }
 
@@ -82,21 +138,13 @@ abstract class LostObjectMistakes {
             Numbered.verify(cluster.addresses(), topic, 0, 60);
             Numbered.verify(cluster.addresses(), even, 0, 10);
 
-            cluster.reassign(topic, List.of(1, 2));
+            Why why = new Why(cluster.addresses());
+            topic.await(
+                    "the finding names the complete replicas",
+                    () -> why.await("REMOTE_LOG_KEPT").sentence().contains("below 50"));
+            why.run(why.await("REMOTE_LOG_KEPT"), "mlog topic reassign").ok();
             topic.await("its remote log is deleted", () -> topic.remoteEnd() == 0);
             Numbered.verify(cluster.addresses(), topic, 0, 60);
         }
-    }
-
-    /** A listing fails while the collector deletes an object, and is then repeated. */
-    private static void lose(StoreDirectory store, TieredTopic topic) {
-        topic.await(
-                "its objects are deleted",
-                () -> {
-                    for (Path object : store.objects(topic, "")) {
-                        Files.deleteIfExists(object);
-                    }
-                    return true;
-                });
     }
 }

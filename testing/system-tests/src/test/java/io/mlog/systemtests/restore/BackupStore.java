@@ -92,7 +92,7 @@ public record BackupStore(Path root) {
         return awaitBackup(objects(), addresses, untiered);
     }
 
-    static String awaitBackup(ObjectStore store, String addresses, Set<String> untiered)
+    public static String awaitBackup(ObjectStore store, String addresses, Set<String> untiered)
             throws Exception {
         try (Admin admin = KafkaClients.admin(addresses)) {
             String cluster = admin.describeCluster().clusterId().get();
