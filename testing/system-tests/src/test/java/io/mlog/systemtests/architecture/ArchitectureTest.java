@@ -13,17 +13,24 @@ import com.tngtech.archunit.core.domain.JavaClasses;
 import com.tngtech.archunit.core.domain.JavaPackage;
 import com.tngtech.archunit.core.importer.ClassFileImporter;
 import com.tngtech.archunit.core.importer.ImportOption;
+import io.mlog.systemtests.harness.Checkout;
 import java.io.FileInputStream;
 import java.io.FileOutputStream;
 import java.io.FileReader;
 import java.io.FileWriter;
+import java.io.IOException;
 import java.io.RandomAccessFile;
 import java.nio.channels.FileChannel;
 import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.ArrayList;
 import java.util.List;
+import java.util.Locale;
 import java.util.Map;
 import java.util.Random;
 import java.util.concurrent.Executor;
+import java.util.regex.Pattern;
+import java.util.stream.Stream;
 import org.jspecify.annotations.NullMarked;
 import org.junit.jupiter.api.DynamicTest;
 import org.junit.jupiter.api.Test;
@@ -238,11 +245,7 @@ final class ArchitectureTest {
                         FileWriter.class,
                         RandomAccessFile.class)
                 .orShould()
-                .callMethod(
-                        FileChannel.class,
-                        "open",
-                        java.nio.file.Path.class,
-                        java.nio.file.OpenOption[].class)
+                .callMethod(FileChannel.class, "open", Path.class, java.nio.file.OpenOption[].class)
                 .check(CLASSES);
     }
 
@@ -369,6 +372,38 @@ final class ArchitectureTest {
                 .orShould()
                 .accessField(System.class, "err")
                 .check(CLASSES);
+    }
+
+    /** The client and mlog-test share the default locale with an application. */
+    @Test
+    void onlyTheCommandLineChangesTheDefaultLocale() {
+        noClasses()
+                .that(not(name("io.mlog.cli.ProcessLocale")))
+                .should()
+                .callMethod(Locale.class, "setDefault", Locale.class)
+                .orShould()
+                .callMethod(Locale.class, "setDefault", Locale.Category.class, Locale.class)
+                .check(CLASSES);
+    }
+
+    /** Unlike the broker, the libraries in api/ run in the default locale of an application. */
+    @Test
+    void librariesFormatNoNumbersInTheDefaultLocale() throws IOException {
+        Pattern number = Pattern.compile("%(\\d+\\$)?[-+,(<\\d.]*[dfeg]");
+        List<String> found = new ArrayList<>();
+        for (String module : List.of("model", "protocol", "client", "mlog-test")) {
+            try (Stream<Path> files =
+                    Files.walk(Checkout.root().resolve("api/" + module + "/src/main/java"))) {
+                for (Path source : files.filter(Files::isRegularFile).toList()) {
+                    Stream.of(Files.readString(source).split(";\n"))
+                            .filter(statement -> !statement.contains("Locale.ROOT,"))
+                            .flatMap(String::lines)
+                            .filter(number.asPredicate())
+                            .forEach(line -> found.add(source.getFileName() + ": " + line.strip()));
+                }
+            }
+        }
+        assertThat(found).as("formats that need %s or Locale.ROOT", "%s").isEmpty();
     }
 
     @Test
