@@ -1,7 +1,6 @@
 package io.mlog.tiering.restore;
 
 import io.mlog.core.metadata.image.RemoteLog;
-import io.mlog.core.producer.ProducerStates;
 import io.mlog.core.producer.SavedProducer;
 import io.mlog.model.OffsetGap;
 import io.mlog.model.TopicIdPartition;
@@ -33,11 +32,6 @@ import java.util.stream.Collectors;
  * blocks.
  */
 final class RestoredLog {
-    static final long GAP_OFFSETS = ProducerStates.DISTANT_OFFSETS;
-
-    /** The end of an untiered log is unknown, so its successor starts at a multiple of this. */
-    static final long EMPTY_START = 1_000_000_000_000L;
-
     private static final int INDEX_BYTES = 1 << 20;
     private static final int MOST_SCHEMA_BATCH_BYTES = 64 << 20;
 
@@ -65,7 +59,7 @@ final class RestoredLog {
 
     /** A log without records, which starts above every offset that a consumer may have. */
     static RemoteLog emptyAfter(RemoteLog remote) {
-        long start = (remote.end() / EMPTY_START + 1) * EMPTY_START;
+        long start = (remote.end() / RemoteLog.EMPTY_START + 1) * RemoteLog.EMPTY_START;
         return RemoteLog.NONE.startingAt(start).skipping(new OffsetGap(0, start));
     }
 
@@ -99,7 +93,7 @@ final class RestoredLog {
         for (SavedProducer open : draft.producers().inTransaction(Integer.MAX_VALUE)) {
             addMarker(closing, open, !aborted.contains(open.producerId()), offset++, epoch);
         }
-        closing.addGap(offset, offset + GAP_OFFSETS, epoch);
+        closing.addGap(offset, offset + RemoteLog.GAP_OFFSETS, epoch);
         if (schemas) {
             ByteBuffer raised = schemaIds().raised(context.clock().millis());
             BatchHeader.assign(raised, raised.position(), closing.end(), epoch);
@@ -111,7 +105,7 @@ final class RestoredLog {
         draft.startAt(remote.start());
         return draft.write()
                 .withGaps(remote.gaps())
-                .skipping(new OffsetGap(offset, offset + GAP_OFFSETS));
+                .skipping(new OffsetGap(offset, offset + RemoteLog.GAP_OFFSETS));
     }
 
     /** The transaction had ended in the source by the time of the last upload. */

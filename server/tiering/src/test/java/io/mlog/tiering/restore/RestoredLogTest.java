@@ -17,7 +17,7 @@ import java.util.Random;
 import org.junit.jupiter.api.Test;
 
 class RestoredLogTest {
-    private static final long GAP = RestoredLog.GAP_OFFSETS;
+    private static final long GAP = RemoteLog.GAP_OFFSETS;
 
     private final StoredCluster cluster;
 
@@ -82,7 +82,7 @@ class RestoredLogTest {
         assertThat(restore(source).gaps())
                 .containsExactly(new OffsetGap(3, 40), new OffsetGap(50, 50 + GAP));
         assertThat(RestoredLog.emptyAfter(source).gaps())
-                .containsExactly(new OffsetGap(0, RestoredLog.EMPTY_START));
+                .containsExactly(new OffsetGap(0, RemoteLog.EMPTY_START));
     }
 
     @Test

@@ -1,5 +1,6 @@
 package io.mlog.core.metadata.image;
 
+import io.mlog.core.producer.ProducerStates;
 import io.mlog.model.OffsetGap;
 import java.util.ArrayList;
 import java.util.Comparator;
@@ -30,6 +31,12 @@ public record RemoteLog(
         Version version,
         Oldest oldest,
         List<OffsetGap> gaps) {
+    /** The number of offsets that a restore skips after the uploaded records. */
+    public static final long GAP_OFFSETS = ProducerStates.DISTANT_OFFSETS;
+
+    /** The end of an untiered log is unknown, so a restore continues it at a multiple of this. */
+    public static final long EMPTY_START = 1_000_000_000_000L;
+
     /** Older gaps are forgotten, and then count as records. */
     public static final int MAX_GAPS = 16;
 

@@ -1,4 +1,4 @@
-package io.mlog.tiering.restore;
+package io.mlog.tiering.read;
 
 import io.mlog.core.metadata.command.MetadataCommand.RemoteChange;
 import io.mlog.core.metadata.image.MetadataImage;
@@ -11,7 +11,6 @@ import io.mlog.model.TopicIdPartition;
 import io.mlog.records.BatchHeader;
 import io.mlog.records.GapBatch;
 import io.mlog.tiering.objects.RemotePointers;
-import io.mlog.tiering.read.WholeLog;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.util.ArrayDeque;
@@ -60,7 +59,7 @@ public final class GapSearch {
                     .forEach((topic, all) ->
                             all.forEach((index, log) -> {
                                 if (OffsetGap.records(log.gaps(), 0, log.end())
-                                        >= RestoredLog.GAP_OFFSETS) {
+                                        >= RemoteLog.GAP_OFFSETS) {
                                     waiting.add(new TopicIdPartition(topic, index));
                                 }
                             }));
@@ -106,11 +105,11 @@ public final class GapSearch {
 
     private List<OffsetGap> gapsOf(TopicIdPartition id, RemoteLog log) throws IOException {
         List<OffsetGap> gaps = new ArrayList<>();
-        if (log.start() >= RestoredLog.EMPTY_START) {
-            gaps.add(new OffsetGap(0, log.start() - log.start() % RestoredLog.EMPTY_START));
+        if (log.start() >= RemoteLog.EMPTY_START) {
+            gaps.add(new OffsetGap(0, log.start() - log.start() % RemoteLog.EMPTY_START));
         }
-        if (OffsetGap.records(log.gaps(), log.start(), log.end()) >= RestoredLog.GAP_OFFSETS) {
-            logs.apply(id).download(log, RestoredLog.GAP_OFFSETS, batches -> add(batches, gaps));
+        if (OffsetGap.records(log.gaps(), log.start(), log.end()) >= RemoteLog.GAP_OFFSETS) {
+            logs.apply(id).download(log, RemoteLog.GAP_OFFSETS, batches -> add(batches, gaps));
         }
         return gaps;
     }
@@ -119,7 +118,7 @@ public final class GapSearch {
         for (int at = 0; at < batches.limit(); at += BatchHeader.sizeBytes(batches, at)) {
             long from = BatchHeader.baseOffset(batches, at);
             long to = BatchHeader.lastOffset(batches, at) + 1;
-            if (GapBatch.is(batches, at) && to - from >= RestoredLog.GAP_OFFSETS) {
+            if (GapBatch.is(batches, at) && to - from >= RemoteLog.GAP_OFFSETS) {
                 gaps.add(new OffsetGap(from, to));
             }
         }
