@@ -102,7 +102,7 @@ final class SecurityCommandsTest {
         Files.writeString(
                 first,
                 Files.readString(first).replace("acls=on", "acls=trial")
-                        + "retention-ms=5000\nrack=east\nmetrics-token=0123456789abcdef\n");
+                        + "retention-ms=5000\nmax-metadata-version=10\nrack=east\nmetrics-token=0123456789abcdef\n");
         Files.writeString(
                 second,
                 Files.readString(second)
@@ -114,6 +114,7 @@ final class SecurityCommandsTest {
         assertThat(Files.readAllLines(dir.resolve("c/mlog.conf")))
                 .contains(
                         "retention-ms=5000",
+                        "max-metadata-version=10",
                         "remote-store=file:///mnt/store",
                         "acls=trial",
                         "metrics-token=0123456789abcdef")
