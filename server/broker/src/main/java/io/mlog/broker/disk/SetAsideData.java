@@ -1,5 +1,6 @@
 package io.mlog.broker.disk;
 
+import io.mlog.services.text.ShellWord;
 import io.mlog.model.Plural;
 import io.mlog.services.FindingReport;
 import io.mlog.storage.file.FileStore;
@@ -101,6 +102,6 @@ final class SetAsideData {
     }
 
     static String quoted(Path path) {
-        return "'" + path.toAbsolutePath().toString().replace("'", "'\\''") + "'";
+        return ShellWord.of(path.toAbsolutePath().toString());
     }
 }
