@@ -14,6 +14,9 @@ class OperatorMistakesTest {
     class Backups extends BackupMistakes {}
 
     @Nested
+    class Lags extends LagMistakes {}
+
+    @Nested
     class WrongStore extends WrongStoreMistakes {}
 
     @Nested
