@@ -2,8 +2,7 @@ package io.mlog.inspection;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.mlog.model.Operation;
-import io.mlog.model.ResourceType;
+import io.mlog.fixtures.FakeCaller;
 import io.mlog.protocol.Finding;
 import io.mlog.services.Caller;
 import io.mlog.services.FindingReport.Level;
@@ -14,8 +13,8 @@ import org.junit.jupiter.api.Test;
 final class FeatureFindingsTest {
     @Test
     void aCallerSeesOnlyTheSubjectsThatItMayDescribe() {
-        assertThat(subjects(new Owner("orders"), Optional.empty())).containsExactly("orders");
-        assertThat(subjects(new Owner("readers"), Optional.empty())).containsExactly("readers");
+        assertThat(subjects(owner("orders"), Optional.empty())).containsExactly("orders");
+        assertThat(subjects(owner("readers"), Optional.empty())).containsExactly("readers");
         assertThat(subjects(Caller.UNRESTRICTED, Optional.empty())).hasSize(5);
     }
 
@@ -34,27 +33,8 @@ final class FeatureFindingsTest {
         return report.all().stream().map(Finding::name).toList();
     }
 
-    /** May use only the resources that have its name. */
-    private record Owner(String principal) implements Caller {
-        @Override
-        public boolean isGranted(Operation operation, ResourceType type, String name) {
-            return name.equals(principal);
-        }
-
-        @Override
-        public boolean isGrantedSomeTopic() {
-            return true;
-        }
-
-        @Override
-        public boolean isOnTrial(Operation operation) {
-            return false;
-        }
-
-        @Override
-        public void refused(Operation operation, ResourceType type, String name) {}
-
-        @Override
-        public void changed(String what, String onWhat) {}
+    /** May use only the resources that have this name. */
+    private static Caller owner(String owned) {
+        return new FakeCaller((_, _, name) -> name.equals(owned));
     }
 }
