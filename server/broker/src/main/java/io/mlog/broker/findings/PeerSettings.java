@@ -181,15 +181,19 @@ public final class PeerSettings implements Feature {
         Map<String, String> defaults = new HashMap<>(ownDefaults.get());
         RETENTION.forEach((setting, config) ->
                 defaults.put(
-                        config,
-                        needsAgreement(setting) && !areEnoughKnown()
-                                ? NO_LIMIT
-                                : longest(values(setting).values())));
+                        config, needsAgreement(setting) ? agreed(setting) : ownValue(setting)));
         topicDefaults = Map.copyOf(defaults);
     }
 
+    private String agreed(Setting<?> retention) {
+        return areEnoughKnown() ? longest(values(retention).values()) : NO_LIMIT;
+    }
+
+    /** A dynamic value is an operator's explicit request, so it applies even to a single broker. */
     private boolean needsAgreement(Setting<?> retention) {
-        return !image.configs(ConfigOwner.ALL_BROKERS).containsKey(retention.name())
+        SettingValues.Source source = own.sourceOf(retention);
+        return source != SettingValues.Source.ALL_BROKERS
+                && source != SettingValues.Source.THIS_BROKER
                 && !ownValue(retention).equals(NO_LIMIT);
     }
 

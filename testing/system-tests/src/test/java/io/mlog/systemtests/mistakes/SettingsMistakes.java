@@ -76,13 +76,13 @@ abstract class SettingsMistakes {
                     new AlterConfigs.Request(
                             Optional.of("node-2"),
                             Optional.empty(),
-                            Map.of("retention-ms", Optional.of("7"))));
+                            Map.of("retention-ms", Optional.of("7200000"))));
             Finding overridden = why.await("SETTINGS_DIFFER");
-            write(cluster, "expired", Duration.ofDays(8));
+            write(cluster, "expired", Duration.ofHours(3));
             Await.until(
                     LIMIT,
-                    "retention after the override",
-                    () -> logStarts(admin, "expired").equals(List.of(20L, 20L, 20L)));
+                    "the retention that an operator has set for one leader",
+                    () -> logStarts(admin, "expired").contains(20L));
             why.run(overridden, "mlog config").ok();
             why.awaitNo("SETTINGS_DIFFER");
             assertThat(logStarts(admin, "orders")).containsOnly(0L);
