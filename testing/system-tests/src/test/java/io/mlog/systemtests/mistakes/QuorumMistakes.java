@@ -19,7 +19,6 @@ import java.util.List;
 import java.util.Map;
 import org.apache.kafka.clients.admin.Admin;
 import org.apache.kafka.clients.admin.NewTopic;
-import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -120,7 +119,6 @@ abstract class QuorumMistakes {
     }
 
     @Test
-    @Tag("slow")
     void twoSurvivorsOfFiveKeepTheirReplicasAndTheirRemoteStore() throws Exception {
         try (ClusterProcesses cluster = ClusterProcesses.in(directory, 5)) {
             startTiered(cluster);

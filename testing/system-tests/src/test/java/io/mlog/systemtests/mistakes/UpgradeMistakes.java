@@ -21,7 +21,6 @@ import org.apache.kafka.clients.admin.NewTopic;
 import org.apache.kafka.clients.admin.OffsetSpec;
 import org.apache.kafka.clients.consumer.OffsetAndMetadata;
 import org.apache.kafka.common.TopicPartition;
-import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
@@ -96,7 +95,6 @@ abstract class UpgradeMistakes {
     }
 
     @Test
-    @Tag("slow")
     @Timeout(1200)
     void aHoldOnOneBrokerBindsTheControllerAndARecovery() throws Exception {
         try (ClusterProcesses cluster = ClusterProcesses.in(directory, 3)) {
