@@ -259,6 +259,44 @@ abstract class BackupMistakes {
         store.awaitBackup(address, Set.of());
     }
 
+    @Test
+    void theCommandFailsWhileTheStoreLacksObjects() throws Exception {
+        BrokerProcess source = start("source", "100");
+        String address = source.address();
+        create(
+                address,
+                "orders",
+                1,
+                Map.of("remote.storage.enable", "true", "local.retention.ms", "1"));
+        produce(address, "orders");
+        try (AdminClient admin = AdminClient.connect(address)) {
+            Await.until(
+                    LIMIT,
+                    "local retention",
+                    () ->
+                            admin.describeTopic("orders")
+                                            .partitions()
+                                            .getFirst()
+                                            .log()
+                                            .orElseThrow()
+                                            .remote()
+                                            .orElseThrow()
+                                            .localStartOffset()
+                                    == 10);
+        }
+        Files.move(
+                store.root().resolve(store.awaitBackup(address, Set.of())).resolve("logs"),
+                directory.resolve("lost"));
+        source.stop();
+        source.flag("--remote-delete-delay-ms", "1000").start();
+        new Why(address).await("REMOTE_OBJECT_MISSING");
+
+        Ran backup = mlog(source, "cluster", "backup", "--timeout", "0");
+
+        assertThat(backup.exit()).isOne();
+        assertThat(backup.out()).contains("missing objects of orders-0");
+    }
+
     private static Finding awaitOld(Why why, String reason) {
         List<Finding> found = new ArrayList<>();
         why.await("BACKUP_OLD");

@@ -8,15 +8,18 @@ import io.mlog.fixtures.Await;
 import io.mlog.systemtests.harness.BrokerProcess;
 import io.mlog.systemtests.harness.Folders;
 import io.mlog.systemtests.harness.JsonRpc;
+import io.mlog.systemtests.harness.KafkaClients;
 import io.mlog.systemtests.harness.Ran;
 import io.mlog.tiering.backup.Backup;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Arrays;
 import java.util.List;
+import java.util.Map;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.IntStream;
 import org.apache.kafka.clients.admin.NewTopic;
+import org.apache.kafka.clients.producer.ProducerRecord;
 import org.apache.kafka.common.config.ConfigResource;
 import org.apache.kafka.common.errors.RetriableException;
 import org.junit.jupiter.api.AfterEach;
@@ -57,6 +60,16 @@ class RestoreFaultsTest {
                                         .toList())
                         .all()
                         .get();
+                try (var early =
+                        KafkaClients.producer(
+                                lost.address(), Map.of("transactional.id", "early"))) {
+                    early.initTransactions();
+                    for (String topic : List.of("a1", "a10")) {
+                        early.beginTransaction();
+                        early.send(new ProducerRecord<>(topic, new byte[1])).get();
+                        early.commitTransaction();
+                    }
+                }
                 shop.fill((short) 1);
                 ordersId = shop.topicId("orders");
                 shop.kafka
@@ -107,8 +120,9 @@ class RestoreFaultsTest {
             assertClosedToWrites(shop);
 
             Files.move(hidden, orders);
-            assertThat(restore(broker.address(), store.url(), "--yes").ok().out())
-                    .contains("the unfinished restore uses");
+            Ran resumed = restore(broker.address(), store.url(), "--yes").ok();
+            assertThat(resumed.out()).contains("the unfinished restore uses");
+            assertThat(resumed.err()).contains("may have come back in part: a10-0 has them");
 
             assertThat(broker.http("/ready").body()).doesNotContain("restore");
             assertThat(shop.send("a0", "k", "v")).isEqualTo(Shop.GAP);
