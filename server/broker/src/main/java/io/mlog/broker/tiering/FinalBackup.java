@@ -18,13 +18,14 @@ final class FinalBackup {
     private static final Logger LOG = LoggerFactory.getLogger(FinalBackup.class);
     private static final long SURVEY_MS = 2500;
     private static final long QUORUM_MS = 2000;
-    private static final long RECORDS_MS = 8000;
+    private static final long RECORDS_MS = 7000;
     private static final long METADATA_MS = 2000;
 
     /**
-     * Without any upload for this long, the rest waits for a transaction, a leader or the store.
+     * After this many polls without an upload, the rest waits for a transaction, a leader or the
+     * store. A time limit would mistake one slow poll on a busy machine for that.
      */
-    private static final long IDLE_MS = 2000;
+    private static final int IDLE_POLLS = 40;
 
     private static final long POLL_MS = 50;
 
@@ -64,7 +65,7 @@ final class FinalBackup {
 
     private boolean complete(BackupRun run)
             throws ExecutionException, InterruptedException, TimeoutException {
-        long busyMs = timer.nowMs();
+        int idlePolls = 0;
         long deadlineMs = startMs + RECORDS_MS + METADATA_MS;
         boolean skipped = false;
         while (timer.nowMs() < deadlineMs) {
@@ -74,10 +75,10 @@ final class FinalBackup {
                 return !skipped;
             }
             long nowMs = timer.nowMs();
-            busyMs = run.isBusy() ? nowMs : busyMs;
+            idlePolls = run.isBusy() ? 0 : idlePolls + 1;
             if (!skipped) {
                 waitingFor = progress.waitingFor().get();
-                if (nowMs - startMs >= RECORDS_MS || nowMs - busyMs >= IDLE_MS) {
+                if (nowMs - startMs >= RECORDS_MS || idlePolls >= IDLE_POLLS) {
                     skipped = true;
                     run.skipRecords();
                     deadlineMs = Math.min(deadlineMs, nowMs + METADATA_MS);
