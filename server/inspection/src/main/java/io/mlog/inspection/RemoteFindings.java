@@ -6,6 +6,7 @@ import io.mlog.protocol.Finding;
 import io.mlog.services.PartitionStatus;
 import io.mlog.services.RemoteStoreStatus;
 import io.mlog.services.text.ByteSize;
+import io.mlog.services.text.ShellWord;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.Comparator;
@@ -100,7 +101,7 @@ final class RemoteFindings {
                                     "",
                                     0,
                                     "This cluster is empty, and its remote store has a backup of another cluster. To restore it, create no topics and run mlog cluster restore --from %s."
-                                            .formatted(store.detail())));
+                                            .formatted(ShellWord.of(store.detail()))));
         }
     }
 

@@ -245,6 +245,11 @@ public final class Tiering implements Feature, RemoteTier {
         if (present != null) {
             new ReplicaFindings(pointers.image(), report).add(present.context.hosted());
             present.audit.report(report);
+            String failure = present.guard.failure();
+            if (settings.hasStore() && !failure.isEmpty()) {
+                report.notChecked(
+                        "The identity of the remote store was not checked: %s.".formatted(failure));
+            }
         }
     }
 

@@ -113,6 +113,16 @@ class MissingObjectsTest {
     }
 
     @Test
+    void anUnreachableStoreIsReportedAsNotChecked() throws IOException {
+        TieredPartition log = uploaded(0);
+        log.storeIsDown = true;
+
+        log.pass(2 * UPLOAD_MS);
+
+        assertThat(findings(log)).contains("was not checked: connection refused");
+    }
+
+    @Test
     void anIdleClusterReplacesItsDeletedBackup() throws IOException {
         TieredPartition log = uploaded(1);
         log.pass(3 * DELETE_DELAY_MS);

@@ -126,6 +126,11 @@ public final class StoreGuard implements RemoteObjects.Gate {
         return failure.isEmpty() && verdict().state == State.CONFIRMED;
     }
 
+    /** Why the last check had no result; empty if it had one. */
+    public String failure() {
+        return failure;
+    }
+
     /** Whether there is neither a result nor a failure yet. */
     public boolean isPending() {
         return failure.isEmpty() && verdict().state == State.UNKNOWN;

@@ -27,26 +27,29 @@ import org.apache.kafka.clients.producer.ProducerRecord;
 import org.apache.kafka.common.TopicPartition;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.TestInfo;
 import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Mistakes with clusters that share objects after a restore. The records are only in S3. */
+/** Mistakes with clusters that share objects after a restore. The records are only in the store. */
 @ExtendWith(SharedSeaweedFs.class)
 abstract class ClaimMistakes {
     private static final Duration LIMIT = Duration.ofSeconds(60);
     private static final String TOPIC = "orders";
     private static final int RECORDS = 600;
+    private static final String ON_S3 = "s3";
 
     @TempDir Path directory;
     private final List<BrokerProcess> brokers = new ArrayList<>();
-    private Bucket store;
+    private TestStore store;
     private BrokerProcess source;
     private String sourceId;
 
     @BeforeEach
-    void fillTheSource(SeaweedFs server) throws Exception {
-        store = Bucket.on(server);
+    void fillTheSource(SeaweedFs server, TestInfo test) throws Exception {
+        store = test.getTags().contains(ON_S3) ? TestStore.on(server) : TestStore.in(directory);
         source = start("source");
         try (Admin admin = KafkaClients.admin(source.address());
                 var producer = KafkaClients.producer(source.address(), Map.of())) {
@@ -80,6 +83,7 @@ abstract class ClaimMistakes {
     }
 
     @Test
+    @Tag(ON_S3)
     void aSourceThatReturnsKeepsTheRecordsOfTheRestoredCluster() throws Exception {
         source.kill9();
         BrokerProcess restored = restored("restored");
@@ -118,6 +122,7 @@ abstract class ClaimMistakes {
     }
 
     @Test
+    @Tag(ON_S3)
     void aDryRunFailsIfALifecycleRuleHasDeletedObjects() throws Exception {
         source.kill9();
         BrokerProcess empty = start("empty");

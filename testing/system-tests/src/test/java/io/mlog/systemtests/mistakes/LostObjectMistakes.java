@@ -37,7 +37,7 @@ abstract class LostObjectMistakes {
     @ExtendWith(SharedSeaweedFs.class)
     void objectsThatALifecycleRuleDeletesAreUploadedAgainOrReported(
             SeaweedFs server, @TempDir Path directory) throws Exception {
-        try (Bucket store = Bucket.on(server);
+        try (TestStore store = TestStore.on(server);
                 BrokerProcess broker = store.configure(BrokerProcess.in(directory));
                 Admin admin = KafkaClients.admin(broker.address())) {
             broker.start();

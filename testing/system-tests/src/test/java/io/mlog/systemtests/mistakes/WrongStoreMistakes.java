@@ -117,7 +117,7 @@ abstract class WrongStoreMistakes {
     @Test
     void yesterdaysDataDirectoryLeavesTheBackupRestorable(@TempDir Path directory)
             throws Exception {
-        Path store = directory.resolve("store");
+        Path store = directory.resolve("the store");
         Path copy = directory.resolve("copy");
         try (BrokerProcess broker = on(store, BrokerProcess.in(directory.resolve("data")))) {
             startWithRemoteRecords(broker);
@@ -266,14 +266,7 @@ abstract class WrongStoreMistakes {
     }
 
     private static void await(String what, Await.Look look) {
-        Await.until(
-                Duration.ofMinutes(1),
-                what,
-                () -> {
-                    // Each look is a request, so it is not repeated in a tight loop.
-                    Thread.sleep(50);
-                    return look.isThere();
-                });
+        Await.until(Duration.ofMinutes(1), what, look);
     }
 
     private static List<Path> files(Path store) throws IOException {

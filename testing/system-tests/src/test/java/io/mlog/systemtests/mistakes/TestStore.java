@@ -1,32 +1,42 @@
 package io.mlog.systemtests.mistakes;
 
+import io.mlog.storage.file.RealFileStore;
+import io.mlog.storage.remote.DirectoryObjectStore;
 import io.mlog.storage.remote.ObjectStore;
 import io.mlog.systemtests.harness.BrokerProcess;
 import io.mlog.systemtests.harness.SeaweedFs;
+import io.mlog.systemtests.restore.BackupStore;
 import java.io.IOException;
+import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.UUID;
 
-/** One test's prefix on the shared S3 server. */
-record Bucket(SeaweedFs server, String prefix, ObjectStore objects) implements AutoCloseable {
-    static Bucket on(SeaweedFs server) throws IOException {
+/** One test's remote store: a prefix on the shared S3 server, or a directory, which is faster. */
+record TestStore(String url, Map<String, String> environment, ObjectStore objects)
+        implements AutoCloseable {
+    static TestStore on(SeaweedFs server) throws IOException {
         String prefix = UUID.randomUUID().toString();
-        return new Bucket(server, prefix, server.open(prefix));
+        return new TestStore(
+                SeaweedFs.url(prefix), server.environment(SeaweedFs.WRITER), server.open(prefix));
     }
 
-    String url() {
-        return SeaweedFs.url(prefix);
+    static TestStore in(Path directory) throws IOException {
+        BackupStore store = BackupStore.in(directory);
+        return new TestStore(
+                store.url(), Map.of(), new DirectoryObjectStore(new RealFileStore(), store.root()));
     }
 
     /** Makes the broker upload, expire and collect within about a second. */
     BrokerProcess configure(BrokerProcess broker) {
-        return server.configure(broker, prefix)
+        environment.forEach(broker::environment);
+        return broker.flag("--remote-store", url)
                 .flag(
                         "--remote-upload-ms",
                         "200",
                         "--remote-delete-delay-ms",
-                        "600",
+                        "300",
                         "--retention-check-interval-ms",
                         "100");
     }
