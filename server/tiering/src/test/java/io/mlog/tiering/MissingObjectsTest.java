@@ -113,6 +113,20 @@ class MissingObjectsTest {
     }
 
     @Test
+    void aReplicaKeepsRecordsForWhichItsLeaderHasUploadedAGap() throws IOException {
+        TieredPartition leader = uploaded(1);
+        leader.produce(100);
+        leader.partition.log().advanceLogStart(2);
+        leader.pass(UPLOAD_MS);
+        TieredPartition replica = uploaded(2);
+
+        assertThat(leader.tiering.storedEnd(leader.partition.tiered(), leader.remote(), 0, 2))
+                .isEqualTo(2);
+        assertThat(leader.tiering.storedEnd(replica.partition.tiered(), leader.remote(), 0, 2))
+                .isOne();
+    }
+
+    @Test
     void anUnreachableStoreIsReportedAsNotChecked() throws IOException {
         TieredPartition log = uploaded(0);
         log.storeIsDown = true;

@@ -42,9 +42,10 @@ public record ReplicaFindings(MetadataImage image, FindingReport report) {
                             report.broker(
                                     Level.WARNING,
                                     "LOCAL_RETENTION_BLOCKED",
-                                    "The broker keeps expired segments of %s, so its disk use grows. Last error: %s. Local retention resumes when the broker finds their records in the remote store. On that broker, run mlog remote check."
+                                    "The broker keeps expired segments of %s, so its disk use grows. Last error, for %s: %s. Local retention resumes when the broker finds their records in the remote store. If the store has lost them, make this broker the leader, so that consumers can read them. To test the store from this broker, run mlog remote check."
                                             .formatted(
                                                     Plural.of(blocked.size(), "partition"),
+                                                    blocked.getFirst().name(),
                                                     problem)));
         }
     }

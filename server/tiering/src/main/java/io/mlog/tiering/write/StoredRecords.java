@@ -3,6 +3,7 @@ package io.mlog.tiering.write;
 import io.mlog.core.metadata.image.RemoteLog;
 import io.mlog.partitions.TieredLog;
 import io.mlog.partitions.TieredLog.Missing;
+import io.mlog.records.BatchHeader;
 import io.mlog.records.RecordsSlice;
 import io.mlog.storage.log.StableReader;
 import io.mlog.storage.remote.Extent;
@@ -130,6 +131,9 @@ public final class StoredRecords {
                     "the manifest " + manifest.name() + " does not list offset " + from);
         }
         for (Extent object : next) {
+            if (hidesRecords(replica, remote, object, Math.max(from, object.base()))) {
+                return missing(replica, object);
+            }
             try {
                 var _ = objects.footer(replica.id(), object);
             } catch (IOException failure) {
@@ -140,6 +144,22 @@ public final class StoredRecords {
             }
         }
         return new Checked(next.getLast().end(), null);
+    }
+
+    /** Whether a leader that had lost records has uploaded a gap, where this replica has them. */
+    private static boolean hidesRecords(
+            TieredLog replica, RemoteLog remote, Extent object, long offset) {
+        if (object.bytes() != BatchHeader.SIZE
+                || replica.policy().keptLocally()
+                || !replica.hasUploaded(remote, offset, offset + 1)) {
+            return false;
+        }
+        RecordsSlice first = replica.readLocal(offset, 1, object.end()).records();
+        try {
+            return first.sizeBytes() > BatchHeader.SIZE;
+        } finally {
+            first.release();
+        }
     }
 
     /** The store is confirmed again, because it may have been unmounted during the check. */
