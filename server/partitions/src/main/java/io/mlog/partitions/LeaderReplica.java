@@ -408,7 +408,7 @@ final class LeaderReplica implements Role {
     // ---- followers
 
     /** The local start offsets of all replicas; empty until each has fetched up to {@code end}. */
-    Map<Integer, Long> startsByBroker(long end) {
+    Map<Integer, Long> localStarts(long end) {
         if (leadership.followers(replica.nowMs()).stream()
                 .anyMatch(each -> !each.inSync() || each.fetchOffset() < end)) {
             return Map.of();
@@ -416,10 +416,6 @@ final class LeaderReplica implements Role {
         Map<Integer, Long> starts = new HashMap<>(leadership.followerLogStarts());
         starts.put(replica.context().self().brokerId(), replica.log().logStartOffset());
         return Map.copyOf(starts);
-    }
-
-    List<Long> localStarts(long end) {
-        return List.copyOf(startsByBroker(end).values());
     }
 
     /** The brokers that have a replica. */

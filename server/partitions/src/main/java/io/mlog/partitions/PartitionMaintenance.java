@@ -170,7 +170,7 @@ public final class PartitionMaintenance implements FlushTarget {
         replica.lock();
         try {
             return replica.role() instanceof LeaderReplica leader
-                    ? leader.startsByBroker(replica.tiered().remote().end())
+                    ? leader.localStarts(replica.tiered().remote().end())
                     : Map.of();
         } finally {
             replica.unlock();

@@ -15,7 +15,6 @@ import io.mlog.services.PartitionStatus;
 import io.mlog.storage.log.PartitionLog;
 import io.mlog.storage.log.StableReader;
 import java.io.IOException;
-import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import org.jspecify.annotations.Nullable;
@@ -202,18 +201,6 @@ public final class TieredLog {
                     replica.name(),
                     offset,
                     replica.log().keepCopyFrom(offset));
-        }
-    }
-
-    /** The local start offsets of all replicas; empty unless all are known. Takes the lock. */
-    public List<Long> localStarts() {
-        replica.lock();
-        try {
-            return replica.role() instanceof LeaderReplica leader
-                    ? leader.localStarts(remote().end())
-                    : List.of();
-        } finally {
-            replica.unlock();
         }
     }
 

@@ -7,7 +7,6 @@ import io.mlog.core.tiering.TierPolicy;
 import io.mlog.partitions.Partition;
 import io.mlog.partitions.TieredLog;
 import io.mlog.storage.log.PartitionLog;
-import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -19,9 +18,6 @@ final class Tenure {
      * Uploads count as late only after this much more than their limit, which a short limit needs.
      */
     private static final long SLACK_MS = 5000;
-
-    /** Lets a follower report a segment that it dropped just before tiering was disabled. */
-    private static final long SETTLE_MS = 2000;
 
     final Partition partition;
     final int leaderEpoch;
@@ -44,8 +40,6 @@ final class Tenure {
     private long aheadEnd;
 
     private long aheadSinceMs;
-    private List<Long> localStarts = List.of();
-    private long localStartsSinceMs;
 
     Tenure(Partition partition, int leaderEpoch, long nowMs) {
         this.partition = partition;
@@ -106,15 +100,6 @@ final class Tenure {
             aheadSinceMs = nowMs;
         }
         return policy.isOverAge(aheadSinceMs, nowMs) ? aheadEnd : 0;
-    }
-
-    /** Whether the replicas' local start offsets are known, and have not changed for a while. */
-    boolean hasSettled(List<Long> starts, long nowMs) {
-        if (!starts.equals(localStarts)) {
-            localStarts = starts;
-            localStartsSinceMs = nowMs;
-        }
-        return !starts.isEmpty() && nowMs - localStartsSinceMs >= SETTLE_MS;
     }
 
     boolean hasWaitingRecords() {

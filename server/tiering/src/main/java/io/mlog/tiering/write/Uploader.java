@@ -22,6 +22,7 @@ import java.io.IOException;
 import java.time.InstantSource;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
+import java.util.Collection;
 import java.util.Collections;
 import java.util.Comparator;
 import java.util.HashMap;
@@ -178,8 +179,8 @@ public final class Uploader {
      */
     private boolean release(Tenure tenure, RemoteLog remote) {
         TieredLog tiered = tenure.partition.tiered();
-        List<Long> starts = tiered.localStarts();
-        if (!tenure.hasSettled(starts, context.timer.nowMs())) {
+        Collection<Long> starts = tenure.partition.maintenance().localStarts().values();
+        if (starts.isEmpty()) {
             return false;
         }
         long lowest = Collections.min(starts);
