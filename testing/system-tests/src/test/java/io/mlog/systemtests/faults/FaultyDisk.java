@@ -3,6 +3,7 @@ package io.mlog.systemtests.faults;
 import io.mlog.systemtests.harness.Child;
 import io.mlog.systemtests.harness.Commands;
 import io.mlog.systemtests.harness.Launch;
+import io.mlog.systemtests.harness.Ran;
 import io.mlog.systemtests.harness.Tools;
 import java.io.IOException;
 import java.io.OutputStream;
@@ -151,7 +152,18 @@ public final class FaultyDisk implements NodeDisk {
     public void fill(long leaves) throws IOException, InterruptedException {
         long free = Files.getFileStore(root()).getUsableSpace();
         String most = Long.toString(free - Math.max(leaves, LAST_BYTES));
-        Commands.run(LIMIT, Launch.of("fallocate", "-l", most, filler().toString())).ok();
+        Ran filling =
+                Commands.run(
+                        LIMIT,
+                        Launch.of("fallocate", "-l", most, filler().toString()).env("LC_ALL", "C"));
+        if (filling.err().contains("No space left")) {
+            // The broker has taken some of the space since it was measured.
+            try (RandomAccessFile file = new RandomAccessFile(filler().toFile(), "rw")) {
+                file.setLength(file.length() - leaves);
+            }
+        } else {
+            filling.ok();
+        }
         if (leaves == 0) {
             fillToTheLastByte();
         }
