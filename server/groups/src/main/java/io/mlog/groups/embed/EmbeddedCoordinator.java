@@ -22,6 +22,7 @@ import org.apache.kafka.common.internals.Plugin;
 import org.apache.kafka.common.metrics.Metrics;
 import org.apache.kafka.common.protocol.Errors;
 import org.apache.kafka.common.utils.Time;
+import org.apache.kafka.common.utils.internals.Exit;
 import org.apache.kafka.coordinator.group.GroupConfigManager;
 import org.apache.kafka.coordinator.group.GroupCoordinator;
 import org.apache.kafka.coordinator.group.GroupCoordinatorConfig;
@@ -42,6 +43,12 @@ public final class EmbeddedCoordinator implements AutoCloseable {
 
     /** Names the broker only in Kafka's own log lines. */
     private static final int NO_NODE_ID = -1;
+
+    static {
+        // Kafka's unused global metrics add a shutdown hook, which throws once the JVM is stopping.
+        // A coordinator that starts during a clean stop would then end the broker.
+        Exit.setShutdownHookAdder((_, _) -> {});
+    }
 
     private final LoadEpochs tenures = new LoadEpochs();
     private final Map<Integer, Integer> leading = new ConcurrentHashMap<>();

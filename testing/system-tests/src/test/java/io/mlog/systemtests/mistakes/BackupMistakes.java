@@ -142,7 +142,8 @@ abstract class BackupMistakes {
         Files.delete(store.root());
         Files.move(away, store.root());
         source.start();
-        source.stop();
+        // The group coordinator is still starting.
+        assertThat(source.stop()).isZero();
         assertRestored(10);
     }
 
