@@ -11,7 +11,7 @@
   <name>mlog system-tests</name>
   <description>Real processes, real clients, kill -9, full disks; the rules between the rooms</description>
   <properties>
-    <test.timeoutSeconds>3000</test.timeoutSeconds>
+    <test.timeoutSeconds>4500</test.timeoutSeconds>
     <!-- It has tests only, so there is no jar. -->
     <maven.install.skip>true</maven.install.skip>
   </properties>

@@ -90,7 +90,7 @@ abstract class QuorumMistakes {
                                         "--addrs",
                                         rescue.address()))
                         .ok();
-                why.run(foreign, "mlog remote adopt --yes").ok();
+                why.run(foreign, "mlog remote adopt", "--yes").ok();
                 backUp(survivor);
                 new Workload(rescue.address()).assertHas("later", 10);
             }
