@@ -115,6 +115,19 @@ class ConsoleTest {
                 .map(ListTopics.Topic::name)
                 .filter(name -> !SHARED.contains(name) && !InternalTopics.contains(name))
                 .forEach(admin::deleteTopic);
+        Await.until(
+                Duration.ofSeconds(60),
+                "no finding about the deleted schemas",
+                () -> {
+                    boolean reported =
+                            admin.inspect().survey(_ -> false).findings().stream()
+                                    .anyMatch(each -> each.cause().equals("SCHEMAS_LOST"));
+                    if (reported) {
+                        new Registry(admin.schemas()).acceptLoss();
+                        admin.deleteTopic("_schemas");
+                    }
+                    return !reported;
+                });
     }
 
     @AfterAll

@@ -1,12 +1,13 @@
 // Findings, each with a link to the page on which it can be fixed.
 import { html } from './ui.js';
-import { brokerUrl, groupUrl, topicUrl, transactionsUrl, url } from './address.js';
+import { SCHEMAS_PATH, brokerUrl, groupUrl, topicUrl, transactionsUrl, url } from './address.js';
 
 const OF_STORE = ['WRONG_STORE', 'UPLOADS_BEHIND', 'REMOTE_READ_FAILED', 'LEADER_REBUILDING', 'FOLLOWER_NEEDS_STORE', 'BACKUP_OVERDUE'];
 
 function remedy({ cause, about, name }) {
   if (OF_STORE.includes(cause)) return [url('/brokers', { name, like: 'remote-' }), 'View store settings'];
   if (cause === 'TIERING_INACTIVE') return [`${topicUrl(name)}/settings`, 'View configs'];
+  if (cause === 'SCHEMAS_LOST') return [url(SCHEMAS_PATH), 'View schemas'];
   if (cause === 'SINGLE_REPLICA') return [url('/topics'), 'View topics'];
   if (cause === 'OPEN_TRANSACTION') return [transactionsUrl(name), 'View transactions'];
   if (cause === 'AT_TRANSACTION') return [transactionsUrl(), 'View transactions'];
