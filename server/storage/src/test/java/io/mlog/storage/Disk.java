@@ -37,7 +37,7 @@ public final class Disk implements AutoCloseable {
     public MemoryFileStore store = new MemoryFileStore(nowMs::get);
     public DataDirectory directory;
     public PartitionLog log;
-    public RecoveryReport report = new RecoveryReport(false, 0, 0, "", List.of());
+    public RecoveryReport report = new RecoveryReport(false, 0, 0, "", false, List.of());
     public ProducerState producers = ProducerState.NONE;
 
     private final Random random;

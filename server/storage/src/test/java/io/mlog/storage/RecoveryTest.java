@@ -137,7 +137,7 @@ class RecoveryTest {
             disk.stopCleanly();
             disk.crash(Crash.POWER);
 
-            assertThat(disk.report).isEqualTo(new RecoveryReport(true, 0, 0, "", List.of()));
+            assertThat(disk.report).isEqualTo(new RecoveryReport(true, 0, 0, "", false, List.of()));
             assertThat(disk.directory.stoppedCleanly()).isTrue();
             assertThat(disk.readAll()).isEqualTo(Disk.expected(0, 50));
             assertThat(disk.append("next")).isEqualTo(50);

@@ -21,6 +21,7 @@ import io.mlog.storage.LogToOpen;
 import io.mlog.storage.OpenProgress;
 import io.mlog.storage.OpenedLog;
 import io.mlog.storage.log.PartitionLog;
+import io.mlog.storage.recovery.RecoveryReport;
 import io.mlog.storage.segment.LogConfig;
 import java.io.IOException;
 import java.nio.file.Path;
@@ -56,7 +57,7 @@ public final class DiskPartitionStore implements PartitionStore {
      */
     public record Tuning(ProducerBudget producers, Supplier<Map<String, String>> topicDefaults) {}
 
-    private record Recovered(PartitionLog log, ProducerStates producers) {}
+    private record Recovered(PartitionLog log, ProducerStates producers, RecoveryReport report) {}
 
     /**
      * Opens nothing yet.
@@ -111,7 +112,7 @@ public final class DiskPartitionStore implements PartitionStore {
         TopicPartition name = opened.partition().topicPartition();
         switch (opened) {
             case OpenedLog.Ready ready ->
-                    recovered.put(name, new Recovered(ready.log(), producers));
+                    recovered.put(name, new Recovered(ready.log(), producers, ready.report()));
             case OpenedLog.Failed not -> {
                 producers.account().close();
                 failed.put(name, new FailedLog(not, context.timer().nowMs()));
@@ -197,13 +198,14 @@ public final class DiskPartitionStore implements PartitionStore {
         Recovered found = recovered.get(name);
         long promised = directory.promisedOffset(name, id);
         long end = found == null ? 0 : found.log.logEndOffset();
+        boolean alone = partition.isr().equals(List.of(context.self().brokerId()));
         if (end < promised) {
             LOG.warn(
                     "the log of {} ends at offset {}, but previously held all records below offset {}: this replica does not count as in sync",
                     name,
                     end,
                     promised);
-            if (partition.isr().equals(List.of(context.self().brokerId()))) {
+            if (alone) {
                 losses.add(
                         "the log of "
                                 + name
@@ -212,6 +214,8 @@ public final class DiskPartitionStore implements PartitionStore {
                                 + " instead of "
                                 + promised);
             }
+        } else if (alone && found != null && found.report.cutEmptiedSegment()) {
+            losses.add("the log of " + name + " had a segment of zeros at offset " + end);
         }
         return end < promised || directory.hadCorruptJournal();
     }

@@ -30,6 +30,7 @@ final class RecoveryNotes {
 
     long scannedBytes;
     long cutBytes;
+    boolean cutEmptiedSegment;
     private String cutReason = "";
 
     /** Opens a segment's file, which is closed if the recovery fails. */
@@ -72,6 +73,7 @@ final class RecoveryNotes {
     }
 
     RecoveryReport report() {
-        return new RecoveryReport(clean, scannedBytes, cutBytes, cutReason, List.copyOf(damages));
+        return new RecoveryReport(
+                clean, scannedBytes, cutBytes, cutReason, cutEmptiedSegment, List.copyOf(damages));
     }
 }

@@ -10,7 +10,14 @@ import java.util.List;
  * @param scannedBytes bytes of log whose checksums were checked
  * @param cutBytes bytes of torn tail that were cut, 0 when none
  * @param cutReason why the tail was cut, empty when it was not
+ * @param cutEmptiedSegment whether the tail began with a segment of zeros. A file system repair
+ *     leaves such a file, which may have had fsynced records.
  * @param damages damage that was found; the log is open, but refuses to serve the damaged part
  */
 public record RecoveryReport(
-        boolean clean, long scannedBytes, long cutBytes, String cutReason, List<Damage> damages) {}
+        boolean clean,
+        long scannedBytes,
+        long cutBytes,
+        String cutReason,
+        boolean cutEmptiedSegment,
+        List<Damage> damages) {}

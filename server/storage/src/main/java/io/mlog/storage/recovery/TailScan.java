@@ -1,5 +1,6 @@
 package io.mlog.storage.recovery;
 
+import io.mlog.records.BatchHeader;
 import io.mlog.storage.file.Damage;
 import io.mlog.storage.file.FileStore;
 import io.mlog.storage.file.StoreFile;
@@ -167,6 +168,7 @@ final class TailScan {
         if (damage != null) {
             notes.cutBytes += size - load.end().position();
             notes.noteCut(damage.toString());
+            notes.cutEmptiedSegment = load.end().position() == 0 && beginsWithZeros(file, size);
             if (cutsDurableRecords()) {
                 saveTail(file, load.end().position(), size);
             }
@@ -214,6 +216,13 @@ final class TailScan {
         return expected < journaledOffset;
     }
 
+    private static boolean beginsWithZeros(StoreFile file, int size) throws IOException {
+        ByteBuffer first = ByteBuffer.allocate(Math.min(size, COPY_BYTES));
+        file.read(first, 0);
+        return size >= BatchHeader.SIZE
+                && first.clear().equals(ByteBuffer.allocate(first.capacity()));
+    }
+
     private void saveSegment(SegmentFiles files) throws IOException {
         try (StoreFile replayed = context.store().open(files.log(), FileStore.Open.WRITE)) {
             replayed.force();
@@ -249,7 +258,7 @@ final class TailScan {
             try (StoreFile file = context.store().open(files.log(), FileStore.Open.READ)) {
                 notes.cutBytes += file.size();
             }
-            if (cutsDurableRecords()) {
+            if (cutsDurableRecords() || notes.cutEmptiedSegment) {
                 saveSegment(files);
             } else {
                 context.store().delete(files.renameAway(context.store()));

@@ -62,6 +62,22 @@ abstract class LostFileMistakes {
         }
     }
 
+    @Test
+    void aSegmentThatARepairEmptiedBeforeItsFirstCheckpointIsReported() throws Exception {
+        try (BrokerProcess broker = BrokerProcess.in(directory).flag("--create-topics", "orders")) {
+            broker.start();
+            broker.stop();
+            // This is what e2fsck leaves: the file keeps its size and loses its blocks.
+            Files.write(
+                    broker.dataDir().resolve("orders-0/00000000000000000000.log"),
+                    new byte[66_000]);
+
+            broker.start();
+
+            acknowledgeLoss(broker, "orders-0 had a segment of zeros at offset 0");
+        }
+    }
+
     private static void acknowledgeLoss(BrokerProcess broker, String cause) throws Exception {
         Why why = new Why(broker.address());
         Finding loss = why.await("RECORDS_LOST");

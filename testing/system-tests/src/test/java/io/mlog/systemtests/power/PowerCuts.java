@@ -2,6 +2,7 @@ package io.mlog.systemtests.power;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.mlog.systemtests.faults.FileSystem;
 import io.mlog.systemtests.harness.Checkout;
 import io.mlog.systemtests.harness.SmallDisk;
 import io.mlog.systemtests.history.RecordId;
@@ -62,10 +63,10 @@ final class PowerCuts {
             PowerCut cut,
             int unflushedWrites,
             List<Violation> violations,
-            boolean fileEmptied,
+            boolean mayReportLoss,
             String reportedLosses) {
         boolean isWrong() {
-            return !violations.isEmpty() || (!fileEmptied && !reportedLosses.isEmpty());
+            return !violations.isEmpty() || (!mayReportLoss && !reportedLosses.isEmpty());
         }
     }
 
@@ -137,7 +138,9 @@ final class PowerCuts {
                                     cut,
                                     left.get().unflushedWrites(),
                                     judge(cut, served),
-                                    served.fileEmptied(),
+                                    // There, a segment that was never fsynced can look like an
+                                    // emptied one.
+                                    load.fileSystem() == FileSystem.EXT4_WITHOUT_JOURNAL,
                                     served.losses()));
                 } catch (Exception | AssertionError e) {
                     disks.endEarly();
