@@ -1,8 +1,8 @@
 package io.mlog.broker.disk;
 
-import io.mlog.services.text.ShellWord;
 import io.mlog.model.Plural;
 import io.mlog.services.FindingReport;
+import io.mlog.services.text.ShellWord;
 import io.mlog.storage.file.FileStore;
 import java.io.IOException;
 import java.nio.file.NoSuchFileException;
