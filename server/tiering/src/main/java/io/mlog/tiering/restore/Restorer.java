@@ -33,6 +33,9 @@ public final class Restorer {
     private @Nullable Running running;
     private @Nullable ObjectCheck unfinishedCheck;
 
+    /** Of the last job. They are repeated, because a response can be lost. */
+    private List<String> jobWarnings = List.of();
+
     private record Running(RestoreJob job, CompletableFuture<Void> done) {}
 
     public Restorer(RestoreContext context) {
@@ -43,6 +46,7 @@ public final class Restorer {
     /** See {@link RestoreService#plan}. */
     public Status plan(Order order) throws IOException {
         if (running != null && running.done.isDone()) {
+            jobWarnings = running.job.warnings();
             running = null; // Its failure belongs to an earlier command.
         }
         Optional<RestoreState> state = state(order);
@@ -56,6 +60,7 @@ public final class Restorer {
                                                     newer.cluster(), StoredBackups.timeOf(newer))));
         }
         if (state.isPresent() && state.get().finished()) {
+            warnings.addAll(jobWarnings);
             return loading(state.get(), warnings);
         }
         StoredBackups.Found found = find(order, state);
@@ -100,13 +105,14 @@ public final class Restorer {
         Running present = running;
         if (present != null && present.done.isDone()) {
             running = null;
+            jobWarnings = present.job.warnings();
             present.done.join();
         }
         Optional<RestoreState> state = state(order);
         if (state.isPresent() && state.get().finished()) {
             return loading(
                     order.takeOver() ? takeOver(state.get()) : state.get(),
-                    present == null ? List.of() : present.job.warnings());
+                    present == null ? jobWarnings : present.job.warnings());
         }
         if (running == null) {
             unfinishedCheck = null;

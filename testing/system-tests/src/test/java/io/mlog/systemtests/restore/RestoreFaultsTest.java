@@ -123,6 +123,9 @@ class RestoreFaultsTest {
             Ran resumed = restore(broker.address(), store.url(), "--yes").ok();
             assertThat(resumed.out()).contains("the unfinished restore uses");
             assertThat(resumed.err()).contains("may have come back in part: a10-0 has them");
+            assertThat(restore(broker.address(), store.url(), "--yes").ok().err())
+                    .as("the warning after a lost response")
+                    .contains("a10-0 has them");
 
             assertThat(broker.http("/ready").body()).doesNotContain("restore");
             assertThat(shop.send("a0", "k", "v")).isEqualTo(Shop.GAP);
