@@ -47,6 +47,7 @@
     <module>tools/embedded</module>
     <module>api/mlog-test</module>
     <module>api/bom</module>
+    <module>testing/scale</module>
     <module>testing/fixtures</module>
     <module>testing/simulation</module>
     <module>testing/oracle</module>
@@ -97,7 +98,6 @@
     <assertj.version>3.27.7</assertj.version>
     <archunit.version>1.5.1</archunit.version>
     <asm.version>9.11.1</asm.version>
-    <jmh.version>1.37</jmh.version>
 
     <!-- Whether a module is for us alone; the others are published. -->
     <mlog.internal>true</mlog.internal>
@@ -250,6 +250,7 @@
       <dependency><groupId>io.mlog</groupId><artifactId>mlog-formats</artifactId><version>${project.version}</version></dependency>
       <dependency><groupId>io.mlog</groupId><artifactId>mlog-schemas</artifactId><version>${project.version}</version></dependency>
       <dependency><groupId>io.mlog</groupId><artifactId>mlog-rpc</artifactId><version>${project.version}</version></dependency>
+      <dependency><groupId>io.mlog</groupId><artifactId>mlog-scale</artifactId><version>${project.version}</version></dependency>
       <dependency><groupId>io.mlog</groupId><artifactId>mlog-fixtures</artifactId><version>${project.version}</version></dependency>
       <dependency><groupId>io.mlog</groupId><artifactId>mlog-broker</artifactId><version>${project.version}</version></dependency>
       <dependency><groupId>io.mlog</groupId><artifactId>mlog-cli</artifactId><version>${project.version}</version></dependency>

@@ -1,0 +1,17 @@
+<?xml version="1.0" encoding="UTF-8"?>
+<project xmlns="http://maven.apache.org/POM/4.0.0" xmlns:xsi="http://www.w3.org/2001/XMLSchema-instance" xsi:schemaLocation="http://maven.apache.org/POM/4.0.0 http://maven.apache.org/xsd/maven-4.0.0.xsd">
+  <modelVersion>4.0.0</modelVersion>
+  <parent>
+    <groupId>io.mlog</groupId>
+    <artifactId>mlog</artifactId>
+    <version>0.2.0-SNAPSHOT</version>
+    <relativePath>../../pom.xml</relativePath>
+  </parent>
+  <artifactId>mlog-scale</artifactId>
+  <name>mlog scale</name>
+  <description>The counts, durations and seeds of tests; has no dependency, so that every module can use it</description>
+  <!-- Test code that is built as an ordinary jar: Maven cannot resolve a test-jar when it skips the tests. -->
+  <build>
+    <sourceDirectory>src/testFixtures/java</sourceDirectory>
+  </build>
+</project>

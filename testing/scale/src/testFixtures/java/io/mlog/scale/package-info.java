@@ -1,0 +1,5 @@
+/** The counts, durations and seeds of tests. */
+@NullMarked
+package io.mlog.scale;
+
+import org.jspecify.annotations.NullMarked;
