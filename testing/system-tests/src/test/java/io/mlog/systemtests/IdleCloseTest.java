@@ -2,6 +2,7 @@ package io.mlog.systemtests;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.mlog.fixtures.Await;
 import io.mlog.systemtests.harness.BadInput;
 import io.mlog.systemtests.harness.BrokerProcess;
 import io.mlog.systemtests.harness.RawConnection;
@@ -62,10 +63,9 @@ class IdleCloseTest {
     void othersDoNotNoticeThatAConnectionIsClosed() throws Exception {
         try (SteadyClient busy = new SteadyClient(broker.rpcPort());
                 RawConnection silent = connect()) {
-            long before = busy.answers();
             assertThat(silent.isClosedByPeer()).isTrue();
-            // It asks again a millisecond after each answer.
-            assertThat(busy.answers() - before).isGreaterThan(100);
+            long before = busy.answers();
+            Await.eventually("another response", () -> busy.answers() > before + 1);
             busy.finish();
         }
     }

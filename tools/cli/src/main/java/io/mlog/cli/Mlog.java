@@ -138,7 +138,7 @@ public final class Mlog {
     }
 
     /** The words of a call as the command line expects them. */
-    static List<String> arranged(List<String> words) {
+    public static List<String> arranged(List<String> words) {
         return Words.arranged(COMMANDS, words);
     }
 
@@ -148,7 +148,7 @@ public final class Mlog {
     }
 
     /** The command line with the commands that {@code words} need, as {@link #main} runs it. */
-    static CommandLine commandLine(List<String> words) {
+    public static CommandLine commandLine(List<String> words) {
         CommandLine line = new CommandLine(new Mlog());
         boolean all = words.isEmpty() || OF_ALL.contains(words.getFirst());
         COMMANDS.addTo(line, all ? List.of() : words);

@@ -43,7 +43,7 @@ public final class BinProducerSink implements NumberSink {
         return new BinProducerSink(
                 Launch.bin("producer", "connect", "--addrs", addresses, "--topic", topic)
                         .with("--acks", "all", "--key-separator", ":")
-                        .env("MLOG_JVM_OPTS", "-Dmlog.terminal=0"),
+                        .env("MLOG_JVM_OPTS", Launch.JVM_OPTIONS + " -Dmlog.terminal=0"),
                 partitions);
     }
 

@@ -70,7 +70,9 @@ public final class BrokerProcess implements AutoCloseable {
 
     /** Adds options of the Java virtual machine to every later start. */
     public BrokerProcess jvmOptions(String options) {
-        environment.merge("MLOG_JVM_OPTS", options, (had, more) -> had + " " + more);
+        environment.put(
+                "MLOG_JVM_OPTS",
+                environment.getOrDefault("MLOG_JVM_OPTS", Launch.JVM_OPTIONS) + " " + options);
         return this;
     }
 
@@ -128,8 +130,9 @@ public final class BrokerProcess implements AutoCloseable {
                                         + ":\n"
                                         + started.output());
                     }
-                    // On a busy machine frequent looks take the processor from the start.
-                    TimeUnit.NANOSECONDS.sleep((System.nanoTime() - began) / 50);
+
+                    // Frequent requests would take the CPU from the starting broker.
+                    TimeUnit.MILLISECONDS.sleep(30);
                     return http("/ready").statusCode() == 200;
                 });
         return Duration.ofNanos(System.nanoTime() - began);

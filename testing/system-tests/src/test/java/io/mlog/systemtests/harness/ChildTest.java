@@ -74,7 +74,7 @@ class ChildTest {
         Ran ran = Commands.run(LIMIT, Launch.of("env").env("MLOG_FLUSH", "os"));
         assertThat(ran.ok().out().lines().filter(line -> line.startsWith("MLOG_")))
                 .filteredOn(line -> !line.startsWith("MLOG_JAVA_HOME"))
-                .containsExactly("MLOG_FLUSH=os");
+                .containsExactlyInAnyOrder("MLOG_FLUSH=os", "MLOG_JVM_OPTS=" + Launch.JVM_OPTIONS);
     }
 
     @Test

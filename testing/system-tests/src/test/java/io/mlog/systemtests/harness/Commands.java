@@ -2,17 +2,27 @@ package io.mlog.systemtests.harness;
 
 import java.io.IOException;
 import java.time.Duration;
+import java.util.Optional;
 
-/** Runs a process to its end. */
+/** Runs a command to its end. */
 public final class Commands {
     private Commands() {}
 
     /**
-     * Runs it; with no stdin file it reads an empty stdin.
+     * Runs the command; with no stdin file it reads an empty stdin. At CI scale, an {@link
+     * InProcessCommand} starts no process.
      *
      * @throws AssertionError when it lives longer than {@code limit}
      */
     public static Ran run(Duration limit, Launch launch) throws IOException, InterruptedException {
+        Optional<InProcessCommand> inProcess =
+                Launch.CI_SCALE ? InProcessCommand.of(launch) : Optional.empty();
+        return inProcess.isPresent() ? inProcess.get().run(limit) : runProcess(limit, launch);
+    }
+
+    /** The same, always as a process, for tests of the launcher or of the process itself. */
+    public static Ran runProcess(Duration limit, Launch launch)
+            throws IOException, InterruptedException {
         long began = System.nanoTime();
         try (Child child = Child.start(launch)) {
             if (launch.stdin().isEmpty()) {

@@ -3,6 +3,7 @@ package io.mlog.systemtests.harness;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
 import io.mlog.fixtures.Await;
+import io.mlog.scale.Scale;
 import io.mlog.systemtests.history.History;
 import io.mlog.systemtests.history.RecordId;
 import java.io.IOException;
@@ -17,7 +18,7 @@ import org.jspecify.annotations.Nullable;
  */
 public final class CopyReader implements AutoCloseable {
     private static final Duration PATIENCE = Duration.ofSeconds(5);
-    private static final long ASK_AGAIN_MS = 20;
+    private static final long ASK_AGAIN_MS = Scale.of(100, 20);
     private static final int MOST_RECORDS = 5_000;
     private static final ObjectMapper JSON = new ObjectMapper();
 

@@ -1,17 +1,22 @@
 package io.mlog.systemtests.harness;
 
+import io.mlog.scale.Scale;
 import java.io.File;
+import java.io.IOException;
+import java.io.UncheckedIOException;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.stream.Stream;
 
 /**
  * How to start a process: command, what is added to the environment, and files for stdin and
  * stdout. The child inherits the environment without any {@code MLOG_} variable but {@code
- * MLOG_JAVA_HOME}.
+ * MLOG_JAVA_HOME}. {@code MLOG_JVM_OPTS} defaults to {@link #JVM_OPTIONS}.
  *
  * @param stdin the file to read; empty: the test writes to {@link Child#stdin()}
  * @param stdout the file to write; empty: captured, see {@link Child#out()}
@@ -21,6 +26,11 @@ public record Launch(
         Map<String, String> environment,
         Optional<Path> stdin,
         Optional<Path> stdout) {
+
+    static final boolean CI_SCALE = Scale.of(0, 1) == 0;
+
+    /** At CI scale a process ends before the work of the optimizing compiler pays off. */
+    static final String JVM_OPTIONS = CI_SCALE ? "-XX:TieredStopAtLevel=1" : "";
 
     public Launch {
         command = List.copyOf(command);
@@ -52,10 +62,40 @@ public record Launch(
                         "-XX:MaxDirectMemorySize=512m",
                         "--enable-native-access=ALL-UNNAMED",
                         "--sun-misc-unsafe-memory-access=allow",
+                        "-Dio.netty.jfr.enabled=false")
+                .with(startupCacheOptions())
+                .with(
                         "-cp",
                         Checkout.root().resolve("dist/lib/*") + File.pathSeparator + tests,
                         program.getName())
                 .with(arguments);
+    }
+
+    /** The server's startup cache is also valid for a class path with further entries. */
+    private static String[] startupCacheOptions() {
+        Path dist = Checkout.root().resolve("dist");
+        Launch name =
+                bin(
+                        "aot-cache",
+                        "name",
+                        System.getProperty("java.home"),
+                        dist.resolve("lib").toString());
+        Path cache = dist.resolve(name.firstLine());
+        if (!Files.isRegularFile(cache)) {
+            return new String[0];
+        }
+        return Stream.concat(
+                        Stream.of("-XX:AOTCache=" + cache, "-Xlog:aot*=off", "-Xlog:cds=off"),
+                        Stream.of(bin("mlog", "aot-flags").firstLine().split(" ")))
+                .toArray(String[]::new);
+    }
+
+    private String firstLine() {
+        try (var out = builder().start().inputReader()) {
+            return out.lines().findFirst().orElse("");
+        } catch (IOException e) {
+            throw new UncheckedIOException(e);
+        }
     }
 
     /** The same with more arguments. */
@@ -87,6 +127,7 @@ public record Launch(
         builder.environment()
                 .keySet()
                 .removeIf(name -> name.startsWith("MLOG_") && !name.equals("MLOG_JAVA_HOME"));
+        builder.environment().put("MLOG_JVM_OPTS", JVM_OPTIONS);
         builder.environment().putAll(environment);
         stdin.ifPresent(file -> builder.redirectInput(file.toFile()));
         stdout.ifPresent(file -> builder.redirectOutput(file.toFile()));

@@ -1,6 +1,7 @@
 package io.mlog.systemtests.harness;
 
 import io.mlog.fixtures.Await;
+import io.mlog.scale.Scale;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.util.List;
@@ -18,7 +19,7 @@ import org.jspecify.annotations.Nullable;
  */
 public final class NumberWriter implements AutoCloseable {
     private static final int MOST_UNACKNOWLEDGED = 2_000;
-    private static final int PAUSE_MS = 10;
+    private static final int PAUSE_MS = Scale.of(50, 10);
 
     private final NumberSink sink;
     private final int perPause;

@@ -1,5 +1,6 @@
 package io.mlog.systemtests.harness;
 
+import io.mlog.scale.Scale;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.concurrent.atomic.AtomicLong;
@@ -31,7 +32,7 @@ public final class SteadyClient implements AutoCloseable {
         try {
             while (!stopping) {
                 askOnce();
-                Thread.sleep(1);
+                Thread.sleep(Scale.of(10, 1));
             }
         } catch (Exception e) {
             failure.set(e);

@@ -1,5 +1,6 @@
 package io.mlog.systemtests.harness;
 
+import io.mlog.scale.Scale;
 import io.mlog.systemtests.history.History;
 import io.mlog.systemtests.history.RecordId;
 import java.time.Duration;
@@ -20,6 +21,10 @@ import org.jspecify.annotations.Nullable;
  */
 public final class SteadyWriter implements AutoCloseable {
     private static final int MOST_UNACKNOWLEDGED = 50_000;
+
+    /** At CI scale, several clusters share the CPU. */
+    private static final Duration SHORTEST_INTERVAL =
+            Scale.of(Duration.ofMillis(25), Duration.ZERO);
 
     private final int id;
     private final NumberSink sink;
@@ -43,13 +48,13 @@ public final class SteadyWriter implements AutoCloseable {
      *
      * @param id the writer's number in the histories, unlike that of any other
      * @param partitions the history of each partition
-     * @param every time from one record to the next
+     * @param every time from one record to the next; at least {@link #SHORTEST_INTERVAL}
      */
     public SteadyWriter(int id, NumberSink sink, List<History> partitions, Duration every) {
         this.id = id;
         this.sink = sink;
         this.partitions = List.copyOf(partitions);
-        this.everyNanos = every.toNanos();
+        this.everyNanos = Math.max(every.toNanos(), SHORTEST_INTERVAL.toNanos());
         this.expected = new AtomicReferenceArray<>(partitions.size());
         this.thread = Thread.ofPlatform().daemon().name("writer-" + id).start(this::write);
     }
