@@ -32,5 +32,9 @@
       <artifactId>re2j</artifactId>
       <version>${re2j.version}</version>
     </dependency>
+    <dependency>
+      <groupId>org.slf4j</groupId>
+      <artifactId>slf4j-api</artifactId>
+    </dependency>
   </dependencies>
 </project>

@@ -18,7 +18,6 @@ import io.mlog.broker.net.PeerSecurity;
 import io.mlog.broker.net.RequestServices;
 import io.mlog.broker.net.Sockets;
 import io.mlog.broker.security.Security;
-import io.mlog.broker.threads.ScheduledTimer;
 import io.mlog.metrics.Metrics;
 import io.mlog.metrics.RequestMetrics;
 import io.mlog.model.HostPort;
@@ -29,6 +28,7 @@ import io.mlog.services.Pages;
 import io.mlog.services.RecordApi;
 import io.mlog.services.SecurityService;
 import io.mlog.services.TopicService;
+import io.mlog.services.Workers;
 import io.mlog.storage.file.FileStore;
 import io.mlog.storage.file.RealFileStore;
 import java.io.IOException;
@@ -68,6 +68,7 @@ public final class BrokerServer implements AutoCloseable {
     private final String bindHost;
     private final LiveConfig live;
     private final MemoryBudget memory;
+    private final Workers workers;
     private final Security security;
     private final Optional<Certificates> certificates;
     private final PeerSecurity peers;
@@ -113,7 +114,8 @@ public final class BrokerServer implements AutoCloseable {
         bindHost = config.network().clientAddress().host();
         Optional<GossipPort> gossip = host.cluster().gossipPort();
         BrokerPorts.prepare(config, gossip);
-        security = undo.begun(new Security(config));
+        workers = undo.begun(new Workers(host.fatal()));
+        security = undo.begun(new Security(config, workers));
         certificates =
                 config.security()
                         .tls()
@@ -156,6 +158,7 @@ public final class BrokerServer implements AutoCloseable {
                                         certificates,
                                         memory)));
         ports = new BrokerPorts(config, gossip, listener::port);
+        metrics.add(workers);
         metrics.add(requests);
         metrics.add(security);
     }
@@ -243,7 +246,7 @@ public final class BrokerServer implements AutoCloseable {
     private void serve(Host host) throws IOException {
         certificates.ifPresent(tls -> {
             metrics.add(tls);
-            undo.begun(new ScheduledTimer("mlog-certificates", host.fatal()))
+            undo.begun(workers.timer("mlog-certificates"))
                     .every(Certificates.REFRESH_MS, tls::refresh);
         });
         RunningBroker broker =
@@ -266,6 +269,7 @@ public final class BrokerServer implements AutoCloseable {
                                                         .map(Certificates::describe)
                                                         .orElse(List.of()),
                                         memory,
+                                        workers,
                                         host.fatal(),
                                         this::leave)));
         running.set(broker);

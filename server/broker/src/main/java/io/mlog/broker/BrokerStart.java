@@ -3,6 +3,7 @@ package io.mlog.broker;
 import io.mlog.broker.balance.Balancing;
 import io.mlog.broker.config.BrokerConfig;
 import io.mlog.broker.config.BrokerConfigs;
+import io.mlog.broker.config.FlushMethod;
 import io.mlog.broker.config.LiveConfig;
 import io.mlog.broker.config.SchemaSettings;
 import io.mlog.broker.config.Settings;
@@ -41,8 +42,6 @@ import io.mlog.broker.schemas.RestoredSchemaIds;
 import io.mlog.broker.security.Security;
 import io.mlog.broker.security.StoredAccess;
 import io.mlog.broker.shares.ShareGroups;
-import io.mlog.broker.threads.BrokerThreads;
-import io.mlog.broker.threads.ScheduledTimer;
 import io.mlog.broker.tiering.BrokerTiering;
 import io.mlog.broker.tiering.ClusterBackup;
 import io.mlog.broker.tiering.ClusterRestore;
@@ -79,14 +78,19 @@ import io.mlog.partitions.ProducerBudget;
 import io.mlog.partitions.ReplicaMetrics;
 import io.mlog.partitions.flush.FlushMeter;
 import io.mlog.partitions.flush.Flusher;
+import io.mlog.partitions.flush.GroupFlusher;
+import io.mlog.partitions.flush.JournalFlusher;
 import io.mlog.services.Caller;
 import io.mlog.services.Feature;
 import io.mlog.services.GroupService;
 import io.mlog.services.MemoryBudget;
 import io.mlog.services.RegisteredBudgets;
+import io.mlog.services.ScheduledTimer;
 import io.mlog.services.SecurityReport;
 import io.mlog.services.Services;
 import io.mlog.services.ValueValidation;
+import io.mlog.services.Workers;
+import io.mlog.services.Workers.OnFailure;
 import io.mlog.storage.DataDirectory;
 import io.mlog.storage.file.FileCache;
 import io.mlog.storage.file.FileStore;
@@ -116,6 +120,7 @@ final class BrokerStart {
     /** Time between two attempts to open logs that could not be opened. */
     private static final long OPEN_AGAIN_MS = 1000;
 
+    private static final int FSYNC_THREADS = 4;
     private static final int SCAN_THREADS = 2;
     private static final int MAX_WAITING_SCANS = 1000;
 
@@ -132,6 +137,7 @@ final class BrokerStart {
     private final StorageConfig storage;
     private final Consumer<Throwable> fatal;
     private final Metrics metrics;
+    private final Workers workers;
     private final CloseStack closing = new CloseStack();
     private final Clock clock = Clock.systemUTC();
     private final SecureRandom random = new SecureRandom();
@@ -163,6 +169,7 @@ final class BrokerStart {
             RequestMetrics requests,
             Supplier<List<SecurityReport.Certificate>> certificates,
             MemoryBudget memory,
+            Workers workers,
             Consumer<Throwable> fatal,
             Runnable whenLeft) {}
 
@@ -189,6 +196,7 @@ final class BrokerStart {
         this.storage = config.storage();
         this.fatal = given.fatal();
         this.metrics = given.metrics();
+        this.workers = given.workers();
     }
 
     /** Opens the directory, joins the metadata log, recovers the partitions. */
@@ -221,12 +229,22 @@ final class BrokerStart {
                                 clock,
                                 random));
         closing.onEnd(() -> closeCleanly(directory, hosted));
-        ExecutorService recovery = closing.begun(BrokerThreads.forRecovery(storage));
+        int recoveryThreads =
+                storage.recoveryThreads() > 0
+                        ? storage.recoveryThreads()
+                        : Runtime.getRuntime().availableProcessors();
+        ExecutorService recovery =
+                closing.begun(
+                        workers.bounded(
+                                "mlog-recovery-",
+                                recoveryThreads,
+                                Integer.MAX_VALUE,
+                                OnFailure.STOP_BROKER));
         directory.readAhead(recovery);
         QuorumRecovery.finishInterrupted(directory.root().resolve("raft"));
         Member member = join(directory);
         ExecutorService scans =
-                BrokerThreads.onDemand("mlog-scan-", SCAN_THREADS, MAX_WAITING_SCANS);
+                workers.bounded("mlog-scan-", SCAN_THREADS, MAX_WAITING_SCANS, OnFailure.LOG);
         FeatureContext broker = context(directory, member, scans);
         Features features = new Features(image -> followSettings(image, broker), metrics, closing);
 
@@ -294,7 +312,8 @@ final class BrokerStart {
 
     private FileCache cachedFiles() {
         ExecutorService evictions =
-                BrokerThreads.onDemand("mlog-evict-", FileCache.EVICTORS, FileCache.EVICTORS);
+                workers.bounded(
+                        "mlog-evict-", FileCache.EVICTORS, FileCache.EVICTORS, OnFailure.LOG);
         closing.onEnd(evictions::shutdown);
         int limit = FileDescriptors.ofProcess().forSegments(config.network().maxConnections());
         FileCache cache = new FileCache(given.files(), limit, evictions);
@@ -330,7 +349,7 @@ final class BrokerStart {
                         config.settings().of(SchemaSettings.SCHEMAS_TOPIC),
                         new UpgradeHold(live, log::image),
                         () -> live.now().balance(),
-                        fatal,
+                        workers,
                         given.whenLeft(),
                         closing);
         registration.awaitExpectedNodes(given.readiness());
@@ -340,8 +359,12 @@ final class BrokerStart {
     private FeatureContext context(DataDirectory directory, Member member, Executor scans) {
         FlushMeter flushes = new FlushMeter();
         Flusher flusher =
-                closing.begun(BrokerThreads.flusher(storage, directory.journal(), flushes, fatal));
-        ScheduledTimer timer = closing.begun(new ScheduledTimer("mlog-timer", fatal));
+                closing.begun(
+                        storage.flushMethod() == FlushMethod.FILES
+                                ? new GroupFlusher(FSYNC_THREADS, flushes, fatal)
+                                : new JournalFlusher(
+                                        directory.journal(), FSYNC_THREADS, flushes, fatal));
+        ScheduledTimer timer = closing.begun(workers.timer("mlog-timer"));
         metrics.add(new LogMetrics(hosted, flushes));
         metrics.add(new ReplicaMetrics(hosted));
         LocalRecords records = new LocalRecords(hosted, timer, scans, clock, given.memory());
@@ -357,6 +380,7 @@ final class BrokerStart {
                 flusher,
                 flushes,
                 timer,
+                workers,
                 given.memory(),
                 given.sockets(),
                 given.peers(),
@@ -417,7 +441,9 @@ final class BrokerStart {
                                     store(broker, settings, context, recovery),
                                     reports,
                                     features::acted,
-                                    closing.begun(BrokerThreads.forReconciler()),
+                                    closing.begun(
+                                            workers.coalescing(
+                                                    "mlog-reconciler", OnFailure.STOP_BROKER)),
                                     fatal));
             registration.images().follow(image -> features.published(image, reconciler::published));
             features.published(log.image(), reconciler::published);
@@ -477,7 +503,8 @@ final class BrokerStart {
         int self = broker.self().brokerId();
         ConsumerGroups groups = providers.groups();
         BrokerRegistration registration = member.registration();
-        ExecutorService previews = BrokerThreads.onDemand("mlog-preview-", 1, MAX_WAITING_PREVIEWS);
+        ExecutorService previews =
+                workers.bounded("mlog-preview-", 1, MAX_WAITING_PREVIEWS, OnFailure.LOG);
         closing.onEnd(previews::shutdownNow);
         closing.onEnd(providers.backup()::afterLastRequest);
         closing.onEnd(given.retire()::run);
@@ -563,7 +590,8 @@ final class BrokerStart {
                                                 peers,
                                                 clock))),
                         providers.restore(),
-                        providers.shares()::service);
+                        providers.shares()::service,
+                        workers);
         metrics.add(new FindingMetrics(() -> NodeFindings.all(services, clock.millis()), scans));
         return new RunningBroker(
                 closing,

@@ -6,7 +6,6 @@ import io.mlog.broker.life.Controller;
 import io.mlog.broker.life.FencingRecordService;
 import io.mlog.broker.life.SocketProbe;
 import io.mlog.broker.life.UpgradeHold;
-import io.mlog.broker.threads.ScheduledTimer;
 import io.mlog.cluster.raft.VoterReconciler;
 import io.mlog.core.controller.WatchTimes;
 import io.mlog.core.membership.MemberState;
@@ -23,6 +22,7 @@ import io.mlog.model.PeerId;
 import io.mlog.model.TopicIdPartition;
 import io.mlog.services.Feature;
 import io.mlog.services.Timer;
+import io.mlog.services.Workers;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
@@ -76,7 +76,7 @@ final class ClusterParticipation implements Feature {
             String schemasTopic,
             UpgradeHold hold,
             Supplier<BalancePolicy> balance,
-            Consumer<Throwable> fatal,
+            Workers workers,
             Runnable whenLeft,
             CloseStack closing) {
         Controller controller =
@@ -90,7 +90,7 @@ final class ClusterParticipation implements Feature {
                                 schemasTopic,
                                 hold::limit,
                                 ClusterParticipation::monotonicMs,
-                                closing.begun(new ScheduledTimer("mlog-controller", fatal))));
+                                closing.begun(workers.timer("mlog-controller"))));
         VoterReconciler voters =
                 closing.begun(
                         VoterReconciler.start(

@@ -25,15 +25,14 @@ import io.mlog.services.MemoryBudget;
 import io.mlog.services.MemoryKind;
 import io.mlog.services.SchemaService;
 import io.mlog.services.Services;
+import io.mlog.services.Workers;
+import io.mlog.services.Workers.OnFailure;
 import java.time.InstantSource;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.concurrent.ArrayBlockingQueue;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
 import java.util.concurrent.RejectedExecutionException;
-import java.util.concurrent.ThreadPoolExecutor;
-import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Function;
 import java.util.function.Supplier;
@@ -59,10 +58,10 @@ public final class Inspections {
     private final LedLogs logs;
     private final MemoryBudget memory;
     private final AtomicLong convertingBytes = new AtomicLong();
-    private final Executor searches = thread("mlog-search", MAX_WAITING_SEARCHES);
-    private final Executor lookups = thread("mlog-lookup", MAX_WAITING_LOOKUPS);
-    private final Executor conversions = thread("mlog-convert", MAX_WAITING_CONVERSIONS);
-    private final Executor sums = thread("mlog-sums", MAX_WAITING_LOOKUPS);
+    private final Executor searches;
+    private final Executor lookups;
+    private final Executor conversions;
+    private final Executor sums;
 
     /** Starts no thread yet. */
     public Inspections(Services services, InstantSource clock, MemoryBudget memory) {
@@ -70,6 +69,12 @@ public final class Inspections {
         this.clock = clock;
         this.logs = new LedLogs(services);
         this.memory = memory;
+        Workers workers = services.workers();
+        this.searches = workers.bounded("mlog-search", 1, MAX_WAITING_SEARCHES, OnFailure.LOG);
+        this.lookups = workers.bounded("mlog-lookup", 1, MAX_WAITING_LOOKUPS, OnFailure.LOG);
+        this.conversions =
+                workers.bounded("mlog-convert", 1, MAX_WAITING_CONVERSIONS, OnFailure.LOG);
+        this.sums = workers.bounded("mlog-sums", 1, MAX_WAITING_LOOKUPS, OnFailure.LOG);
     }
 
     /** Runs one step of a record search. */
@@ -232,15 +237,5 @@ public final class Inspections {
                     ErrorCode.REQUEST_TIMED_OUT,
                     "too many searches or lookups are pending on this broker; retry later");
         }
-    }
-
-    private static Executor thread(String name, int maxWaiting) {
-        return new ThreadPoolExecutor(
-                0,
-                1,
-                5,
-                TimeUnit.SECONDS,
-                new ArrayBlockingQueue<>(maxWaiting),
-                Thread.ofPlatform().daemon().name(name).factory());
     }
 }

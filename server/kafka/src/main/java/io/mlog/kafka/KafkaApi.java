@@ -118,7 +118,7 @@ public final class KafkaApi {
                 new FindCoordinatorHandler(
                         groups, transactions, services.shares(), topics, addresses));
         others.addAll(new LazyShareHandlers(services, limits, memory, timer).all());
-        others.addAll(transactionHandlers(transactions, topics, broker));
+        others.addAll(transactionHandlers(services));
         others.addAll(securityHandlers(services.security()));
         for (GroupApi api : GroupApi.values()) {
             others.add(new GroupRequestHandler(api, groups));
@@ -177,14 +177,14 @@ public final class KafkaApi {
                 new AlterClientQuotasHandler(security));
     }
 
-    private static List<ApiHandler<?>> transactionHandlers(
-            TransactionService transactions, TopicService topics, BrokerService broker) {
+    private static List<ApiHandler<?>> transactionHandlers(Services services) {
+        TransactionService transactions = services.transactions();
         return List.of(
-                new InitProducerIdHandler(broker, transactions),
-                new AddPartitionsToTxnHandler(transactions, topics),
+                new InitProducerIdHandler(services.broker(), transactions),
+                new AddPartitionsToTxnHandler(transactions, services.topics()),
                 new AddOffsetsToTxnHandler(transactions),
                 new EndTxnHandler(transactions),
-                new ListTransactionsHandler(transactions),
+                new ListTransactionsHandler(transactions, services.workers()),
                 new DescribeTransactionsHandler(transactions),
                 new WriteTxnMarkersHandler(transactions));
     }

@@ -95,7 +95,8 @@ final class KafkaExchange {
                 Unused.service(SchemaService.class),
                 Unused.service(HistoryService.class),
                 Unused.service(RestoreService.class),
-                shares::start);
+                shares::start,
+                Unused.workers());
     }
 
     private static ByteBuffer emptyResponse(GroupRequest request) {

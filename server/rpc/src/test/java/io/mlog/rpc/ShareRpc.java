@@ -73,7 +73,8 @@ final class ShareRpc implements ShareService, JsonExchange {
                         unused.schemas(),
                         unused.history(),
                         unused.restore(),
-                        () -> this);
+                        () -> this,
+                        Unused.workers());
         ByteArrayOutputStream payload = new ByteArrayOutputStream();
         RequestCodec.encode(1, request, payload);
         new JsonRpc(

@@ -22,4 +22,5 @@ public record Services(
         SchemaService schemas,
         HistoryService history,
         RestoreService restore,
-        Supplier<ShareService> shares) {}
+        Supplier<ShareService> shares,
+        Workers workers) {}

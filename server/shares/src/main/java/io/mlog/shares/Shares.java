@@ -16,6 +16,8 @@ import io.mlog.services.FindingReport;
 import io.mlog.services.ShareFetchCommand;
 import io.mlog.services.ShareService;
 import io.mlog.services.WaitingFetch;
+import io.mlog.services.Workers;
+import io.mlog.services.Workers.OnFailure;
 import io.mlog.shares.cluster.EndOffsets;
 import io.mlog.shares.cluster.Leaders;
 import io.mlog.shares.cluster.ShareContext;
@@ -32,8 +34,6 @@ import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutorService;
-import java.util.concurrent.LinkedBlockingQueue;
-import java.util.concurrent.ThreadPoolExecutor;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 import org.apache.kafka.server.share.SharePartitionKey;
@@ -50,7 +50,7 @@ import org.slf4j.LoggerFactory;
 public final class Shares implements ShareService, ShareStorage, Feature {
     private static final Logger LOG = LoggerFactory.getLogger(Shares.class);
     private static final int DEAD_LETTER_THREADS = 2;
-    private static final int IDLE_SECONDS = 10;
+
     private static final int STOP_SECONDS = 10;
 
     private final ShareContext broker;
@@ -63,16 +63,14 @@ public final class Shares implements ShareService, ShareStorage, Feature {
     private final EndOffsets endOffsets;
     private final Deliveries deliveries;
 
-    /**
-     * Returns quickly; Kafka's classes are loaded in the background.
-     *
-     * @param fatal called with an internal error after which the broker cannot continue
-     */
-    public Shares(ShareContext broker, Consumer<Throwable> fatal) {
+    /** Returns quickly; Kafka's classes are loaded in the background. */
+    public Shares(ShareContext broker, Workers workers) {
         this.broker = broker;
-        owner = threads("mlog-shares", 1, fatal);
-        stateUpdates = threads("mlog-share-state", 1, fatal);
-        deadLetterWorkers = threads("mlog-dead-letters", DEAD_LETTER_THREADS, fatal);
+        owner = workers.limitedByCallers("mlog-shares", 1, OnFailure.STOP_BROKER);
+        stateUpdates = workers.limitedByCallers("mlog-share-state", 1, OnFailure.STOP_BROKER);
+        deadLetterWorkers =
+                workers.limitedByCallers(
+                        "mlog-dead-letters", DEAD_LETTER_THREADS, OnFailure.STOP_BROKER);
         Leaders leaders = new Leaders(broker);
         coordinator = new StateCoordinator(broker, stateUpdates);
         stateRequests = new StateRequests(coordinator);
@@ -85,25 +83,6 @@ public final class Shares implements ShareService, ShareStorage, Feature {
                         client,
                         new DeadLetterTopics(broker, leaders, deadLetterWorkers),
                         owner);
-    }
-
-    private static ExecutorService threads(String name, int count, Consumer<Throwable> fatal) {
-        ThreadPoolExecutor threads =
-                new ThreadPoolExecutor(
-                        count,
-                        count,
-                        IDLE_SECONDS,
-                        TimeUnit.SECONDS,
-                        new LinkedBlockingQueue<>(),
-                        task -> {
-                            Thread thread = new Thread(task, name);
-                            thread.setDaemon(true);
-                            thread.setUncaughtExceptionHandler((_, bug) -> fatal.accept(bug));
-                            return thread;
-                        },
-                        new ThreadPoolExecutor.DiscardPolicy());
-        threads.allowCoreThreadTimeOut(true);
-        return threads;
     }
 
     @Override

@@ -224,6 +224,9 @@ public final class Java17 {
         /** Keeps no JVM alive. */
         ThreadBuilder daemon();
 
+        /** Receives what a thread throws. */
+        ThreadBuilder uncaughtExceptionHandler(Thread.UncaughtExceptionHandler handler);
+
         /** Creates such threads. */
         ThreadFactory factory();
 
@@ -238,6 +241,7 @@ public final class Java17 {
         private String name = "";
         private @Nullable AtomicLong next;
         private boolean daemon;
+        private Thread.@Nullable UncaughtExceptionHandler handler;
 
         @Override
         public ThreadBuilder name(String given) {
@@ -259,12 +263,19 @@ public final class Java17 {
         }
 
         @Override
+        public ThreadBuilder uncaughtExceptionHandler(Thread.UncaughtExceptionHandler given) {
+            handler = given;
+            return this;
+        }
+
+        @Override
         public ThreadFactory factory() {
             AtomicLong number = next;
             return task -> {
                 Thread thread =
                         new Thread(task, number == null ? name : name + number.getAndIncrement());
                 thread.setDaemon(daemon);
+                thread.setUncaughtExceptionHandler(handler);
                 return thread;
             };
         }

@@ -2,7 +2,6 @@ package io.mlog.broker.balance;
 
 import io.mlog.broker.feature.FeatureContext;
 import io.mlog.broker.life.PeerCalls;
-import io.mlog.broker.threads.ScheduledTimer;
 import io.mlog.broker.topics.PartitionMemory;
 import io.mlog.core.metadata.balance.BalanceStatus;
 import io.mlog.core.metadata.balance.Blocker;
@@ -17,6 +16,7 @@ import io.mlog.partitions.Partition;
 import io.mlog.protocol.DescribeDisk;
 import io.mlog.services.BalanceService;
 import io.mlog.services.Feature;
+import io.mlog.services.ScheduledTimer;
 import io.mlog.storage.file.DiskSpace;
 import java.util.Comparator;
 import java.util.HashMap;
@@ -40,7 +40,7 @@ public final class Balancing implements Feature, BalanceService {
     public Balancing(FeatureContext broker) {
         this.broker = broker;
         this.peers = new PeerCalls(broker.peers());
-        this.timer = new ScheduledTimer("mlog-balancer", broker.fatal());
+        this.timer = broker.workers().timer("mlog-balancer");
         this.balancer =
                 new Balancer(broker.log(), () -> broker.config().balance(), this::ask, timer);
         broker.quorum().listen(balancer);

@@ -4,12 +4,13 @@ import io.mlog.broker.feature.FeatureContext;
 import io.mlog.metrics.Samples;
 import io.mlog.model.MlogException;
 import io.mlog.services.Feature;
+import io.mlog.services.Workers;
+import io.mlog.services.Workers.OnFailure;
 import io.mlog.storage.journal.Journal;
 import io.mlog.storage.journal.JournalCheckpointer;
 import io.mlog.storage.journal.JournaledLog;
 import java.util.List;
 import java.util.concurrent.ExecutorService;
-import java.util.concurrent.Executors;
 import java.util.concurrent.Semaphore;
 import java.util.concurrent.TimeUnit;
 import org.slf4j.Logger;
@@ -25,6 +26,7 @@ public final class JournalMaintenance implements Feature {
     /** A file system commits concurrent fsyncs together, which shortens a stop with many logs. */
     private static final int CLOSING_THREADS = 16;
 
+    private final Workers workers;
     private final Journal journal;
     private final JournalCheckpointer checkpointer;
     private final Semaphore work = new Semaphore(0);
@@ -36,15 +38,15 @@ public final class JournalMaintenance implements Feature {
         this.checkpointer =
                 new JournalCheckpointer(
                         journal, broker.config().storage().journalBytes(), work::release);
+        this.workers = broker.workers();
         this.thread =
-                Thread.ofPlatform()
-                        .daemon()
-                        .name("mlog-journal-checkpoints")
-                        .start(() -> {
+                workers.start(
+                        "mlog-journal-checkpoints",
+                        () -> {
                             try {
                                 run();
-                            } catch (Throwable bug) {
-                                broker.fatal().accept(bug);
+                            } catch (InterruptedException unexpected) {
+                                broker.fatal().accept(unexpected);
                             }
                         });
     }
@@ -88,9 +90,7 @@ public final class JournalMaintenance implements Feature {
         List<JournaledLog> unflushed = checkpointer.stop();
         if (unflushed.size() > CLOSING_THREADS) {
             try (ExecutorService threads =
-                    Executors.newFixedThreadPool(
-                            CLOSING_THREADS,
-                            Thread.ofPlatform().daemon().name("mlog-closing-", 0).factory())) {
+                    workers.limitedByCallers("mlog-closing-", CLOSING_THREADS, OnFailure.LOG)) {
                 unflushed.forEach(log -> threads.execute(() -> flush(log)));
             }
         }

@@ -22,7 +22,7 @@ public final class LogCompaction implements Feature {
                         broker.directory(),
                         new CompactionLimits(settings.memoryBytes(), settings.bytesPerSecond()),
                         broker.memory(),
-                        broker.fatal());
+                        broker.workers());
         metrics = new CompactionMetrics(compactor, broker.hosted());
         broker.live().listen(now -> compactor.limit(now.storage().compaction().bytesPerSecond()));
     }

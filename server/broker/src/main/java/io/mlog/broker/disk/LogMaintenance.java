@@ -72,17 +72,7 @@ public final class LogMaintenance implements Feature {
         this.looks = new Recurring(LOOK_MS, now);
         this.retention = new Recurring(storage.retentionCheckIntervalMs(), now);
         this.compaction = new Recurring(storage.compaction().checkIntervalMs(), now);
-        this.thread =
-                Thread.ofPlatform()
-                        .daemon()
-                        .name("mlog-housekeeper")
-                        .start(() -> {
-                            try {
-                                run();
-                            } catch (RuntimeException | Error bug) {
-                                broker.fatal().accept(bug);
-                            }
-                        });
+        this.thread = broker.workers().start("mlog-housekeeper", this::run);
     }
 
     private void run() {

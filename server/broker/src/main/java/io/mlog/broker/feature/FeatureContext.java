@@ -5,7 +5,6 @@ import io.mlog.broker.config.LiveConfig;
 import io.mlog.broker.life.FencingRecordService;
 import io.mlog.broker.net.PeerSecurity;
 import io.mlog.broker.net.Sockets;
-import io.mlog.broker.threads.ScheduledTimer;
 import io.mlog.core.metadata.command.MetadataLog;
 import io.mlog.core.metadata.quorum.MetadataQuorum;
 import io.mlog.core.replication.IsrMember;
@@ -13,6 +12,8 @@ import io.mlog.partitions.HostedPartitions;
 import io.mlog.partitions.flush.FlushMeter;
 import io.mlog.partitions.flush.Flusher;
 import io.mlog.services.MemoryBudget;
+import io.mlog.services.ScheduledTimer;
+import io.mlog.services.Workers;
 import io.mlog.storage.DataDirectory;
 import java.util.function.Consumer;
 
@@ -34,6 +35,7 @@ public record FeatureContext(
         Flusher flusher,
         FlushMeter flushes,
         ScheduledTimer timer,
+        Workers workers,
         MemoryBudget memory,
         Sockets sockets,
         PeerSecurity peers,

@@ -19,12 +19,9 @@ import io.mlog.services.MarkerCommand;
 import io.mlog.services.NewTopic;
 import io.mlog.services.Timer;
 import io.mlog.services.TopicService;
+import io.mlog.services.Workers.OnFailure;
 import java.util.List;
-import java.util.concurrent.ArrayBlockingQueue;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.ExecutorService;
-import java.util.concurrent.ThreadPoolExecutor;
-import java.util.concurrent.TimeUnit;
 import java.util.function.Supplier;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -35,8 +32,6 @@ import org.slf4j.LoggerFactory;
  */
 public final class ConsumerGroups implements Feature {
     private static final Logger LOG = LoggerFactory.getLogger(ConsumerGroups.class);
-
-    private static final int IDLE_SECONDS = 10;
 
     private final LocalCoordinator coordinator;
     private final GroupsConfig config;
@@ -55,7 +50,7 @@ public final class ConsumerGroups implements Feature {
                         logs ->
                                 KafkaGroups.start(
                                         config, logs, this::create, shares.get(), broker.memory()),
-                        turns(),
+                        broker.workers().coalescing("mlog-groups", OnFailure.STOP_BROKER),
                         broker.fatal());
     }
 
@@ -162,21 +157,6 @@ public final class ConsumerGroups implements Feature {
                 "mlog_group_memory_ratio",
                 "Memory usage of the fullest __consumer_offsets partition that this broker leads, as a fraction of the level at which new groups are rejected.",
                 usage.fullness());
-    }
-
-    /** A thread that exists only while there is work; at most one turn waits. */
-    private static ExecutorService turns() {
-        ThreadPoolExecutor turns =
-                new ThreadPoolExecutor(
-                        1,
-                        1,
-                        IDLE_SECONDS,
-                        TimeUnit.SECONDS,
-                        new ArrayBlockingQueue<>(1),
-                        Thread.ofPlatform().daemon().name("mlog-groups").factory(),
-                        new ThreadPoolExecutor.DiscardPolicy());
-        turns.allowCoreThreadTimeOut(true);
-        return turns;
     }
 
     /** Ends the coordinator, and tells waiting clients to find another one. Idempotent. */

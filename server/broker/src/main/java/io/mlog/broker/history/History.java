@@ -3,7 +3,6 @@ package io.mlog.broker.history;
 import io.mlog.broker.config.ConsoleMode;
 import io.mlog.broker.feature.FeatureContext;
 import io.mlog.broker.life.PeerCalls;
-import io.mlog.broker.threads.BrokerThreads;
 import io.mlog.metrics.RequestMetrics;
 import io.mlog.model.ErrorCode;
 import io.mlog.model.MlogException;
@@ -12,6 +11,7 @@ import io.mlog.model.ResourceType;
 import io.mlog.services.Caller;
 import io.mlog.services.GroupService;
 import io.mlog.services.HistoryService;
+import io.mlog.services.Workers.OnFailure;
 import java.time.InstantSource;
 import java.util.ArrayList;
 import java.util.List;
@@ -41,7 +41,7 @@ public final class History implements HistoryService, AutoCloseable {
     private final Sources sources;
     private final boolean enabled;
     private final long startedMs;
-    private final ExecutorService thread = BrokerThreads.onDemand("mlog-history-", 1, MAX_WAITING);
+    private final ExecutorService thread;
     private final AtomicBoolean sampling = new AtomicBoolean();
     private @Nullable Sampler sampler;
 
@@ -60,6 +60,7 @@ public final class History implements HistoryService, AutoCloseable {
 
     /** Schedules the first sample. */
     public History(Sources sources) {
+        thread = sources.broker().workers().bounded("mlog-history-", 1, MAX_WAITING, OnFailure.LOG);
         this.sources = sources;
         this.startedMs = sources.broker().timer().nowMs();
         this.enabled = sources.broker().config().network().console() != ConsoleMode.OFF;

@@ -1,5 +1,7 @@
 package io.mlog.broker.replica;
 
+import io.mlog.services.Retry;
+
 /**
  * The bounds of a fetcher.
  *
@@ -16,12 +18,11 @@ public record FetcherLimits(
         int maxBytes,
         int maxPartitionBytes,
         int maxAsks,
-        Backoff leaderPauses,
-        Backoff partitionPauses) {
+        Retry leaderPauses,
+        Retry partitionPauses) {
     /** 500 ms, 8 MiB, 2 MiB, 4096 partitions; pauses of 50 ms to 1 s and of 20 to 500 ms. */
     public static final FetcherLimits DEFAULTS =
-            new FetcherLimits(
-                    500, 8 << 20, 2 << 20, 4096, new Backoff(50, 1000), new Backoff(20, 500));
+            new FetcherLimits(500, 8 << 20, 2 << 20, 4096, new Retry(50, 1000), new Retry(20, 500));
 
     /**
      * The lag time is this many of the follower's waits, so that one late request does not put it

@@ -212,11 +212,7 @@ public final class LazyRegistry implements SchemaService, ValueValidation, Featu
             try {
                 running.completeAsync(
                         () -> RunningRegistry.start(broker, topics, groups, security),
-                        task ->
-                                Thread.ofPlatform()
-                                        .daemon()
-                                        .name("mlog-schemas-start")
-                                        .start(task));
+                        task -> broker.workers().start("mlog-schemas-start", task));
             } catch (OutOfMemoryError noThread) {
                 starting.set(false);
                 return CompletableFuture.failedFuture(noThread);

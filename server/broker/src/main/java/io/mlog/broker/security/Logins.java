@@ -10,6 +10,8 @@ import io.mlog.core.access.GuessingPace;
 import io.mlog.model.Principals;
 import io.mlog.model.ScramMechanism;
 import io.mlog.protocol.NodeLogin;
+import io.mlog.services.Workers;
+import io.mlog.services.Workers.OnFailure;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -18,9 +20,7 @@ import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ExecutorService;
-import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.RejectedExecutionException;
-import java.util.concurrent.ThreadPoolExecutor;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.LongSupplier;
@@ -38,7 +38,6 @@ final class Logins implements AutoCloseable {
     private static final int MAX_WAITING = 1000;
 
     static final int MAX_WAITING_OF_HOST = MAX_WAITING / 4;
-    private static final int IDLE_SECONDS = 10;
 
     /** The same for a correct and a wrong password, so that it does not help a guess. */
     private static final Exchange.Undecided TOO_MANY_FAILED =
@@ -54,10 +53,10 @@ final class Logins implements AutoCloseable {
     private final List<Check> checks = new ArrayList<>();
     private final Map<String, Integer> waitingByHost = new ConcurrentHashMap<>();
     private final AtomicInteger waiting = new AtomicInteger();
-    private final ExecutorService forPasswords = onDemand("mlog-passwords");
+    private final ExecutorService forPasswords;
 
     /** Its own, so that guessed passwords hold up no token. */
-    private final ExecutorService forTokens = onDemand("mlog-tokens");
+    private final ExecutorService forTokens;
 
     /** A password sent over HTTP, with the stored credentials of that moment. */
     private record Attempt(
@@ -75,23 +74,20 @@ final class Logins implements AutoCloseable {
     /** An attempt whose outcome has not reached the pace yet. */
     private record Check(Attempt attempt, CompletableFuture<Exchange.Outcome> outcome) {}
 
-    Logins(SecurityConfig config, Passwords passwords, AuditLog audit, LongSupplier nowMs) {
+    Logins(
+            SecurityConfig config,
+            Passwords passwords,
+            AuditLog audit,
+            LongSupplier nowMs,
+            Workers workers) {
+        this.forPasswords = workers.bounded("mlog-passwords", 1, MAX_WAITING, OnFailure.LOG);
+        this.forTokens = workers.bounded("mlog-tokens", 1, MAX_WAITING, OnFailure.LOG);
         this.config = config;
         this.passwords = passwords;
         this.audit = audit;
         this.nowMs = nowMs;
         this.remembered = new RememberedPasswords(nowMs);
         this.bearer = config.oauth().map(oauth -> new BearerExchange(oauth));
-    }
-
-    private static ExecutorService onDemand(String name) {
-        return new ThreadPoolExecutor(
-                0,
-                1,
-                IDLE_SECONDS,
-                TimeUnit.SECONDS,
-                new LinkedBlockingQueue<>(MAX_WAITING),
-                Thread.ofPlatform().daemon().name(name).factory());
     }
 
     /** Fresh exchanges for the mechanisms that the peer may use, by their names. */

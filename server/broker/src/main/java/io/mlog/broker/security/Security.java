@@ -10,6 +10,7 @@ import io.mlog.metrics.Samples;
 import io.mlog.model.Principals;
 import io.mlog.model.QuotaKey;
 import io.mlog.services.Caller;
+import io.mlog.services.Workers;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
@@ -45,7 +46,7 @@ public final class Security implements MetricSource, AutoCloseable {
      * @throws io.mlog.broker.config.ConfigRefusedException when a file of the settings cannot be
      *     used
      */
-    public Security(BrokerConfig broker) {
+    public Security(BrokerConfig broker, Workers workers) {
         this.config = broker.security();
         this.nowMs = () -> TimeUnit.NANOSECONDS.toMillis(System.nanoTime());
         this.audit = new AuditLog(LoggerFactory.getLogger(AuditLog.class)::info, nowMs);
@@ -59,7 +60,8 @@ public final class Security implements MetricSource, AutoCloseable {
                         config,
                         new Passwords(broker.node().clusterKeys(), this::access),
                         audit,
-                        nowMs);
+                        nowMs,
+                        workers);
         this.quotas = new Quotas(this::access, nowMs);
     }
 

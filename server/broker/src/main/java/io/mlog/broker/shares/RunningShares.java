@@ -41,7 +41,7 @@ record RunningShares(Shares shares, PeerExchanges peers) {
                         (group, offsets) -> DeletedRecords.note(broker, group, offsets),
                         broker.timer(),
                         broker.memory());
-        return new RunningShares(new Shares(context, broker.fatal()), peers);
+        return new RunningShares(new Shares(context, broker.workers()), peers);
     }
 
     private static DeadLetterRules deadLetterRules(BrokerConfig config) {

@@ -6,10 +6,11 @@ import io.mlog.broker.config.SchemaSettings;
 import io.mlog.broker.config.SettingValues;
 import io.mlog.broker.config.StoreUrl;
 import io.mlog.broker.feature.FeatureContext;
-import io.mlog.broker.threads.BrokerThreads;
-import io.mlog.broker.threads.ScheduledTimer;
 import io.mlog.services.RemoteStoreStatus;
 import io.mlog.services.RemoteStoreStatus.Notice;
+import io.mlog.services.ScheduledTimer;
+import io.mlog.services.Workers;
+import io.mlog.services.Workers.OnFailure;
 import io.mlog.storage.DataDirectory;
 import io.mlog.storage.file.DiskSpace;
 import io.mlog.storage.file.RealFileStore;
@@ -29,10 +30,6 @@ import java.util.List;
 import java.util.Optional;
 import java.util.Random;
 import java.util.concurrent.ExecutorService;
-import java.util.concurrent.LinkedBlockingQueue;
-import java.util.concurrent.ThreadPoolExecutor;
-import java.util.concurrent.TimeUnit;
-import java.util.function.Consumer;
 
 /** Creates a broker's {@link Tiering}. */
 public final class BrokerTiering {
@@ -88,7 +85,7 @@ public final class BrokerTiering {
                 () -> ObjectStores.open(config.settings(), new RealFileStore()),
                 broker.hosted(),
                 () -> broker.log().leadership().leaderNodeId().equals(self),
-                threads(broker.fatal()),
+                threads(broker.workers()),
                 new ChunkCache.Disk(
                         directory.files(),
                         directory.root().resolve(CACHE_DIRECTORY),
@@ -105,14 +102,20 @@ public final class BrokerTiering {
                 ClusterKeyCipher.of(config));
     }
 
-    private static TieringContext.Threads threads(Consumer<Throwable> fatal) {
-        ScheduledTimer timer = new ScheduledTimer("mlog-tiering", fatal);
-        ExecutorService uploads = pool("mlog-upload", Uploader.THREADS, fatal);
-        ExecutorService rebuilds = pool("mlog-rebuild", REBUILD_THREADS, fatal);
-        ExecutorService downloads = pool("mlog-download", RemoteReader.THREADS, fatal);
+    private static TieringContext.Threads threads(Workers workers) {
+        ScheduledTimer timer = workers.timer("mlog-tiering");
+        ExecutorService uploads =
+                workers.limitedByCallers("mlog-upload", Uploader.THREADS, OnFailure.STOP_BROKER);
+        ExecutorService rebuilds =
+                workers.limitedByCallers("mlog-rebuild", REBUILD_THREADS, OnFailure.STOP_BROKER);
+        ExecutorService downloads =
+                workers.limitedByCallers(
+                        "mlog-download", RemoteReader.THREADS, OnFailure.STOP_BROKER);
         ExecutorService lookups =
-                BrokerThreads.onDemand("mlog-remote-lookup-", LOOKUP_THREADS, MAX_WAITING_LOOKUPS);
-        ExecutorService collection = pool("mlog-collect", Collector.THREADS, fatal);
+                workers.bounded(
+                        "mlog-remote-lookup-", LOOKUP_THREADS, MAX_WAITING_LOOKUPS, OnFailure.LOG);
+        ExecutorService collection =
+                workers.limitedByCallers("mlog-collect", Collector.THREADS, OnFailure.STOP_BROKER);
         return new TieringContext.Threads(
                 timer,
                 uploads,
@@ -125,28 +128,5 @@ public final class BrokerTiering {
                     List.of(uploads, rebuilds, downloads, lookups, collection)
                             .forEach(ExecutorService::shutdown);
                 });
-    }
-
-    /**
-     * Its users bound the number of waiting tasks. Tasks that arrive after the shutdown are
-     * dropped.
-     */
-    private static ExecutorService pool(String name, int count, Consumer<Throwable> fatal) {
-        ThreadPoolExecutor pool =
-                new ThreadPoolExecutor(
-                        count,
-                        count,
-                        10,
-                        TimeUnit.SECONDS,
-                        new LinkedBlockingQueue<>(),
-                        task -> {
-                            Thread thread = new Thread(task, name);
-                            thread.setDaemon(true);
-                            thread.setUncaughtExceptionHandler((failed, bug) -> fatal.accept(bug));
-                            return thread;
-                        },
-                        new ThreadPoolExecutor.DiscardPolicy());
-        pool.allowCoreThreadTimeOut(true);
-        return pool;
     }
 }

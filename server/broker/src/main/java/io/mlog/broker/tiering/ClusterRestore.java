@@ -5,7 +5,6 @@ import io.mlog.broker.config.StoreUrl;
 import io.mlog.broker.feature.FeatureContext;
 import io.mlog.broker.life.FencingRecordService.From;
 import io.mlog.broker.life.PeerCalls;
-import io.mlog.broker.threads.BrokerThreads;
 import io.mlog.core.metadata.image.MetadataImage;
 import io.mlog.model.ErrorCode;
 import io.mlog.model.MlogException;
@@ -16,6 +15,7 @@ import io.mlog.services.Feature;
 import io.mlog.services.FindingReport;
 import io.mlog.services.PartitionStatus;
 import io.mlog.services.RestoreService;
+import io.mlog.services.Workers.OnFailure;
 import io.mlog.tiering.Tiering;
 import io.mlog.tiering.restore.RestoreContext;
 import io.mlog.tiering.restore.Restorer;
@@ -163,8 +163,12 @@ public final class ClusterRestore implements Feature, RestoreService {
     private synchronized Started started(String url) {
         if (started == null) {
             ExecutorService workers =
-                    BrokerThreads.onDemand(
-                            "mlog-restore-", RestoreContext.THREADS, RestoreContext.THREADS);
+                    broker.workers()
+                            .bounded(
+                                    "mlog-restore-",
+                                    RestoreContext.THREADS,
+                                    RestoreContext.THREADS,
+                                    OnFailure.LOG);
             RestoreContext context =
                     new RestoreContext(
                             url,
@@ -181,7 +185,12 @@ public final class ClusterRestore implements Feature, RestoreService {
             started =
                     new Started(
                             new Restorer(context),
-                            BrokerThreads.onDemand("mlog-restorer-", 1, MAX_WAITING_REQUESTS),
+                            broker.workers()
+                                    .bounded(
+                                            "mlog-restorer-",
+                                            1,
+                                            MAX_WAITING_REQUESTS,
+                                            OnFailure.LOG),
                             workers);
         }
         return started;

@@ -3,13 +3,13 @@ package io.mlog.broker.transactions;
 import io.mlog.broker.config.BrokerConfig;
 import io.mlog.broker.feature.FeatureContext;
 import io.mlog.broker.groups.ConsumerGroups;
-import io.mlog.broker.threads.ScheduledTimer;
 import io.mlog.broker.topics.ProducerIds;
 import io.mlog.core.metadata.image.MetadataImage;
 import io.mlog.metrics.Samples;
 import io.mlog.partitions.Enlister;
 import io.mlog.services.Feature;
 import io.mlog.services.GroupService;
+import io.mlog.services.ScheduledTimer;
 import io.mlog.services.TopicService;
 import io.mlog.services.TransactionService;
 import java.time.InstantSource;
@@ -30,7 +30,7 @@ public final class BrokerTransactions implements Feature {
             FeatureContext broker, ConsumerGroups groups, ProducerIds producerIds) {
         BrokerConfig config = broker.config();
         replicas = config.groups().offsetsReplicas();
-        timer = new ScheduledTimer("mlog-transactions", broker.fatal());
+        timer = broker.workers().timer("mlog-transactions");
         peers = new KafkaTransactionPeers(broker.sockets(), broker.peers());
         context =
                 new CoordinatorContext(

@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.mlog.broker.config.BrokerConfig;
 import io.mlog.broker.security.Security;
+import io.mlog.fixtures.Unused;
 import io.mlog.metrics.Metrics;
 import io.mlog.metrics.RequestMetrics;
 import io.mlog.services.MemoryBudget;
@@ -24,7 +25,7 @@ class HttpHandlerTest {
         HttpSite site =
                 new HttpSite(
                         BrokerConfig.ofFlags("--http-hosts=broker"),
-                        new Security(BrokerConfig.ofFlags()),
+                        new Security(BrokerConfig.ofFlags(), Unused.workers()),
                         readiness,
                         metrics,
                         MemoryBudget.ofWholeHeap(),

@@ -11,6 +11,7 @@ import io.mlog.broker.net.ListenerServices;
 import io.mlog.broker.net.Peer;
 import io.mlog.broker.net.Sockets;
 import io.mlog.broker.security.Security;
+import io.mlog.fixtures.Unused;
 import io.mlog.metrics.Metrics;
 import io.mlog.metrics.RequestMetrics;
 import io.mlog.model.HostPort;
@@ -37,7 +38,7 @@ class HttpOnThePortTest {
         HttpSite site =
                 new HttpSite(
                         BrokerConfig.ofFlags(),
-                        new Security(BrokerConfig.ofFlags()),
+                        new Security(BrokerConfig.ofFlags(), Unused.workers()),
                         new Readiness(),
                         metrics,
                         MemoryBudget.ofWholeHeap(),
@@ -56,7 +57,7 @@ class HttpOnThePortTest {
                                 pipeline -> HttpHandler.install(pipeline, site, requests),
                                 metrics,
                                 requests,
-                                new Security(BrokerConfig.ofFlags()),
+                                new Security(BrokerConfig.ofFlags(), Unused.workers()),
                                 Optional.empty(),
                                 MemoryBudget.ofWholeHeap()));
     }

@@ -12,6 +12,7 @@ import io.mlog.core.access.Credential;
 import io.mlog.fixtures.FakeBroker;
 import io.mlog.fixtures.FakeRecords;
 import io.mlog.fixtures.FakeTopics;
+import io.mlog.fixtures.Unused;
 import io.mlog.metrics.Metrics;
 import io.mlog.metrics.RequestMetrics;
 import io.mlog.model.ScramMechanism;
@@ -345,7 +346,7 @@ class HttpSiteTest implements Pages {
 
     private void start(String flags) {
         BrokerConfig config = BrokerConfig.ofFlags(flags.split(" ", -1));
-        security = new Security(config);
+        security = new Security(config, Unused.workers());
         security.follow(() -> access);
         Readiness readiness = new Readiness();
         readiness.become(Readiness.Phase.READY, "");

@@ -8,6 +8,7 @@ import io.mlog.core.access.Credential;
 import io.mlog.fixtures.FakeBroker;
 import io.mlog.fixtures.FakeRecords;
 import io.mlog.fixtures.FakeTopics;
+import io.mlog.fixtures.Unused;
 import io.mlog.metrics.Metrics;
 import io.mlog.model.ScramMechanism;
 import io.mlog.services.MemoryBudget;
@@ -32,7 +33,7 @@ final class ProgramFixture implements RecordApi {
 
     ProgramFixture(String... flags) {
         BrokerConfig config = BrokerConfig.ofFlags(flags);
-        security = new Security(config);
+        security = new Security(config, Unused.workers());
         security.follow(() -> access);
         readiness.become(Readiness.Phase.READY, "");
         FakeTopics topics = new FakeTopics();

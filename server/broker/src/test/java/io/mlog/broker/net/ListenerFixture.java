@@ -4,6 +4,7 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 
 import io.mlog.broker.config.BrokerConfig;
 import io.mlog.broker.security.Security;
+import io.mlog.fixtures.Unused;
 import io.mlog.metrics.Metrics;
 import io.mlog.metrics.RequestMetrics;
 import io.mlog.model.HostPort;
@@ -41,7 +42,7 @@ final class ListenerFixture implements AutoCloseable {
                 ListenerFixture::installHttp,
                 metrics,
                 requests,
-                new Security(BrokerConfig.ofFlags()),
+                new Security(BrokerConfig.ofFlags(), Unused.workers()),
                 Optional.empty(),
                 MemoryBudget.ofWholeHeap());
     }

@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.mlog.broker.config.BrokerConfig;
 import io.mlog.broker.security.Security;
+import io.mlog.fixtures.Unused;
 import io.mlog.model.HostPort;
 import io.mlog.services.MemoryBudget;
 import java.net.BindException;
@@ -26,7 +27,7 @@ class ListenerLifecycleTest {
                             _ -> {},
                             first.metrics,
                             first.requests,
-                            new Security(BrokerConfig.ofFlags()),
+                            new Security(BrokerConfig.ofFlags(), Unused.workers()),
                             Optional.empty(),
                             MemoryBudget.ofWholeHeap());
 

@@ -207,7 +207,7 @@ final class TestBroker implements AutoCloseable {
                                 pipeline -> {},
                                 metrics,
                                 requests,
-                                new Security(BrokerConfig.ofFlags()),
+                                new Security(BrokerConfig.ofFlags(), Unused.workers()),
                                 Optional.empty(),
                                 MemoryBudget.ofWholeHeap()));
         FakeTopics topics =
@@ -233,7 +233,8 @@ final class TestBroker implements AutoCloseable {
                         Unused.service(SchemaService.class),
                         Unused.service(HistoryService.class),
                         Unused.service(RestoreService.class),
-                        () -> Unused.service(ShareService.class));
+                        () -> Unused.service(ShareService.class),
+                        Unused.workers());
         bound.serve(
                 new RequestServices(
                         (request, exchange) -> exchange.replyNothing(),

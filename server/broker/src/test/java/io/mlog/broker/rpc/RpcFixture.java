@@ -12,6 +12,7 @@ import io.mlog.broker.net.Peer;
 import io.mlog.broker.net.RequestServices;
 import io.mlog.broker.net.Sockets;
 import io.mlog.broker.security.Security;
+import io.mlog.fixtures.Unused;
 import io.mlog.kafka.api.KafkaReply;
 import io.mlog.metrics.Metrics;
 import io.mlog.metrics.RequestMetrics;
@@ -61,7 +62,7 @@ final class RpcFixture implements AutoCloseable {
                                 _ -> {},
                                 new Metrics(),
                                 requests,
-                                new Security(BrokerConfig.ofFlags()),
+                                new Security(BrokerConfig.ofFlags(), Unused.workers()),
                                 Optional.empty(),
                                 MemoryBudget.ofWholeHeap()));
         peer = Peer.connect(listener.port());

@@ -116,7 +116,8 @@ final class TwoBrokers {
                 Unused.service(SchemaService.class),
                 Unused.service(HistoryService.class),
                 Unused.service(RestoreService.class),
-                () -> Unused.service(ShareService.class));
+                () -> Unused.service(ShareService.class),
+                Unused.workers());
     }
 
     void createSlowTopics() {

@@ -7,6 +7,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.mlog.broker.config.BrokerConfig;
 import io.mlog.core.access.AccessImage;
+import io.mlog.fixtures.Unused;
 import io.mlog.model.ScramMechanism;
 import io.mlog.protocol.Authenticate;
 import io.mlog.protocol.ErrorResponse;
@@ -192,7 +193,8 @@ final class LoginTest {
                         BrokerConfig.ofFlags().security(),
                         new Passwords(List.of(), () -> AccessImage.EMPTY),
                         new AuditLog(_ -> {}, () -> 0),
-                        () -> 0)) {
+                        () -> 0,
+                        Unused.workers())) {
             for (int i = 0; i < Logins.MAX_WAITING_OF_HOST; i++) {
                 assertThat(logins.step(slow, new byte[0], "a")).isNotDone();
             }

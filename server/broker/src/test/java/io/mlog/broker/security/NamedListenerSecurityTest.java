@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import io.mlog.broker.config.BrokerConfig;
 import io.mlog.broker.config.JaasOptions;
 import io.mlog.broker.config.Secret;
+import io.mlog.fixtures.Unused;
 import io.mlog.model.Operation;
 import io.mlog.model.Principals;
 import io.mlog.protocol.Authenticate;
@@ -78,7 +79,7 @@ final class NamedListenerSecurityTest {
                         "--cluster-key=" + SecuredBroker.CLUSTER_KEY,
                         "--super-users=User:ANONYMOUS;User:admin",
                         "--acls=" + acls);
-        try (Security security = new Security(config)) {
+        try (Security security = new Security(config, Unused.workers())) {
             assertThat(
                             Stream.of(
                                             Principals.ANONYMOUS,
@@ -103,7 +104,7 @@ final class NamedListenerSecurityTest {
                         "--tls-ca=unread.pem",
                         "--tls-client-certificates=required");
         Optional<Peer.Certificate> shown = Optional.of(new Peer.Certificate("CN=shop", true));
-        try (Security security = new Security(config)) {
+        try (Security security = new Security(config, Unused.workers())) {
             assertThat(security.login(new Peer("127.0.0.1", "SSL", true, shown)).isStranger())
                     .isFalse();
             assertThat(

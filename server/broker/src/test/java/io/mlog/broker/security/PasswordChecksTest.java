@@ -6,6 +6,7 @@ import io.mlog.broker.config.BrokerConfig;
 import io.mlog.core.access.AccessEdit;
 import io.mlog.core.access.AccessImage;
 import io.mlog.core.access.Credential;
+import io.mlog.fixtures.Unused;
 import io.mlog.model.ScramMechanism;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
@@ -34,7 +35,8 @@ class PasswordChecksTest {
                     CONFIG.security(),
                     new Passwords(CONFIG.node().clusterKeys(), this::access),
                     new AuditLog(_ -> {}, () -> nowMs),
-                    () -> nowMs);
+                    () -> nowMs,
+                    Unused.workers());
 
     private AccessImage access() {
         if (Thread.currentThread().getName().equals("mlog-passwords")) {

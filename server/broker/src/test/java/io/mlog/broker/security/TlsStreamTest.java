@@ -53,7 +53,7 @@ final class TlsStreamTest {
                         Unused.service(HttpProtocol.class),
                         new Metrics(),
                         new RequestMetrics(),
-                        new Security(config),
+                        new Security(config, Unused.workers()),
                         config.security()
                                 .tls()
                                 .map(tls -> new Certificates(tls, true, InstantSource.system())),

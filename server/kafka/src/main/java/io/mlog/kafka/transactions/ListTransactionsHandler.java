@@ -9,6 +9,8 @@ import io.mlog.kafka.api.ServiceFutures;
 import io.mlog.model.Operation;
 import io.mlog.model.ResourceType;
 import io.mlog.services.TransactionService;
+import io.mlog.services.Workers;
+import io.mlog.services.Workers.OnFailure;
 import io.mlog.services.text.BoundedPattern;
 import java.util.ArrayList;
 import java.util.HashSet;
@@ -16,11 +18,9 @@ import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Objects;
 import java.util.Set;
-import java.util.concurrent.ArrayBlockingQueue;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
 import java.util.concurrent.RejectedExecutionException;
-import java.util.concurrent.ThreadPoolExecutor;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Predicate;
 import org.apache.kafka.common.message.ListTransactionsRequestData;
@@ -46,18 +46,12 @@ public final class ListTransactionsHandler implements ApiHandler<ListTransaction
     /** Kafka has these, too; no id is ever in them here. */
     private static final Set<String> UNUSED_STATES = Set.of("Dead", "PrepareEpochFence");
 
-    private final Executor matcher =
-            new ThreadPoolExecutor(
-                    0,
-                    1,
-                    100,
-                    TimeUnit.MILLISECONDS,
-                    new ArrayBlockingQueue<>(MAX_WAITING_PATTERNS),
-                    Thread.ofPlatform().name("mlog-id-patterns").daemon().factory());
+    private final Executor matcher;
 
     private final TransactionService transactions;
 
-    public ListTransactionsHandler(TransactionService transactions) {
+    public ListTransactionsHandler(TransactionService transactions, Workers workers) {
+        this.matcher = workers.bounded("mlog-id-patterns", 1, MAX_WAITING_PATTERNS, OnFailure.LOG);
         this.transactions = transactions;
     }
 

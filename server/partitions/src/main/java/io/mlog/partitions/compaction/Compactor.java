@@ -8,6 +8,8 @@ import io.mlog.partitions.Partition;
 import io.mlog.services.MemoryBudget;
 import io.mlog.services.MemoryKind;
 import io.mlog.services.WorkMemory;
+import io.mlog.services.Workers;
+import io.mlog.services.Workers.OnFailure;
 import io.mlog.storage.DataDirectory;
 import io.mlog.storage.compaction.CompactionBacklog;
 import io.mlog.storage.compaction.CompactionMemory;
@@ -17,12 +19,10 @@ import java.io.IOException;
 import java.util.HashSet;
 import java.util.Optional;
 import java.util.Set;
-import java.util.concurrent.ArrayBlockingQueue;
+import java.util.concurrent.ExecutorService;
 import java.util.concurrent.RejectedExecutionException;
-import java.util.concurrent.ThreadPoolExecutor;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
-import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -40,7 +40,7 @@ public final class Compactor implements AutoCloseable {
     private final DataDirectory directory;
     private final CompactionLimits limits;
     private final MemoryBudget budget;
-    private final Consumer<Throwable> fatal;
+
     private final CompactionThrottle throttle;
     private final CompactionStats stats = new CompactionStats();
 
@@ -49,7 +49,7 @@ public final class Compactor implements AutoCloseable {
      */
     private final AtomicInteger looks = new AtomicInteger();
 
-    private final ThreadPoolExecutor thread;
+    private final ExecutorService thread;
 
     /** Does nothing before the first {@link #look}. */
     public Compactor(
@@ -57,22 +57,14 @@ public final class Compactor implements AutoCloseable {
             DataDirectory directory,
             CompactionLimits limits,
             MemoryBudget budget,
-            Consumer<Throwable> fatal) {
+            Workers workers) {
         this.budget = budget;
         this.hosted = hosted;
         this.directory = directory;
         this.limits = limits;
-        this.fatal = fatal;
+
         this.throttle = new CompactionThrottle(limits.bytesPerSecond());
-        this.thread =
-                new ThreadPoolExecutor(
-                        1,
-                        1,
-                        1,
-                        TimeUnit.SECONDS,
-                        new ArrayBlockingQueue<>(1),
-                        Thread.ofPlatform().daemon().name("mlog-compactor").factory());
-        thread.allowCoreThreadTimeOut(true);
+        this.thread = workers.bounded("mlog-compactor", 1, 1, OnFailure.STOP_BROKER);
     }
 
     /** Limits the bytes that are read and written; 0: as fast as it can. Any thread. */
@@ -102,9 +94,7 @@ public final class Compactor implements AutoCloseable {
             for (int followed = looks.get(); followed > 0; followed = looks.addAndGet(-followed)) {
                 compactAll(memory);
             }
-        } catch (RuntimeException | Error bug) {
-            looks.set(0);
-            fatal.accept(bug);
+
         } finally {
             budget.add(MemoryKind.COMPACTION, -keyBytes);
         }

@@ -23,6 +23,7 @@ import io.mlog.records.Codec;
 import io.mlog.records.RecordBatchBuilder;
 import io.mlog.services.MemoryBudget;
 import io.mlog.services.Timer;
+import io.mlog.services.Workers;
 import io.mlog.storage.DataDirectory;
 import io.mlog.storage.memory.MemoryFileStore;
 import io.mlog.storage.segment.LogConfig;
@@ -64,7 +65,7 @@ class CompactorTest {
                         directory,
                         new CompactionLimits(1 << 20, 0),
                         MemoryBudget.ofWholeHeap(),
-                        bugs::add);
+                        new Workers(bugs::add));
         metrics = new Metrics();
         metrics.add(new CompactionMetrics(compactor, hosted));
     }
@@ -247,7 +248,7 @@ class CompactorTest {
                         directory,
                         new CompactionLimits(1 << 20, 1),
                         MemoryBudget.ofWholeHeap(),
-                        bugs::add);
+                        new Workers(bugs::add));
         slow.look();
         slow.close();
         assertThat(partition.log().cleanedOffset()).isZero();

@@ -1,6 +1,5 @@
-package io.mlog.broker.threads;
+package io.mlog.services;
 
-import io.mlog.services.Timer;
 import java.util.concurrent.ScheduledFuture;
 import java.util.concurrent.ScheduledThreadPoolExecutor;
 import java.util.concurrent.TimeUnit;
@@ -8,26 +7,15 @@ import java.util.function.Consumer;
 
 /**
  * One thread that runs scheduled tasks, one after the other. Its queue is bounded by the number of
- * waiting requests.
+ * waiting requests. {@link Workers#timer} creates one.
  */
 public final class ScheduledTimer implements Timer, AutoCloseable {
     private final ScheduledThreadPoolExecutor executor;
     private final Consumer<Throwable> fatal;
 
-    /**
-     * Starts the thread.
-     *
-     * @param name of the thread
-     * @param fatal called with an exception that a task throws
-     */
-    public ScheduledTimer(String name, Consumer<Throwable> fatal) {
+    ScheduledTimer(ScheduledThreadPoolExecutor executor, Consumer<Throwable> fatal) {
+        this.executor = executor;
         this.fatal = fatal;
-        executor =
-                new ScheduledThreadPoolExecutor(
-                        1, Thread.ofPlatform().daemon().name(name).factory());
-        executor.setRemoveOnCancelPolicy(true);
-        executor.setExecuteExistingDelayedTasksAfterShutdownPolicy(false);
-        executor.setRejectedExecutionHandler((task, stopping) -> {}); // no caller waits then
     }
 
     @Override
