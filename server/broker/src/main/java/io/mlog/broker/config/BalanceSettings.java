@@ -1,5 +1,7 @@
 package io.mlog.broker.config;
 
+import static io.mlog.broker.config.Setting.Trait.CLUSTER_WIDE;
+import static io.mlog.broker.config.Setting.Trait.DYNAMIC;
 import static io.mlog.broker.config.SettingForms.choice;
 import static io.mlog.broker.config.SettingForms.number;
 
@@ -12,34 +14,38 @@ import java.util.concurrent.TimeUnit;
 public final class BalanceSettings {
     public static final Setting<BalanceMode> BALANCE =
             choice(
-                    "balance",
-                    BalanceMode.AUTO,
-                    BalanceMode.class,
-                    "on: the controller moves replicas and leaders to balance and repair the cluster; advise: it only shows its plan; off: it makes no plan. auto: on, or advise in a cluster that an earlier version bootstrapped.");
+                            "balance",
+                            BalanceMode.AUTO,
+                            BalanceMode.class,
+                            "on: the controller moves replicas and leaders to balance and repair the cluster; advise: it only shows its plan; off: it makes no plan. auto: on, or advise in a cluster that an earlier version bootstrapped.")
+                    .with(DYNAMIC, CLUSTER_WIDE);
     public static final Setting<Long> OFFLINE_MS =
             number(
-                    "balance-offline-ms",
-                    900_000,
-                    1000,
-                    TimeUnit.DAYS.toMillis(365),
-                    "ms",
-                    "Time for which a broker must be offline before its replicas and its vote go to other brokers.");
+                            "balance-offline-ms",
+                            900_000,
+                            1000,
+                            TimeUnit.DAYS.toMillis(365),
+                            "ms",
+                            "Time for which a broker must be offline before its replicas and its vote go to other brokers.")
+                    .with(DYNAMIC, CLUSTER_WIDE);
     public static final Setting<Long> SETTLE_MS =
             number(
-                    "balance-settle-ms",
-                    300_000,
-                    0,
-                    TimeUnit.DAYS.toMillis(1),
-                    "ms",
-                    "Time for which no broker may join, restart or fail before the balancer spreads partitions over racks and evens out replicas and leaders.");
+                            "balance-settle-ms",
+                            300_000,
+                            0,
+                            TimeUnit.DAYS.toMillis(1),
+                            "ms",
+                            "Time for which no broker may join, restart or fail before the balancer spreads partitions over racks and evens out replicas and leaders.")
+                    .with(DYNAMIC, CLUSTER_WIDE);
     public static final Setting<Long> DISK_PERCENT =
             number(
-                    "balance-disk-percent",
-                    80,
-                    20,
-                    100,
-                    "percent",
-                    "Disk use above which the balancer moves replicas off a broker, until the use is 10 percentage points lower.");
+                            "balance-disk-percent",
+                            80,
+                            20,
+                            100,
+                            "percent",
+                            "Disk use above which the balancer moves replicas off a broker, until the use is 10 percentage points lower.")
+                    .with(DYNAMIC, CLUSTER_WIDE);
 
     static final List<Setting<?>> ALL = List.of(BALANCE, OFFLINE_MS, SETTLE_MS, DISK_PERCENT);
 

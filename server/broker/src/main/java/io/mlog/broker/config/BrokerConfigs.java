@@ -2,6 +2,7 @@ package io.mlog.broker.config;
 
 import io.mlog.broker.config.KafkaBrokerConfigs.Known;
 import io.mlog.broker.config.LiveConfig.Layer;
+import io.mlog.broker.config.Setting.Trait;
 import io.mlog.core.metadata.image.ConfigOwner;
 import io.mlog.core.metadata.image.TopicConfigs;
 import io.mlog.model.ErrorCode;
@@ -93,7 +94,7 @@ public final class BrokerConfigs {
                 name,
                 text(layers.getFirst(), shown),
                 source(layers.getFirst().source()),
-                !ChangeableSettings.contains(setting),
+                !setting.is(Trait.DYNAMIC),
                 type,
                 documentation,
                 layers.stream()
@@ -146,7 +147,7 @@ public final class BrokerConfigs {
     /** What was set for all brokers, under both names. */
     static List<ConfigEntry> setForAll(Map<String, String> stored) {
         List<ConfigEntry> entries = new ArrayList<>();
-        for (Setting<?> setting : ChangeableSettings.all()) {
+        for (Setting<?> setting : Settings.with(Trait.DYNAMIC)) {
             String text = stored.get(setting.name());
             if (text != null) {
                 entries.add(
@@ -211,7 +212,9 @@ public final class BrokerConfigs {
     }
 
     private Setting<?> changeable(String name) {
-        return ChangeableSettings.find(storedName(name)).orElseThrow(() -> refusal(name));
+        return Settings.named(storedName(name))
+                .filter(each -> each.is(Trait.DYNAMIC))
+                .orElseThrow(() -> refusal(name));
     }
 
     private MlogException refusal(String name) {
@@ -228,7 +231,7 @@ public final class BrokerConfigs {
                                 known
                                         ? "'" + name + "' can only be set when the broker starts"
                                         : "there is no setting '" + name + "'",
-                                ChangeableSettings.all().stream()
+                                Settings.with(Trait.DYNAMIC).stream()
                                         .map(Setting::name)
                                         .collect(Collectors.joining(", "))));
     }

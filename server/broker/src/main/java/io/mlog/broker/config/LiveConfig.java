@@ -1,5 +1,6 @@
 package io.mlog.broker.config;
 
+import io.mlog.broker.config.Setting.Trait;
 import io.mlog.broker.config.SettingValues.Source;
 import io.mlog.core.metadata.image.ConfigOwner;
 import io.mlog.core.metadata.image.MetadataImage;
@@ -85,7 +86,8 @@ public final class LiveConfig {
             BrokerConfig config, Map<String, String> values, Source source) {
         BrokerConfig result = config;
         for (Map.Entry<String, String> value : new TreeMap<>(values).entrySet()) {
-            Optional<Setting<?>> setting = ChangeableSettings.find(value.getKey());
+            Optional<Setting<?>> setting =
+                    Settings.named(value.getKey()).filter(each -> each.is(Trait.DYNAMIC));
             if (setting.isPresent()) {
                 try {
                     result = result.with(setting.get(), value.getValue(), source);

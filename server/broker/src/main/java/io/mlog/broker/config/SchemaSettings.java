@@ -1,5 +1,7 @@
 package io.mlog.broker.config;
 
+import static io.mlog.broker.config.Setting.Trait.CLUSTER_WIDE;
+import static io.mlog.broker.config.Setting.Trait.DYNAMIC;
 import static io.mlog.broker.config.SettingForms.choice;
 
 import io.mlog.model.InternalTopic;
@@ -18,21 +20,23 @@ public final class SchemaSettings {
 
     public static final Setting<Mode> SCHEMA_REGISTRY =
             choice(
-                    "schema-registry",
-                    Mode.AUTO,
-                    Mode.class,
-                    "auto: serve the schema registry, and accept changes unless another registry uses its topic; read: accept no changes, for example while the topic is mirrored; off: serve no registry.");
+                            "schema-registry",
+                            Mode.AUTO,
+                            Mode.class,
+                            "auto: serve the schema registry, and accept changes unless another registry uses its topic; read: accept no changes, for example while the topic is mirrored; off: serve no registry.")
+                    .with(DYNAMIC, CLUSTER_WIDE);
 
     public static final Setting<String> SCHEMAS_TOPIC =
             new Setting<>(
-                    "schemas-topic",
-                    new ValueKind.Name(
-                            Pattern.compile(
-                                    "(?!\\.\\.?$|__consumer_offsets$|__transaction_state$|__share_group_state$)[\\w.-]{1,249}"),
-                            "a topic name",
-                            "TOPIC"),
-                    Optional.of(InternalTopic.SCHEMAS.defaultName()),
-                    "Topic in which the schema registry is stored. Use the same on every broker.");
+                            "schemas-topic",
+                            new ValueKind.Name(
+                                    Pattern.compile(
+                                            "(?!\\.\\.?$|__consumer_offsets$|__transaction_state$|__share_group_state$)[\\w.-]{1,249}"),
+                                    "a topic name",
+                                    "TOPIC"),
+                            Optional.of(InternalTopic.SCHEMAS.defaultName()),
+                            "Topic in which the schema registry is stored. Use the same on every broker.")
+                    .with(CLUSTER_WIDE);
 
     static final List<Setting<?>> ALL = List.of(SCHEMA_REGISTRY, SCHEMAS_TOPIC);
 

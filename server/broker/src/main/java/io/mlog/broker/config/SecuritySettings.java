@@ -1,5 +1,8 @@
 package io.mlog.broker.config;
 
+import static io.mlog.broker.config.Setting.Trait.CLUSTER_WIDE;
+import static io.mlog.broker.config.Setting.Trait.INHERITED;
+import static io.mlog.broker.config.Setting.Trait.INHERITED_FILE;
 import static io.mlog.broker.config.SettingForms.choice;
 import static io.mlog.broker.config.SettingForms.flag;
 import static io.mlog.broker.config.SettingForms.number;
@@ -39,17 +42,19 @@ public final class SecuritySettings {
                     "Applies when tls-certificate is set. required: reject plaintext connections; optional: accept both TLS and plaintext; off: use the certificate only for named listeners.");
     public static final Setting<Demand> TLS_CLIENT_CERTIFICATES =
             choice(
-                    "tls-client-certificates",
-                    Demand.OPTIONAL,
-                    Demand.class,
-                    "Whether clients may (optional) or must (required) present a certificate signed by tls-ca. The certificate's subject becomes the client's principal.");
+                            "tls-client-certificates",
+                            Demand.OPTIONAL,
+                            Demand.class,
+                            "Whether clients may (optional) or must (required) present a certificate signed by tls-ca. The certificate's subject becomes the client's principal.")
+                    .with(INHERITED);
     public static final Setting<String> PRINCIPAL_MAPPING_RULES =
             text(
-                    "principal-mapping-rules",
-                    "[\\P{Cc}\\r\\n]+",
-                    "rules in the syntax of Kafka's ssl.principal.mapping.rules",
-                    "RULES",
-                    "Rules that turn the subject of a client certificate into a user name, such as RULE:^CN=([^,]*).*$/$1/,DEFAULT.");
+                            "principal-mapping-rules",
+                            "[\\P{Cc}\\r\\n]+",
+                            "rules in the syntax of Kafka's ssl.principal.mapping.rules",
+                            "RULES",
+                            "Rules that turn the subject of a client certificate into a user name, such as RULE:^CN=([^,]*).*$/$1/,DEFAULT.")
+                    .with(CLUSTER_WIDE);
     public static final Setting<List<String>> LISTENER_PROTOCOLS =
             new Setting<>(
                     "listener-security-protocol-map",
@@ -70,12 +75,13 @@ public final class SecuritySettings {
                     "Whether clients may (optional) or must (required) authenticate. Requires cluster-key, which brokers use to authenticate to each other.");
     public static final Setting<Long> LOGIN_LIFETIME_MS =
             number(
-                    "login-lifetime-ms",
-                    0,
-                    0,
-                    Integer.MAX_VALUE,
-                    "ms",
-                    "Time within which a connection must re-authenticate. With 0, re-authentication is required only when an OAuth token expires.");
+                            "login-lifetime-ms",
+                            0,
+                            0,
+                            Integer.MAX_VALUE,
+                            "ms",
+                            "Time within which a connection must re-authenticate. With 0, re-authentication is required only when an OAuth token expires.")
+                    .with(INHERITED);
     public static final Setting<Boolean> PLAIN_WITHOUT_TLS =
             flag(
                     "plain-without-tls",
@@ -99,41 +105,47 @@ public final class SecuritySettings {
                     "Users whose passwords are set at every start. Removing a user from this setting does not delete the user.");
     public static final Setting<String> OAUTH_KEYS =
             text(
-                    "oauth-keys",
-                    "\\P{Cc}+",
-                    "the path of a file or an https URL",
-                    "FILE|URL",
-                    "The JSON Web Key Set (JWKS) used to verify tokens. Enables OAUTHBEARER.");
+                            "oauth-keys",
+                            "\\P{Cc}+",
+                            "the path of a file or an https URL",
+                            "FILE|URL",
+                            "The JSON Web Key Set (JWKS) used to verify tokens. Enables OAUTHBEARER.")
+                    .with(INHERITED_FILE);
     public static final Setting<String> OAUTH_CA =
             file(
-                    "oauth-ca",
-                    "CA certificates used to verify the server at the URL of oauth-keys. Defaults to the system's trust store.");
+                            "oauth-ca",
+                            "CA certificates used to verify the server at the URL of oauth-keys. Defaults to the system's trust store.")
+                    .with(INHERITED_FILE);
     public static final Setting<String> OAUTH_PRINCIPAL_CLAIM =
             new Setting<>(
-                    "oauth-principal-claim",
-                    new ValueKind.Name(Pattern.compile("\\P{Cc}+"), "any text", "CLAIM"),
-                    Optional.of("sub"),
-                    "The claim of a token that contains the user name.");
+                            "oauth-principal-claim",
+                            new ValueKind.Name(Pattern.compile("\\P{Cc}+"), "any text", "CLAIM"),
+                            Optional.of("sub"),
+                            "The claim of a token that contains the user name.")
+                    .with(CLUSTER_WIDE);
     public static final Setting<String> OAUTH_ISSUER =
             text(
-                    "oauth-issuer",
-                    "\\P{Cc}+",
-                    "any text",
-                    "TEXT",
-                    "Required value of a token's iss claim.");
+                            "oauth-issuer",
+                            "\\P{Cc}+",
+                            "any text",
+                            "TEXT",
+                            "Required value of a token's iss claim.")
+                    .with(CLUSTER_WIDE);
     public static final Setting<String> OAUTH_AUDIENCE =
             text(
-                    "oauth-audience",
-                    "\\P{Cc}+",
-                    "any text",
-                    "TEXT",
-                    "Value that a token's aud claim must contain.");
+                            "oauth-audience",
+                            "\\P{Cc}+",
+                            "any text",
+                            "TEXT",
+                            "Value that a token's aud claim must contain.")
+                    .with(CLUSTER_WIDE);
     public static final Setting<Acls> ACLS =
             choice(
-                    "acls",
-                    Acls.OFF,
-                    Acls.class,
-                    "Authorization mode. on: deny operations that no ACL allows; trial: log such operations, but allow them; off: allow everything.");
+                            "acls",
+                            Acls.OFF,
+                            Acls.class,
+                            "Authorization mode. on: deny operations that no ACL allows; trial: log such operations, but allow them; off: allow everything.")
+                    .with(CLUSTER_WIDE);
     public static final Setting<String> SUPER_USERS =
             text(
                     "super-users",
@@ -143,13 +155,14 @@ public final class SecuritySettings {
                     "Principals that are allowed every operation, regardless of ACLs.");
     public static final Setting<Secret> METRICS_TOKEN =
             new Setting<>(
-                    "metrics-token",
-                    new ValueKind.Hidden(
-                            Pattern.compile("[\\x21-\\x7E]{16,256}"),
-                            "16 to 256 visible characters",
-                            "TOKEN"),
-                    Optional.empty(),
-                    "Bearer token that grants access to /metrics and /safe-to-stop.");
+                            "metrics-token",
+                            new ValueKind.Hidden(
+                                    Pattern.compile("[\\x21-\\x7E]{16,256}"),
+                                    "16 to 256 visible characters",
+                                    "TOKEN"),
+                            Optional.empty(),
+                            "Bearer token that grants access to /metrics and /safe-to-stop.")
+                    .with(INHERITED);
     public static final Setting<List<String>> HTTP_HOSTS =
             new Setting<>(
                     "http-hosts",
@@ -168,20 +181,22 @@ public final class SecuritySettings {
                     "URLs at which browsers reach this broker through a reverse proxy. Their hosts and origins are accepted, and their paths are removed from requests.");
     public static final Setting<List<String>> HTTP_ORIGINS =
             new Setting<>(
-                    "http-origins",
-                    new ValueKind.Repeated<>(
-                            new ValueKind.Name(
-                                    PublicUrl.ORIGIN_FORM,
-                                    "an origin without a path, such as https://app.example.com",
-                                    "ORIGIN")),
-                    Optional.empty(),
-                    "Origins of web pages that may call the record routes and the schema registry (CORS).");
+                            "http-origins",
+                            new ValueKind.Repeated<>(
+                                    new ValueKind.Name(
+                                            PublicUrl.ORIGIN_FORM,
+                                            "an origin without a path, such as https://app.example.com",
+                                            "ORIGIN")),
+                            Optional.empty(),
+                            "Origins of web pages that may call the record routes and the schema registry (CORS).")
+                    .with(INHERITED);
     public static final Setting<HttpApi> HTTP_API =
             choice(
-                    "http-api",
-                    HttpApi.AUTO,
-                    HttpApi.class,
-                    "Access to the record routes and the schema registry over HTTP. full: read and change; read: read only; off: disabled; auto: full, but anonymous callers get read with console=read and off with console=off.");
+                            "http-api",
+                            HttpApi.AUTO,
+                            HttpApi.class,
+                            "Access to the record routes and the schema registry over HTTP. full: read and change; read: read only; off: disabled; auto: full, but anonymous callers get read with console=read and off with console=off.")
+                    .with(INHERITED);
     public static final Setting<NodeConfig.Sealing> SEALING =
             choice(
                     "sealing",

@@ -2,6 +2,7 @@ package io.mlog.broker.config;
 
 import java.util.Locale;
 import java.util.Optional;
+import java.util.Set;
 
 /**
  * One row of the table of settings: {@code --name} as a flag, {@code MLOG_NAME} in the environment,
@@ -14,7 +15,36 @@ import java.util.Optional;
  * @param <T> the value's type
  */
 public record Setting<T>(
-        String name, ValueKind<T> kind, Optional<String> defaultText, String meaning) {
+        String name,
+        ValueKind<T> kind,
+        Optional<String> defaultText,
+        String meaning,
+        Set<Trait> traits) {
+    /** How a running broker and the rest of the cluster treat a setting. */
+    public enum Trait {
+        /** A change takes effect without a restart. */
+        DYNAMIC,
+        /** Should be equal on all brokers, and a new broker inherits it. Must not be a secret. */
+        CLUSTER_WIDE,
+        /** A new broker inherits it, but brokers may have good reasons to differ. */
+        INHERITED,
+        /** Inherited, and possibly the path of a file, relative to the configuration file. */
+        INHERITED_FILE
+    }
+
+    /** A setting of one broker that requires a restart. */
+    public Setting(String name, ValueKind<T> kind, Optional<String> defaultText, String meaning) {
+        this(name, kind, defaultText, meaning, Set.of());
+    }
+
+    Setting<T> with(Trait... all) {
+        return new Setting<>(name, kind, defaultText, meaning, Set.of(all));
+    }
+
+    public boolean is(Trait trait) {
+        return traits.contains(trait);
+    }
+
     /** The flag, with its two dashes. */
     public String flag() {
         return "--" + name;

@@ -1,10 +1,14 @@
 package io.mlog.broker.config;
 
+import static io.mlog.broker.config.Setting.Trait.CLUSTER_WIDE;
+import static io.mlog.broker.config.Setting.Trait.DYNAMIC;
+import static io.mlog.broker.config.Setting.Trait.INHERITED;
 import static io.mlog.broker.config.SettingForms.address;
 import static io.mlog.broker.config.SettingForms.choice;
 import static io.mlog.broker.config.SettingForms.flag;
 import static io.mlog.broker.config.SettingForms.number;
 
+import io.mlog.broker.config.Setting.Trait;
 import io.mlog.core.replication.HighWatermark.Durability;
 import io.mlog.core.transaction.TransactionLimits;
 import io.mlog.model.HostPort;
@@ -134,10 +138,11 @@ public final class Settings {
                     "Secret shared by all brokers; it encrypts gossip and Raft. If several keys are given, the first encrypts and all are accepted for decryption, which allows rolling key rotation. Set it in the environment or a file, because other users of the machine can see flags.");
     public static final Setting<Durability> FLUSH =
             choice(
-                    "flush",
-                    Durability.GROUP,
-                    Durability.class,
-                    "When an acks=all write is acknowledged. group: after an fsync; os: after the write to the page cache, which survives a process crash but not a power failure.");
+                            "flush",
+                            Durability.GROUP,
+                            Durability.class,
+                            "When an acks=all write is acknowledged. group: after an fsync; os: after the write to the page cache, which survives a process crash but not a power failure.")
+                    .with(DYNAMIC, CLUSTER_WIDE);
     public static final Setting<FlushMethod> FLUSH_METHOD =
             choice(
                     "flush-method",
@@ -154,60 +159,67 @@ public final class Settings {
                     "Maximum size of the write-ahead journal. The journal grows with the load, and takes at most an eighth of the free disk space.");
     public static final Setting<Long> FLUSH_INTERVAL_MS =
             number(
-                    "flush-interval-ms",
-                    5000,
-                    10,
-                    DAY_MS,
-                    "ms",
-                    "Maximum time between fsyncs with flush=os.");
+                            "flush-interval-ms",
+                            5000,
+                            10,
+                            DAY_MS,
+                            "ms",
+                            "Maximum time between fsyncs with flush=os.")
+                    .with(INHERITED);
     public static final Setting<Long> SEGMENT_BYTES =
             number(
-                    "segment-bytes",
-                    GIB,
-                    1 * KIB,
-                    Integer.MAX_VALUE,
-                    "bytes",
-                    "Size at which a new segment is rolled (topic config segment.bytes).");
+                            "segment-bytes",
+                            GIB,
+                            1 * KIB,
+                            Integer.MAX_VALUE,
+                            "bytes",
+                            "Size at which a new segment is rolled (topic config segment.bytes).")
+                    .with(DYNAMIC, CLUSTER_WIDE);
     public static final Setting<Long> SEGMENT_MS =
             number(
-                    "segment-ms",
-                    7 * DAY_MS,
-                    1,
-                    NO_LIMIT,
-                    "ms",
-                    "Age at which a new segment is rolled (topic config segment.ms).");
+                            "segment-ms",
+                            7 * DAY_MS,
+                            1,
+                            NO_LIMIT,
+                            "ms",
+                            "Age at which a new segment is rolled (topic config segment.ms).")
+                    .with(DYNAMIC, CLUSTER_WIDE);
     public static final Setting<Long> RETENTION_MS =
             number(
-                    "retention-ms",
-                    -1,
-                    -1,
-                    NO_LIMIT,
-                    "ms",
-                    "Age at which records are deleted; -1 for no limit (topic config retention.ms).");
+                            "retention-ms",
+                            -1,
+                            -1,
+                            NO_LIMIT,
+                            "ms",
+                            "Age at which records are deleted; -1 for no limit (topic config retention.ms).")
+                    .with(DYNAMIC, CLUSTER_WIDE);
     public static final Setting<Long> RETENTION_BYTES =
             number(
-                    "retention-bytes",
-                    -1,
-                    -1,
-                    NO_LIMIT,
-                    "bytes",
-                    "Partition size above which the oldest segments are deleted; -1 for no limit (topic config retention.bytes).");
+                            "retention-bytes",
+                            -1,
+                            -1,
+                            NO_LIMIT,
+                            "bytes",
+                            "Partition size above which the oldest segments are deleted; -1 for no limit (topic config retention.bytes).")
+                    .with(DYNAMIC, CLUSTER_WIDE);
     public static final Setting<Long> RETENTION_CHECK_INTERVAL_MS =
             number(
-                    "retention-check-interval-ms",
-                    60_000,
-                    10,
-                    DAY_MS,
-                    "ms",
-                    "Interval between checks for segments to delete.");
+                            "retention-check-interval-ms",
+                            60_000,
+                            10,
+                            DAY_MS,
+                            "ms",
+                            "Interval between checks for segments to delete.")
+                    .with(INHERITED);
     public static final Setting<Long> COMPACTION_CHECK_INTERVAL_MS =
             number(
-                    "compaction-check-interval-ms",
-                    15_000,
-                    10,
-                    DAY_MS,
-                    "ms",
-                    "Interval between checks for partitions to compact.");
+                            "compaction-check-interval-ms",
+                            15_000,
+                            10,
+                            DAY_MS,
+                            "ms",
+                            "Interval between checks for partitions to compact.")
+                    .with(INHERITED);
     public static final Setting<Long> COMPACTION_MEMORY_BYTES =
             number(
                     "compaction-memory-bytes",
@@ -218,28 +230,31 @@ public final class Settings {
                     "Memory for the key map of the partition being compacted, 30 bytes per key. A partition with more keys is compacted in several rounds. Allocated only during compaction, and capped at 4 percent of the memory budget.");
     public static final Setting<Long> COMPACTION_BYTES_PER_SECOND =
             number(
-                    "compaction-bytes-per-second",
-                    0,
-                    0,
-                    NO_LIMIT,
-                    "bytes per second",
-                    "Limit on the combined read and write throughput of compaction; 0 for no limit.");
+                            "compaction-bytes-per-second",
+                            0,
+                            0,
+                            NO_LIMIT,
+                            "bytes per second",
+                            "Limit on the combined read and write throughput of compaction; 0 for no limit.")
+                    .with(DYNAMIC);
     public static final Setting<Long> INDEX_INTERVAL_BYTES =
             number(
-                    "index-interval-bytes",
-                    4 * KIB,
-                    256,
-                    64 * MIB,
-                    "bytes",
-                    "Bytes of log between entries of the offset index (topic config index.interval.bytes).");
+                            "index-interval-bytes",
+                            4 * KIB,
+                            256,
+                            64 * MIB,
+                            "bytes",
+                            "Bytes of log between entries of the offset index (topic config index.interval.bytes).")
+                    .with(DYNAMIC, INHERITED);
     public static final Setting<Long> MAX_MESSAGE_BYTES =
             number(
-                    "max-message-bytes",
-                    MIB + 12,
-                    64,
-                    LARGEST_FRAME_BYTES - KIB,
-                    "bytes",
-                    "Maximum size of a record batch, after compression (topic config max.message.bytes).");
+                            "max-message-bytes",
+                            MIB + 12,
+                            64,
+                            LARGEST_FRAME_BYTES - KIB,
+                            "bytes",
+                            "Maximum size of a record batch, after compression (topic config max.message.bytes).")
+                    .with(DYNAMIC, CLUSTER_WIDE);
     public static final Setting<Long> DISK_RESERVE_BYTES =
             number(
                     "disk-reserve-bytes",
@@ -258,9 +273,10 @@ public final class Settings {
                     "Number of partitions recovered in parallel at startup; 0 uses one thread per CPU.");
     public static final Setting<Boolean> AUTO_CREATE_TOPICS =
             flag(
-                    "auto-create-topics",
-                    true,
-                    "Create a topic when a client first produces to it or requests its metadata.");
+                            "auto-create-topics",
+                            true,
+                            "Create a topic when a client first produces to it or requests its metadata.")
+                    .with(DYNAMIC, CLUSTER_WIDE);
     public static final Setting<List<String>> CREATE_TOPICS =
             new Setting<>(
                     "create-topics",
@@ -274,41 +290,46 @@ public final class Settings {
                     "Topics to create at startup if they do not exist, such as orders:6,prices:1:3:compact. Existing topics are not changed.");
     public static final Setting<Boolean> KEEP_UNKNOWN_CONFIGS =
             flag(
-                    "keep-unknown-configs",
-                    true,
-                    "Accept unknown topic configs from Kafka clients. They are stored and displayed, but have no effect. If false, they are rejected.");
+                            "keep-unknown-configs",
+                            true,
+                            "Accept unknown topic configs from Kafka clients. They are stored and displayed, but have no effect. If false, they are rejected.")
+                    .with(DYNAMIC, CLUSTER_WIDE);
     public static final Setting<Long> DEFAULT_PARTITIONS =
             number(
-                    "default-partitions",
-                    1,
-                    1,
-                    10_000,
-                    "",
-                    "Default number of partitions for a new topic.");
+                            "default-partitions",
+                            1,
+                            1,
+                            10_000,
+                            "",
+                            "Default number of partitions for a new topic.")
+                    .with(DYNAMIC, CLUSTER_WIDE);
     public static final Setting<Long> PRODUCER_ID_EXPIRATION_MS =
             number(
-                    "producer-id-expiration-ms",
-                    DAY_MS,
-                    1000,
-                    NO_LIMIT,
-                    "ms",
-                    "Time after which the sequence numbers of an idle producer expire.");
+                            "producer-id-expiration-ms",
+                            DAY_MS,
+                            1000,
+                            NO_LIMIT,
+                            "ms",
+                            "Time after which the sequence numbers of an idle producer expire.")
+                    .with(CLUSTER_WIDE);
     public static final Setting<Long> TRANSACTION_MAX_TIMEOUT_MS =
             number(
-                    "transaction-max-timeout-ms",
-                    TransactionLimits.DEFAULTS.maxTimeoutMs(),
-                    1,
-                    Integer.MAX_VALUE,
-                    "ms",
-                    "Maximum transaction.timeout.ms that a producer may request. An open transaction can block read_committed consumers for this long.");
+                            "transaction-max-timeout-ms",
+                            TransactionLimits.DEFAULTS.maxTimeoutMs(),
+                            1,
+                            Integer.MAX_VALUE,
+                            "ms",
+                            "Maximum transaction.timeout.ms that a producer may request. An open transaction can block read_committed consumers for this long.")
+                    .with(CLUSTER_WIDE);
     public static final Setting<Long> TRANSACTIONAL_ID_EXPIRATION_MS =
             number(
-                    "transactional-id-expiration-ms",
-                    TransactionLimits.DEFAULTS.idExpirationMs(),
-                    1000,
-                    Integer.MAX_VALUE,
-                    "ms",
-                    "Time after which an idle transactional id expires.");
+                            "transactional-id-expiration-ms",
+                            TransactionLimits.DEFAULTS.idExpirationMs(),
+                            1000,
+                            Integer.MAX_VALUE,
+                            "ms",
+                            "Time after which an idle transactional id expires.")
+                    .with(CLUSTER_WIDE);
     public static final Setting<Long> EVENT_LOOPS =
             number(
                     "event-loops",
@@ -319,12 +340,13 @@ public final class Settings {
                     "Number of network threads; 0 uses one per CPU, up to 8.");
     public static final Setting<Long> MAX_FRAME_BYTES =
             number(
-                    "max-frame-bytes",
-                    100 * MIB,
-                    4 * KIB,
-                    LARGEST_FRAME_BYTES,
-                    "bytes",
-                    "Maximum size of a request. A larger request is rejected before memory is allocated for it.");
+                            "max-frame-bytes",
+                            100 * MIB,
+                            4 * KIB,
+                            LARGEST_FRAME_BYTES,
+                            "bytes",
+                            "Maximum size of a request. A larger request is rejected before memory is allocated for it.")
+                    .with(INHERITED);
     public static final Setting<Long> MAX_CONNECTIONS =
             number(
                     "max-connections",
@@ -367,12 +389,13 @@ public final class Settings {
                     "Time after which a client that reads none of its responses is disconnected.");
     public static final Setting<Long> FETCH_MAX_BYTES =
             number(
-                    "fetch-max-bytes",
-                    55 * MIB,
-                    KIB,
-                    LARGEST_FRAME_BYTES,
-                    "bytes",
-                    "Maximum record bytes in a fetch response, even if the client requests more.");
+                            "fetch-max-bytes",
+                            55 * MIB,
+                            KIB,
+                            LARGEST_FRAME_BYTES,
+                            "bytes",
+                            "Maximum record bytes in a fetch response, even if the client requests more.")
+                    .with(INHERITED);
     public static final Setting<Long> FETCH_MAX_WAIT_MS =
             number(
                     "fetch-max-wait-ms",
@@ -391,104 +414,117 @@ public final class Settings {
                     "Maximum number of records per partition in a fetch response to a follower.");
     public static final Setting<Long> ISR_LAG_THRESHOLD =
             number(
-                    "isr-lag-threshold",
-                    100,
-                    0,
-                    NO_LIMIT,
-                    "records",
-                    "Number of records by which a follower may lag and still count as caught up.");
+                            "isr-lag-threshold",
+                            100,
+                            0,
+                            NO_LIMIT,
+                            "records",
+                            "Number of records by which a follower may lag and still count as caught up.")
+                    .with(CLUSTER_WIDE);
     public static final Setting<Long> ISR_LAG_TIME =
             number(
-                    "isr-lag-time",
-                    3000,
-                    1000,
-                    DAY_MS,
-                    "ms",
-                    "Time for which a follower may lag by more than isr-lag-threshold before it is removed from the ISR.");
+                            "isr-lag-time",
+                            3000,
+                            1000,
+                            DAY_MS,
+                            "ms",
+                            "Time for which a follower may lag by more than isr-lag-threshold before it is removed from the ISR.")
+                    .with(CLUSTER_WIDE);
     public static final Setting<Long> ELECTION_WAIT =
             number(
-                    "election-wait-ms",
-                    20_000,
-                    0,
-                    DAY_MS,
-                    "ms",
-                    "After all in-sync replicas of a partition have failed, how long the controller waits for all of them to return. It then elects the available one with the longest log.");
+                            "election-wait-ms",
+                            20_000,
+                            0,
+                            DAY_MS,
+                            "ms",
+                            "After all in-sync replicas of a partition have failed, how long the controller waits for all of them to return. It then elects the available one with the longest log.")
+                    .with(CLUSTER_WIDE);
     public static final Setting<Long> MAX_METADATA_VERSION =
             number(
-                    "max-metadata-version",
-                    0,
-                    0,
-                    1000,
-                    "",
-                    "Highest metadata version to which the cluster is upgraded automatically. Set it to the current version on every broker to keep a rollback possible. 0 means no limit.");
+                            "max-metadata-version",
+                            0,
+                            0,
+                            1000,
+                            "",
+                            "Highest metadata version to which the cluster is upgraded automatically. Set it to the current version on every broker to keep a rollback possible. 0 means no limit.")
+                    .with(DYNAMIC, CLUSTER_WIDE);
     public static final Setting<Long> REASSIGNMENT_BYTES_PER_SECOND =
             number(
-                    "reassignment-bytes-per-second",
-                    0,
-                    0,
-                    NO_LIMIT,
-                    "bytes per second",
-                    "Limit on the total throughput at which this broker replicates partitions that are being reassigned to it; 0 for no limit. If this is not set, only the balancer's moves are limited, to 50,000,000.");
+                            "reassignment-bytes-per-second",
+                            0,
+                            0,
+                            NO_LIMIT,
+                            "bytes per second",
+                            "Limit on the total throughput at which this broker replicates partitions that are being reassigned to it; 0 for no limit. If this is not set, only the balancer's moves are limited, to 50,000,000.")
+                    .with(DYNAMIC);
     public static final Setting<Long> GROUP_MIN_SESSION_TIMEOUT_MS =
             number(
-                    "group-min-session-timeout-ms",
-                    6_000,
-                    1,
-                    DAY_MS,
-                    "ms",
-                    "Minimum session.timeout.ms for members of classic consumer groups.");
+                            "group-min-session-timeout-ms",
+                            6_000,
+                            1,
+                            DAY_MS,
+                            "ms",
+                            "Minimum session.timeout.ms for members of classic consumer groups.")
+                    .with(CLUSTER_WIDE);
     public static final Setting<Long> GROUP_MAX_SESSION_TIMEOUT_MS =
             number(
-                    "group-max-session-timeout-ms",
-                    1_800_000,
-                    1,
-                    DAY_MS,
-                    "ms",
-                    "Maximum session.timeout.ms for members of classic consumer groups.");
+                            "group-max-session-timeout-ms",
+                            1_800_000,
+                            1,
+                            DAY_MS,
+                            "ms",
+                            "Maximum session.timeout.ms for members of classic consumer groups.")
+                    .with(CLUSTER_WIDE);
     public static final Setting<Long> GROUP_INITIAL_REBALANCE_DELAY_MS =
             number(
-                    "group-initial-rebalance-delay-ms",
-                    0,
-                    0,
-                    600_000,
-                    "ms",
-                    "How long an empty classic group waits for more members before its first rebalance.");
+                            "group-initial-rebalance-delay-ms",
+                            0,
+                            0,
+                            600_000,
+                            "ms",
+                            "How long an empty classic group waits for more members before its first rebalance.")
+                    .with(CLUSTER_WIDE);
     public static final Setting<Long> GROUP_CONSUMER_HEARTBEAT_INTERVAL_MS =
             number(
-                    "group-consumer-heartbeat-interval-ms",
-                    1_000,
-                    100,
-                    15_000,
-                    "ms",
-                    "Heartbeat interval for members of groups with group.protocol=consumer or streams. Members receive their assignments in heartbeat responses.");
+                            "group-consumer-heartbeat-interval-ms",
+                            1_000,
+                            100,
+                            15_000,
+                            "ms",
+                            "Heartbeat interval for members of groups with group.protocol=consumer or streams. Members receive their assignments in heartbeat responses.")
+                    .with(CLUSTER_WIDE);
     public static final Setting<Long> OFFSETS_REPLICAS =
             number(
-                    "offsets-replicas",
-                    3,
-                    1,
-                    100,
-                    "",
-                    "Replication factor of __consumer_offsets, __transaction_state and __share_group_state. Fewer replicas are used while the cluster has fewer brokers.");
+                            "offsets-replicas",
+                            3,
+                            1,
+                            100,
+                            "",
+                            "Replication factor of __consumer_offsets, __transaction_state and __share_group_state. Fewer replicas are used while the cluster has fewer brokers.")
+                    .with(CLUSTER_WIDE);
     public static final Setting<Long> OFFSETS_RETENTION_MINUTES =
             number(
-                    "offsets-retention-minutes",
-                    -1,
-                    -1,
-                    Integer.MAX_VALUE - 1L,
-                    "minutes",
-                    "How long the committed offsets of an empty group are kept; -1 keeps them until the group is deleted.");
+                            "offsets-retention-minutes",
+                            -1,
+                            -1,
+                            Integer.MAX_VALUE - 1L,
+                            "minutes",
+                            "How long the committed offsets of an empty group are kept; -1 keeps them until the group is deleted.")
+                    .with(CLUSTER_WIDE);
     public static final Setting<LogLevel> LOG_LEVEL =
             choice(
-                    "log-level",
-                    LogLevel.INFO,
-                    LogLevel.class,
-                    "Log level of the broker. Libraries log only warnings and errors.");
+                            "log-level",
+                            LogLevel.INFO,
+                            LogLevel.class,
+                            "Log level of the broker. Libraries log only warnings and errors.")
+                    .with(DYNAMIC);
     public static final Setting<ConsoleMode> CONSOLE =
             choice(
-                    "console",
-                    ConsoleMode.AUTO,
-                    ConsoleMode.class,
-                    "Web console mode. full: view and change; read: view only; off: disabled; auto: full on loopback and for authenticated users, otherwise read.");
+                            "console",
+                            ConsoleMode.AUTO,
+                            ConsoleMode.class,
+                            "Web console mode. full: view and change; read: view only; off: disabled; auto: full on loopback and for authenticated users, otherwise read.")
+                    .with(INHERITED);
 
     public static final Setting<LogFormat> LOG_FORMAT =
             choice(
@@ -579,6 +615,11 @@ public final class Settings {
     /** Every setting, in the order of display. */
     public static List<Setting<?>> all() {
         return ALL;
+    }
+
+    /** The settings that have this trait, in the order of display. */
+    public static List<Setting<?>> with(Trait trait) {
+        return ALL.stream().filter(setting -> setting.is(trait)).toList();
     }
 
     /** The setting of that name. */

@@ -1,5 +1,7 @@
 package io.mlog.broker.config;
 
+import static io.mlog.broker.config.Setting.Trait.CLUSTER_WIDE;
+import static io.mlog.broker.config.Setting.Trait.DYNAMIC;
 import static io.mlog.broker.config.SettingForms.flag;
 
 import java.util.List;
@@ -10,19 +12,21 @@ import java.util.regex.Pattern;
 public final class ShareSettings {
     public static final Setting<String> DEAD_LETTER_TOPIC_PREFIX =
             new Setting<>(
-                    "dead-letter-topic-prefix",
-                    new ValueKind.Name(
-                            Pattern.compile("[\\w.-]{0,249}"),
-                            "the beginning of a topic name, or empty",
-                            "PREFIX"),
-                    Optional.of("dlq."),
-                    "Prefix that the name of a share group's dead-letter topic must have.");
+                            "dead-letter-topic-prefix",
+                            new ValueKind.Name(
+                                    Pattern.compile("[\\w.-]{0,249}"),
+                                    "the beginning of a topic name, or empty",
+                                    "PREFIX"),
+                            Optional.of("dlq."),
+                            "Prefix that the name of a share group's dead-letter topic must have.")
+                    .with(DYNAMIC, CLUSTER_WIDE);
 
     public static final Setting<Boolean> DEAD_LETTER_AUTO_CREATE =
             flag(
-                    "dead-letter-auto-create",
-                    false,
-                    "Create a share group's dead-letter topic if it does not exist.");
+                            "dead-letter-auto-create",
+                            false,
+                            "Create a share group's dead-letter topic if it does not exist.")
+                    .with(DYNAMIC, CLUSTER_WIDE);
 
     static final List<Setting<?>> ALL = List.of(DEAD_LETTER_TOPIC_PREFIX, DEAD_LETTER_AUTO_CREATE);
 

@@ -1,5 +1,7 @@
 package io.mlog.broker.config;
 
+import static io.mlog.broker.config.Setting.Trait.CLUSTER_WIDE;
+import static io.mlog.broker.config.Setting.Trait.DYNAMIC;
 import static io.mlog.broker.config.SettingForms.flag;
 import static io.mlog.broker.config.SettingForms.number;
 
@@ -11,25 +13,28 @@ public final class TieringDefaults {
 
     public static final Setting<Boolean> REMOTE_STORAGE_DEFAULT =
             flag(
-                    "remote-storage-default",
-                    false,
-                    "Store remote.storage.enable=true in the configs of each new topic that does not set it. Existing topics do not change. Requires remote-store.");
+                            "remote-storage-default",
+                            false,
+                            "Store remote.storage.enable=true in the configs of each new topic that does not set it. Existing topics do not change. Requires remote-store.")
+                    .with(DYNAMIC, CLUSTER_WIDE);
     public static final Setting<Long> LOCAL_RETENTION_MS =
             number(
-                    "local-retention-ms",
-                    AS_TOTAL,
-                    AS_TOTAL,
-                    Long.MAX_VALUE,
-                    "ms",
-                    "Age at which uploaded records of a tiered topic are deleted from the local disk; -2 for the topic's retention.ms, -1 for no limit (topic config local.retention.ms).");
+                            "local-retention-ms",
+                            AS_TOTAL,
+                            AS_TOTAL,
+                            Long.MAX_VALUE,
+                            "ms",
+                            "Age at which uploaded records of a tiered topic are deleted from the local disk; -2 for the topic's retention.ms, -1 for no limit (topic config local.retention.ms).")
+                    .with(DYNAMIC, CLUSTER_WIDE);
     public static final Setting<Long> LOCAL_RETENTION_BYTES =
             number(
-                    "local-retention-bytes",
-                    AS_TOTAL,
-                    AS_TOTAL,
-                    Long.MAX_VALUE,
-                    "bytes",
-                    "Local partition size above which uploaded segments of a tiered topic are deleted from the local disk; -2 for the topic's retention.bytes, -1 for no limit (topic config local.retention.bytes).");
+                            "local-retention-bytes",
+                            AS_TOTAL,
+                            AS_TOTAL,
+                            Long.MAX_VALUE,
+                            "bytes",
+                            "Local partition size above which uploaded segments of a tiered topic are deleted from the local disk; -2 for the topic's retention.bytes, -1 for no limit (topic config local.retention.bytes).")
+                    .with(DYNAMIC, CLUSTER_WIDE);
 
     static final List<Setting<?>> ALL =
             List.of(REMOTE_STORAGE_DEFAULT, LOCAL_RETENTION_MS, LOCAL_RETENTION_BYTES);

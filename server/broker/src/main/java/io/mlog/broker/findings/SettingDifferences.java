@@ -1,7 +1,7 @@
 package io.mlog.broker.findings;
 
-import io.mlog.broker.config.ChangeableSettings;
 import io.mlog.broker.config.Setting;
+import io.mlog.broker.config.Setting.Trait;
 import io.mlog.services.FindingReport;
 import io.mlog.services.text.ShellWord;
 import java.util.ArrayList;
@@ -32,7 +32,7 @@ final class SettingDifferences {
         byNode.forEach((node, value) -> each.add(value + " on " + node));
         differences.add(each.toString());
         String assignment = setting.name() + "=" + ShellWord.of(proposed);
-        if (ChangeableSettings.contains(setting)) {
+        if (setting.is(Trait.DYNAMIC)) {
             commands.add("mlog config --set " + assignment);
             overriding.forEach(node ->
                     commands.add(

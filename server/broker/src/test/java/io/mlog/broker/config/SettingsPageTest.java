@@ -2,6 +2,7 @@ package io.mlog.broker.config;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.mlog.broker.config.Setting.Trait;
 import io.mlog.core.metadata.image.TopicConfig;
 import io.mlog.core.metadata.image.TopicConfigs;
 import java.io.IOException;
@@ -43,7 +44,7 @@ final class SettingsPageTest {
     void pageForOperatorsNamesWhatChangesWithoutARestart() throws IOException {
         assertThat(Files.readString(page("settings.md")))
                 .contains(
-                        ChangeableSettings.all().stream()
+                        Settings.with(Trait.DYNAMIC).stream()
                                 .map(setting -> "`" + setting.name() + "`")
                                 .collect(Collectors.joining(", ", "without a restart: ", ".\n")));
     }
