@@ -1,23 +1,23 @@
 package io.mlog.broker.disk;
 
+import io.mlog.services.Retry;
 import io.mlog.storage.FoundPartition;
 import io.mlog.storage.OpenedLog;
 
 /**
- * A log that could not be opened at the start, and when it is tried again: after pauses that grow
- * up to {@value #LONGEST_PAUSE_MS} ms. Owned by the reconciler's thread.
+ * A log that could not be opened at the start, and when it is tried again: after growing delays.
+ * Owned by the reconciler's thread.
  */
 final class FailedLog {
-    private static final long FIRST_PAUSE_MS = 1_000;
-    private static final long LONGEST_PAUSE_MS = 30_000;
+    private static final Retry RETRY = new Retry(1_000, 30_000);
 
     private OpenedLog.Failed failure;
-    private long pauseMs = FIRST_PAUSE_MS;
+    private int failures = 1;
     private long dueMs;
 
     FailedLog(OpenedLog.Failed failure, long nowMs) {
         this.failure = failure;
-        this.dueMs = nowMs + pauseMs;
+        this.dueMs = nowMs + RETRY.delayMs(failures);
     }
 
     FoundPartition partition() {
@@ -41,7 +41,6 @@ final class FailedLog {
     /** One more attempt has failed. */
     void failedAgain(OpenedLog.Failed again, long nowMs) {
         failure = again;
-        pauseMs = Math.min(LONGEST_PAUSE_MS, 2 * pauseMs);
-        dueMs = nowMs + pauseMs;
+        dueMs = nowMs + RETRY.delayMs(++failures);
     }
 }

@@ -12,6 +12,7 @@ import io.mlog.model.TopicIdPartition;
 import io.mlog.model.TopicPartition;
 import io.mlog.partitions.HostedPartitions;
 import io.mlog.partitions.Partition;
+import io.mlog.services.Retry;
 import io.mlog.services.Timer;
 import java.util.List;
 import java.util.Optional;
@@ -25,7 +26,7 @@ import java.util.concurrent.CompletableFuture;
  */
 public final class DamagedLeads {
     private static final long WAIT_MS = 5000;
-    private static final long LOOK_AGAIN_MS = 20;
+    private static final Retry POLL = Retry.every(20);
 
     private final IsrMember self;
     private final MetadataLog log;
@@ -53,11 +54,13 @@ public final class DamagedLeads {
         }
         List<LogReport> reports = given.stream().map(name -> unusable(image, name)).toList();
         return log.submit(new ReportLogs(self.brokerId(), self.bootEpoch(), reports))
-                .thenCompose(result -> {
-                    CompletableFuture<Void> told = new CompletableFuture<>();
-                    awaitLogs(given, timer.nowMs() + WAIT_MS, told);
-                    return told;
-                });
+                .thenCompose(_ ->
+                        POLL.until(
+                                timer,
+                                WAIT_MS,
+                                () -> CompletableFuture.completedFuture(log.image()),
+                                now -> given.stream().allMatch(name -> haveReported(now, name))))
+                .thenAccept(_ -> {});
     }
 
     private boolean isLedAloneAndDamaged(MetadataImage image, TopicPartition name) {
@@ -78,16 +81,7 @@ public final class DamagedLeads {
                 topic.partitions().get(name.partition()).leaderEpoch());
     }
 
-    private void awaitLogs(List<TopicPartition> given, long end, CompletableFuture<Void> told) {
-        MetadataImage image = log.image();
-        if (given.stream().allMatch(name -> haveTold(image, name)) || timer.nowMs() >= end) {
-            told.complete(null);
-        } else {
-            timer.after(LOOK_AGAIN_MS, () -> awaitLogs(given, end, told));
-        }
-    }
-
-    private static boolean haveTold(MetadataImage image, TopicPartition name) {
+    private static boolean haveReported(MetadataImage image, TopicPartition name) {
         return image.partition(name)
                 .filter(partition -> !partition.hasLeader())
                 .map(partition ->

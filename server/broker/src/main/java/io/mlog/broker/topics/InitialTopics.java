@@ -3,6 +3,7 @@ package io.mlog.broker.topics;
 import io.mlog.model.ErrorCode;
 import io.mlog.model.MlogException;
 import io.mlog.services.NewTopic;
+import io.mlog.services.Retry;
 import io.mlog.services.Timer;
 import io.mlog.services.TopicService;
 import java.util.List;
@@ -14,7 +15,7 @@ import org.slf4j.LoggerFactory;
 /** Creates the topics of the setting {@code create-topics} that do not exist. */
 public final class InitialTopics {
     private static final Logger LOG = LoggerFactory.getLogger(InitialTopics.class);
-    private static final long RETRY_MS = 1000;
+    private static final Retry RETRY = Retry.every(1000);
 
     private final TopicService topics;
     private final Timer timer;
@@ -31,7 +32,7 @@ public final class InitialTopics {
     public CompletableFuture<Void> create(List<String> entries) {
         return CompletableFuture.allOf(
                 entries.stream()
-                        .map(entry -> create(parse(entry), true))
+                        .map(entry -> create(parse(entry)))
                         .toArray(CompletableFuture<?>[]::new));
     }
 
@@ -45,26 +46,31 @@ public final class InitialTopics {
                 parts.length > 3 ? Map.of("cleanup.policy", parts[3]) : Map.of());
     }
 
-    private CompletableFuture<?> create(NewTopic topic, boolean first) {
-        if (topics.metadata().topicsByName().containsKey(topic.name())) {
-            return CompletableFuture.completedFuture(null);
-        }
-        return topics.create(topic, false)
-                .handle((_, failure) -> {
-                    if (failure != null) {
-                        failed(topic, MlogException.causeOf(failure), first);
-                    }
-                    return topic;
+    private CompletableFuture<?> create(NewTopic topic) {
+        CompletableFuture<Void> attempted = new CompletableFuture<>();
+        RETRY.run(
+                timer,
+                () ->
+                        topics.metadata()
+                                .topic(topic.name())
+                                .map(CompletableFuture::completedFuture)
+                                .orElseGet(() -> topics.create(topic, false)),
+                (_, failure, _) -> {
+                    boolean again =
+                            failure != null && isRetried(topic, failure, !attempted.isDone());
+                    attempted.complete(null);
+                    return again;
                 });
+        return attempted;
     }
 
-    private void failed(NewTopic topic, Throwable cause, boolean first) {
+    private static boolean isRetried(NewTopic topic, Throwable cause, boolean first) {
         ErrorCode code =
                 cause instanceof MlogException known
                         ? known.code()
                         : ErrorCode.UNKNOWN_SERVER_ERROR;
         if (code == ErrorCode.TOPIC_ALREADY_EXISTS) {
-            return;
+            return false;
         }
         boolean retried = code.retriable() || code == ErrorCode.INVALID_REPLICATION_FACTOR;
         if (first || !retried) {
@@ -74,8 +80,6 @@ public final class InitialTopics {
                     retried ? " yet, and will retry" : "",
                     cause.getMessage());
         }
-        if (retried) {
-            timer.after(RETRY_MS, () -> create(topic, false));
-        }
+        return retried;
     }
 }

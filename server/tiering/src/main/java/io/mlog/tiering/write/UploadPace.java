@@ -1,5 +1,6 @@
 package io.mlog.tiering.write;
 
+import io.mlog.services.Retry;
 import java.util.random.RandomGenerator;
 
 /**
@@ -7,9 +8,8 @@ import java.util.random.RandomGenerator;
  * longer pauses while the store fails. Owned by the uploader's thread.
  */
 final class UploadPace {
-    private static final long FIRST_BACKOFF_MS = 100;
-    private static final long MOST_STORE_BACKOFF_MS = 2000;
-    private static final long MOST_PARTITION_BACKOFF_MS = 10_000;
+    private static final Retry STORE_RETRY = new Retry(100, 2000);
+    private static final Retry PARTITION_RETRY = new Retry(100, 10_000);
 
     private final long bytesPerSecond;
     private final RandomGenerator random;
@@ -48,7 +48,7 @@ final class UploadPace {
         allowed = failed ? Math.max(1, allowed / 2) : Math.min(Uploader.THREADS, allowed + 1);
         failures = failed ? failures + 1 : 0;
         if (failed) {
-            notBeforeMs = Math.max(notBeforeMs, nowMs + backoffMs(failures, MOST_STORE_BACKOFF_MS));
+            notBeforeMs = Math.max(notBeforeMs, nowMs + STORE_RETRY.delayMs(failures, random));
         }
     }
 
@@ -59,11 +59,6 @@ final class UploadPace {
 
     /** How long one partition waits after that many attempts without a result. */
     long retryMs(int attempts) {
-        return backoffMs(attempts, MOST_PARTITION_BACKOFF_MS);
-    }
-
-    private long backoffMs(int attempts, long mostMs) {
-        long longest = Math.min(mostMs, FIRST_BACKOFF_MS << Math.min(attempts - 1, 20));
-        return longest - random.nextLong(longest / 2 + 1);
+        return PARTITION_RETRY.delayMs(attempts, random);
     }
 }
