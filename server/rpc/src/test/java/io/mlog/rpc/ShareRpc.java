@@ -1,12 +1,10 @@
 package io.mlog.rpc;
 
 import io.mlog.fixtures.FakeBroker;
-import io.mlog.fixtures.FakeSecurity;
 import io.mlog.fixtures.FakeTopics;
 import io.mlog.fixtures.Unused;
 import io.mlog.metrics.RequestMetrics;
 import io.mlog.model.ErrorCode;
-import io.mlog.model.HostPort;
 import io.mlog.model.MlogException;
 import io.mlog.model.TopicPartition;
 import io.mlog.protocol.RequestCodec;
@@ -16,16 +14,13 @@ import io.mlog.protocol.RpcResponse;
 import io.mlog.services.Acknowledgement;
 import io.mlog.services.AcquiredRecords;
 import io.mlog.services.DeliveryStatus;
-import io.mlog.services.Login;
 import io.mlog.services.MemoryBudget;
 import io.mlog.services.Services;
 import io.mlog.services.ShareFetchCommand;
 import io.mlog.services.ShareService;
-import io.mlog.services.Throttle;
 import io.mlog.services.WaitingFetch;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
-import java.io.OutputStream;
 import java.nio.ByteBuffer;
 import java.time.InstantSource;
 import java.util.ArrayDeque;
@@ -35,25 +30,19 @@ import java.util.Queue;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.RejectedExecutionException;
 import java.util.function.Consumer;
-import java.util.function.Supplier;
 
 /** One JSON request over a fake {@link ShareService}, on the test's thread. */
-final class ShareRpc implements ShareService, JsonExchange {
+final class ShareRpc extends FakeExchange implements ShareService {
     final MemoryBudget memory = new MemoryBudget(100 << 20);
     final FakeTopics topics = new FakeTopics();
     final Queue<Consumer<List<AcquiredRecords>>> fetches = new ArrayDeque<>();
     final List<Acknowledgement> acknowledged = new ArrayList<>();
     final List<RpcResponse> responses = new ArrayList<>();
-    final Queue<Runnable> paused = new ArrayDeque<>();
     CompletableFuture<Void> durable = CompletableFuture.completedFuture(null);
     long startOffset;
     int workerTasks;
     boolean workersFull;
-    boolean hasRoom = true;
     boolean cancelled;
-
-    private final FakeSecurity security = new FakeSecurity();
-    private Runnable abandon = () -> {};
 
     void send(RpcRequest<?> request) throws IOException {
         Services unused = Unused.services();
@@ -99,11 +88,6 @@ final class ShareRpc implements ShareService, JsonExchange {
     /** Completes the waiting fetch. */
     void acquire(AcquiredRecords... acquired) {
         fetches.remove().accept(List.of(acquired));
-    }
-
-    void disconnect() {
-        paused.clear();
-        abandon.run();
     }
 
     @Override
@@ -160,73 +144,12 @@ final class ShareRpc implements ShareService, JsonExchange {
     }
 
     @Override
-    public void reply(Supplier<ByteBuffer> payload) {
-        ByteBuffer buffer = payload.get();
-        byte[] bytes = new byte[buffer.remaining()];
-        buffer.get(bytes);
-        responses.add(ResponseCodec.decode(bytes).response());
-    }
-
-    @Override
-    public int replyLarge(Consumer<OutputStream> encoder) {
-        ByteArrayOutputStream out = new ByteArrayOutputStream();
-        encoder.accept(out);
-        reply(() -> ByteBuffer.wrap(out.toByteArray()));
-        return out.size();
-    }
-
-    @Override
-    public boolean hasRoomForLargeReply() {
-        return hasRoom;
-    }
-
-    @Override
-    public void executeAfterPause(Runnable task) {
-        paused.add(task);
-    }
-
-    @Override
     public void replyNothing() {
         throw new AssertionError("every request here has a response");
     }
 
     @Override
-    public void whenAbandoned(Runnable cancel) {
-        abandon = cancel;
-    }
-
-    @Override
-    public void execute(Runnable task) {
-        task.run();
-    }
-
-    @Override
-    public void executeLater(Runnable task) {
-        task.run();
-    }
-
-    @Override
-    public HostPort localAddress() {
-        return new HostPort("127.0.0.1", 9094);
-    }
-
-    @Override
-    public String listener() {
-        return "";
-    }
-
-    @Override
-    public HostPort remoteAddress() {
-        return localAddress();
-    }
-
-    @Override
-    public Login login() {
-        return security;
-    }
-
-    @Override
-    public Throttle throttle() {
-        return security;
+    void received(byte[] payload) {
+        responses.add(ResponseCodec.decode(payload).response());
     }
 }

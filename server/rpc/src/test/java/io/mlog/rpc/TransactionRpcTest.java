@@ -1,4 +1,4 @@
-package io.mlog.broker.rpc;
+package io.mlog.rpc;
 
 import static org.assertj.core.api.Assertions.assertThat;
 

@@ -1,4 +1,4 @@
-package io.mlog.broker.rpc;
+package io.mlog.rpc;
 
 import io.mlog.core.producer.SavedProducer;
 import io.mlog.core.replication.FollowerStatus;

@@ -1,4 +1,4 @@
-package io.mlog.broker.rpc;
+package io.mlog.rpc;
 
 import io.mlog.core.metadata.image.BrokerImage;
 import io.mlog.core.metadata.image.MetadataImage;

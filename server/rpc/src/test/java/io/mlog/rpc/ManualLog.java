@@ -1,4 +1,4 @@
-package io.mlog.broker.rpc;
+package io.mlog.rpc;
 
 import io.mlog.fixtures.MemorySlice;
 import io.mlog.records.BatchHeader;

@@ -1,4 +1,4 @@
-package io.mlog.broker.rpc;
+package io.mlog.rpc;
 
 import static io.mlog.fixtures.Await.eventually;
 import static org.assertj.core.api.Assertions.assertThat;
@@ -21,7 +21,6 @@ import io.mlog.records.BatchHeader;
 import io.mlog.records.Codec;
 import io.mlog.records.LogRecord;
 import io.mlog.records.RecordReader;
-import io.mlog.rpc.PartitionChoice;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 import java.util.HashSet;

@@ -1,4 +1,4 @@
-package io.mlog.broker.rpc;
+package io.mlog.rpc;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
@@ -46,7 +46,7 @@ class AdministrationRpcTest {
     }
 
     private HostPort reachedBy() {
-        return new HostPort("127.0.0.1", rpc.listener.port());
+        return rpc.localAddress();
     }
 
     private RpcResponse create(String name, int partitions) throws Exception {

@@ -1,4 +1,4 @@
-package io.mlog.broker.rpc;
+package io.mlog.rpc;
 
 import static io.mlog.fixtures.Await.eventually;
 import static org.assertj.core.api.Assertions.assertThat;
@@ -198,7 +198,7 @@ class FetchRpcTest {
         rpc.send(one(OptionalLong.of(0), Optional.empty(), 60_000));
         eventually("waits", () -> rpc.broker.records.waitingFetches.size() == 1);
 
-        rpc.peer.end();
+        rpc.execute(rpc::disconnect);
 
         eventually("given up", () -> rpc.broker.records.cancelled.get() == 1);
     }
