@@ -1,6 +1,5 @@
 package io.mlog.benchmarks;
 
-import io.mlog.benchmarks.Workload.Seen;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -69,7 +68,7 @@ record ClientProgram(String classPath, String mainClass, Arguments arguments) {
     }
 
     /** Writes the records, all of which must be acknowledged; its output goes to a file. */
-    Seen write(Records records, Map<String, String> connection, Path directory)
+    ClientResult write(Records records, Map<String, String> connection, Path directory)
             throws IOException, InterruptedException {
         List<String> command = new ArrayList<>();
         command.add(Path.of(System.getProperty("java.home"), "bin", "java").toString());
@@ -97,7 +96,7 @@ record ClientProgram(String classPath, String mainClass, Arguments arguments) {
                 || Long.parseLong(last.group(1)) != records.count) {
             throw failed(command, "did not write " + records.count + " records", output);
         }
-        return new Seen(
+        return new ClientResult(
                 Double.parseDouble(last.group(2)),
                 Double.parseDouble(last.group(4)),
                 Double.parseDouble(last.group(5)),

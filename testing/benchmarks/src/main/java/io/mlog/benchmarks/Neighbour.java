@@ -29,9 +29,9 @@ record Neighbour(Workload.Produce load) {
                         StandardOpenOption.WRITE)) {
             FutureTask<Long> writing = new FutureTask<>(() -> write(file));
             Thread.ofPlatform().daemon().start(writing);
-            Workload.Seen seen = load.run(cluster);
+            ClientResult result = load.run(cluster);
             System.err.printf("the neighbour wrote for %d ms%n", writing.get());
-            return new Measurement(Double.NaN, seen.longestMs(), seen.p50Ms(), seen.p99Ms());
+            return new Measurement(Double.NaN, result.longestMs(), result.p50Ms(), result.p99Ms());
         } catch (ExecutionException e) {
             throw new IOException("the neighbour could not write its 2 GiB", e);
         }

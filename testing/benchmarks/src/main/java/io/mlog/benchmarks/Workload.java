@@ -17,19 +17,19 @@ sealed interface Workload {
     void prepare(Cluster cluster) throws IOException, InterruptedException;
 
     /** Runs the load. */
-    Seen run(Cluster cluster) throws IOException, InterruptedException;
+    ClientResult run(Cluster cluster) throws IOException, InterruptedException;
 
     /** Runs it and counts the brokers' processor time from its begin to its end. */
     default Measurement measure(Cluster cluster) throws IOException, InterruptedException {
         prepare(cluster);
         double before = cluster.cpuSeconds();
-        Seen seen = run(cluster);
+        ClientResult result = run(cluster);
         return new Measurement(
-                cluster.cpuSeconds() - before, seen.recordsPerSecond(), seen.p50Ms(), seen.p99Ms());
+                cluster.cpuSeconds() - before,
+                result.recordsPerSecond(),
+                result.p50Ms(),
+                result.p99Ms());
     }
-
-    /** What the client measured; latencies are NaN where there are none. */
-    record Seen(double recordsPerSecond, double p50Ms, double p99Ms, double longestMs) {}
 
     /** Records that a program writes to a new topic. */
     record Produce(ClientProgram program, Records records) implements Workload {
@@ -47,7 +47,7 @@ sealed interface Workload {
         }
 
         @Override
-        public Seen run(Cluster cluster) throws IOException, InterruptedException {
+        public ClientResult run(Cluster cluster) throws IOException, InterruptedException {
             return program.write(records, cluster.loadSettings(), cluster.directory());
         }
     }
@@ -64,7 +64,7 @@ sealed interface Workload {
         }
 
         @Override
-        public Seen run(Cluster cluster) throws IOException {
+        public ClientResult run(Cluster cluster) throws IOException {
             Map<String, Object> settings = new HashMap<>(cluster.loadSettings());
             settings.put("auto.offset.reset", "earliest");
             try (KafkaConsumer<byte[], byte[]> consumer =
@@ -83,7 +83,7 @@ sealed interface Workload {
                                         .formatted(read, written.records.count()));
                     }
                 }
-                return new Seen(
+                return new ClientResult(
                         read / ((System.nanoTime() - begun) / 1e9),
                         Double.NaN,
                         Double.NaN,
