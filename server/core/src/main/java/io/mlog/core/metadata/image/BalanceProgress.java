@@ -18,8 +18,4 @@ public record BalanceProgress(
     public BalanceProgress {
         disks = disks.stream().sorted().distinct().toList();
     }
-
-    public BalanceProgress withRequested(boolean now) {
-        return new BalanceProgress(now, replicas, leaders, disks);
-    }
 }
