@@ -60,6 +60,30 @@ class SchemaRegistryTest {
     }
 
     @Test
+    void forwardedRequestsReuseTheirConnections() throws Exception {
+        try (MlogCluster kafka = MlogCluster.start(2)) {
+            assertThat(register(kafka.broker(1).schemaRegistrySettings(), "a")).isEqualTo(200);
+            MlogBroker leader = kafka.leaderOf("_schemas", 0);
+            String subjects = kafka.broker(3 - leader.id()).schemaRegistryUrl() + "/subjects";
+            HttpClient http = HttpClient.newHttpClient();
+            double before = acceptedConnections(leader);
+
+            for (int i = 0; i < 100; i++) {
+                HttpRequest change =
+                        HttpRequest.newBuilder(URI.create(subjects + "/s" + i + "/versions"))
+                                .header("Content-Type", "application/json")
+                                .POST(BodyPublishers.ofString(SCHEMA))
+                                .build();
+                HttpRequest lookup = HttpRequest.newBuilder(URI.create(subjects)).build();
+                assertThat(http.send(change, BodyHandlers.ofString()).statusCode()).isEqualTo(200);
+                assertThat(http.send(lookup, BodyHandlers.ofString()).body()).contains("s" + i);
+            }
+
+            assertThat(acceptedConnections(leader) - before).isLessThan(15);
+        }
+    }
+
+    @Test
     void theSettingsTrustTheBrokerAndAuthenticateAsTheChosenUser() throws Exception {
         try (MlogBroker kafka =
                 MlogBroker.with()
@@ -89,6 +113,17 @@ class SchemaRegistryTest {
         try (MlogCluster kafka = MlogBroker.with().user("alice", "right").startCluster(1)) {
             assertThat(register(kafka.schemaRegistrySettings("alice"), "a")).isEqualTo(200);
         }
+    }
+
+    private static double acceptedConnections(MlogBroker broker) throws Exception {
+        String name = "mlog_connections_accepted_total ";
+        return send(broker.schemaRegistrySettings(), "/metrics", HttpRequest.newBuilder())
+                .body()
+                .lines()
+                .filter(line -> line.startsWith(name))
+                .mapToDouble(line -> Double.parseDouble(line.substring(name.length())))
+                .findAny()
+                .orElseThrow();
     }
 
     private static int register(Map<String, Object> settings, String subject) throws Exception {

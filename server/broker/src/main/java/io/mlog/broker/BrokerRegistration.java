@@ -1,5 +1,6 @@
 package io.mlog.broker;
 
+import io.mlog.broker.client.BrokerClient;
 import io.mlog.broker.config.BrokerConfig;
 import io.mlog.broker.config.Exposure;
 import io.mlog.broker.http.Readiness;
@@ -11,7 +12,6 @@ import io.mlog.broker.life.ClusterServices;
 import io.mlog.broker.life.ClusterServices.OpenMetadata;
 import io.mlog.broker.life.ClusterServices.QuorumNode;
 import io.mlog.broker.life.OldCopyCheck;
-import io.mlog.broker.life.PeerCalls;
 import io.mlog.broker.life.RemovalCheck;
 import io.mlog.broker.life.UpgradeHold;
 import io.mlog.cluster.raft.files.BootstrapMark;
@@ -74,7 +74,7 @@ record BrokerRegistration(
             BrokerConfig config,
             DataDirectory directory,
             ClusterServices services,
-            PeerCalls peers,
+            BrokerClient client,
             BrokerPorts ports,
             long memoryBudgetBytes,
             RandomGenerator random,
@@ -403,7 +403,7 @@ record BrokerRegistration(
         String nodeId = start.config().node().nodeId();
         String clusterId = returning.get().clusterId();
         Optional<String> told =
-                new RemovalCheck(nodeId, clusterId, clusterMembers, start.peers()).toldBy();
+                new RemovalCheck(nodeId, clusterId, clusterMembers, start.client()).toldBy();
         if (told.isPresent()) {
             throw new IOException(
                     "node %s was decommissioned from cluster %s (reported by %s), so %s cannot be used again; use an empty --data-dir to join as a new node"

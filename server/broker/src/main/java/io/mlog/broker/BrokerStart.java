@@ -30,10 +30,10 @@ import io.mlog.broker.life.ClusterServices;
 import io.mlog.broker.life.FencingRecordService;
 import io.mlog.broker.life.LeadersQuorum;
 import io.mlog.broker.life.MetadataPropagation;
-import io.mlog.broker.life.PeerCalls;
 import io.mlog.broker.life.RemoteCommittedOffsets;
 import io.mlog.broker.life.UpgradeHold;
 import io.mlog.broker.net.FileDescriptors;
+import io.mlog.broker.net.NetworkBrokerClient;
 import io.mlog.broker.net.PeerSecurity;
 import io.mlog.broker.net.Sockets;
 import io.mlog.broker.replica.Replication;
@@ -137,6 +137,7 @@ final class BrokerStart {
     private final StorageConfig storage;
     private final Consumer<Throwable> fatal;
     private final Metrics metrics;
+    private final NetworkBrokerClient client;
     private final Workers workers;
     private final CloseStack closing = new CloseStack();
     private final Clock clock = Clock.systemUTC();
@@ -196,6 +197,9 @@ final class BrokerStart {
         this.storage = config.storage();
         this.fatal = given.fatal();
         this.metrics = given.metrics();
+        this.client =
+                closing.begun(
+                        new NetworkBrokerClient(given.sockets(), given.peers(), System::nanoTime));
         this.workers = given.workers();
     }
 
@@ -263,7 +267,7 @@ final class BrokerStart {
     private Providers beforeRecovery(Features features, FeatureContext broker, Member member) {
         ProducerIds producerIds = new ProducerIds(broker.log());
         Replication replication =
-                features.add(new Replication(broker, member.participation()::hint));
+                features.add(new Replication(broker, client, member.participation()::hint));
         features.add(member.participation());
         features.add(new UpgradeHold(live, broker.log()::image));
         features.add(new ListenerRegistration(broker, given.ports().namedAddresses()));
@@ -328,7 +332,7 @@ final class BrokerStart {
                                 config,
                                 directory,
                                 given.cluster(),
-                                new PeerCalls(given.peers()),
+                                client,
                                 given.ports(),
                                 given.memory().totalBytes(),
                                 random,
@@ -365,6 +369,9 @@ final class BrokerStart {
                                 : new JournalFlusher(
                                         directory.journal(), FSYNC_THREADS, flushes, fatal));
         ScheduledTimer timer = closing.begun(workers.timer("mlog-timer"));
+        // Replica fetchers run on a thread of the client, which must end before the flusher.
+        closing.onEnd(client);
+        metrics.add(client);
         metrics.add(new LogMetrics(hosted, flushes));
         metrics.add(new ReplicaMetrics(hosted));
         LocalRecords records = new LocalRecords(hosted, timer, scans, clock, given.memory());
@@ -382,8 +389,7 @@ final class BrokerStart {
                 timer,
                 workers,
                 given.memory(),
-                given.sockets(),
-                given.peers(),
+                client,
                 fatal);
     }
 
@@ -510,8 +516,7 @@ final class BrokerStart {
         closing.onEnd(given.retire()::run);
         closing.onEnd(member.participation()::depart);
         closing.onEnd(providers.backup()::beforeHandOver);
-        PeerCalls peers = new PeerCalls(given.peers());
-        MetadataPropagation others = new MetadataPropagation(self, log, peers);
+        MetadataPropagation others = new MetadataPropagation(self, log, client);
         StoredAccess access =
                 new StoredAccess(log, given.security(), given.certificates(), others::actedOn);
         Caller node = given.security().caller(Principals.NODE, config.node().nodeId());
@@ -557,14 +562,14 @@ final class BrokerStart {
                                 previews),
                         providers.balancing(),
                         groupService,
-                        new RemoteCommittedOffsets(log, peers),
+                        new RemoteCommittedOffsets(log, client),
                         providers.transactions().service(topics, groupService),
                         new LocalBroker(
                                 live,
                                 self,
                                 log,
                                 registration.clusterMembers(),
-                                new LeadersQuorum(broker.quorum(), log, peers),
+                                new LeadersQuorum(broker.quorum(), log, client),
                                 providers.producerIds(),
                                 topicDefaults,
                                 given.ports(),
@@ -587,7 +592,6 @@ final class BrokerStart {
                                                 given.requests(),
                                                 groups::coordinates,
                                                 groupService,
-                                                peers,
                                                 clock))),
                         providers.restore(),
                         providers.shares()::service,

@@ -1,7 +1,6 @@
 package io.mlog.broker.balance;
 
 import io.mlog.broker.feature.FeatureContext;
-import io.mlog.broker.life.PeerCalls;
 import io.mlog.broker.topics.PartitionMemory;
 import io.mlog.core.metadata.balance.BalanceStatus;
 import io.mlog.core.metadata.balance.Blocker;
@@ -32,14 +31,12 @@ public final class Balancing implements Feature, BalanceService {
     private static final int REPORT_TIMEOUT_MS = 3000;
 
     private final FeatureContext broker;
-    private final PeerCalls peers;
     private final ScheduledTimer timer;
     private final Balancer balancer;
 
     /** Starts no thread before this broker is the controller of several brokers. */
     public Balancing(FeatureContext broker) {
         this.broker = broker;
-        this.peers = new PeerCalls(broker.peers());
         this.timer = broker.workers().timer("mlog-balancer");
         this.balancer =
                 new Balancer(broker.log(), () -> broker.config().balance(), this::ask, timer);
@@ -108,10 +105,8 @@ public final class Balancing implements Feature, BalanceService {
         if (other.id() == broker.self().brokerId()) {
             return CompletableFuture.completedFuture(diskReport(withReplicas));
         }
-        return peers.ask(
-                        other.rpcAddress(),
-                        new DescribeDisk.Request(withReplicas),
-                        REPORT_TIMEOUT_MS)
+        return broker.client()
+                .call(other.rpcAddress(), new DescribeDisk.Request(withReplicas), REPORT_TIMEOUT_MS)
                 .thenApply(Balancing::reportOf);
     }
 

@@ -1,10 +1,9 @@
 package io.mlog.broker.feature;
 
+import io.mlog.broker.client.BrokerClient;
 import io.mlog.broker.config.BrokerConfig;
 import io.mlog.broker.config.LiveConfig;
 import io.mlog.broker.life.FencingRecordService;
-import io.mlog.broker.net.PeerSecurity;
-import io.mlog.broker.net.Sockets;
 import io.mlog.core.metadata.command.MetadataLog;
 import io.mlog.core.metadata.quorum.MetadataQuorum;
 import io.mlog.core.replication.IsrMember;
@@ -22,6 +21,7 @@ import java.util.function.Consumer;
  *
  * @param self this incarnation of the broker
  * @param timer shared by all features; its tasks must not block
+ * @param client sends requests to other brokers
  * @param fatal called with an error after which the broker cannot continue
  */
 public record FeatureContext(
@@ -37,8 +37,7 @@ public record FeatureContext(
         ScheduledTimer timer,
         Workers workers,
         MemoryBudget memory,
-        Sockets sockets,
-        PeerSecurity peers,
+        BrokerClient client,
         Consumer<Throwable> fatal) {
     /** The current settings. Use {@link #live} to follow their changes. */
     public BrokerConfig config() {

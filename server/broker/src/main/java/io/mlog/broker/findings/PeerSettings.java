@@ -6,7 +6,6 @@ import io.mlog.broker.config.Setting;
 import io.mlog.broker.config.SettingValues;
 import io.mlog.broker.config.Settings;
 import io.mlog.broker.feature.FeatureContext;
-import io.mlog.broker.life.PeerCalls;
 import io.mlog.core.metadata.image.BrokerImage;
 import io.mlog.core.metadata.image.ConfigOwner;
 import io.mlog.core.metadata.image.MetadataImage;
@@ -143,8 +142,8 @@ public final class PeerSettings implements Feature {
         for (BrokerImage other : others()) {
             if (!other.fenced() && isOutdated(other) && pending.add(other.id())) {
                 var _ =
-                        new PeerCalls(broker.peers())
-                                .ask(
+                        broker.client()
+                                .call(
                                         other.rpcAddress(),
                                         new DescribeConfigs.Request(Optional.empty()),
                                         TIMEOUT_MS)
@@ -170,7 +169,8 @@ public final class PeerSettings implements Feature {
                 }
             }
             peers.put(other.id(), new Peer(other.bootEpoch(), started, overridden));
-        } else if (failure instanceof MlogException error
+        } else if (failure != null
+                && MlogException.causeOf(failure) instanceof MlogException error
                 && error.code() == ErrorCode.UNKNOWN_TYPE) {
             peers.put(other.id(), new Peer(other.bootEpoch(), Map.of(), Set.of()));
         }

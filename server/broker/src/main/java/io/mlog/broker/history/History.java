@@ -2,7 +2,6 @@ package io.mlog.broker.history;
 
 import io.mlog.broker.config.ConsoleMode;
 import io.mlog.broker.feature.FeatureContext;
-import io.mlog.broker.life.PeerCalls;
 import io.mlog.metrics.RequestMetrics;
 import io.mlog.model.ErrorCode;
 import io.mlog.model.MlogException;
@@ -55,7 +54,6 @@ public final class History implements HistoryService, AutoCloseable {
             RequestMetrics requests,
             BooleanSupplier coordinates,
             GroupService groups,
-            PeerCalls peers,
             InstantSource clock) {}
 
     /** Schedules the first sample. */

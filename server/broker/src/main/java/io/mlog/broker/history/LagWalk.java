@@ -168,8 +168,9 @@ final class LagWalk {
                         .filter(broker -> broker.active() && !silent.contains(leader))
                         .flatMap(broker ->
                                 await(
-                                        sources.peers()
-                                                .ask(broker.rpcAddress(), request, TIMEOUT_MS)));
+                                        sources.broker()
+                                                .client()
+                                                .call(broker.rpcAddress(), request, TIMEOUT_MS)));
         if (response.isEmpty()) {
             silent.add(leader);
             return;

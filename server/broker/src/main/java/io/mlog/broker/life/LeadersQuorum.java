@@ -1,5 +1,6 @@
 package io.mlog.broker.life;
 
+import io.mlog.broker.client.BrokerClient;
 import io.mlog.core.metadata.command.MetadataLog;
 import io.mlog.core.metadata.quorum.MetadataQuorum;
 import io.mlog.core.metadata.quorum.QuorumLeadership;
@@ -23,20 +24,21 @@ public final class LeadersQuorum {
 
     private final MetadataQuorum quorum;
     private final MetadataLog log;
-    private final PeerCalls calls;
+    private final BrokerClient client;
 
     /** The quorum that keeps {@code log}. */
-    public LeadersQuorum(MetadataQuorum quorum, MetadataLog log, PeerCalls calls) {
+    public LeadersQuorum(MetadataQuorum quorum, MetadataLog log, BrokerClient client) {
         this.quorum = quorum;
         this.log = log;
-        this.calls = calls;
+        this.client = client;
     }
 
     /**
      * The quorum, from this node or, when {@code mayAsk}, from the leader.
      *
      * @return fails with {@link MlogException}: NOT_CONTROLLER when this node does not lead and may
-     *     not ask, or when nobody leads; as {@link PeerCalls#ask} when the leader does not answer
+     *     not ask, or when nobody leads; as {@link BrokerClient#call} when the leader does not
+     *     answer
      */
     public CompletableFuture<QuorumView> view(boolean mayAsk) {
         QuorumView own = quorum.view();
@@ -47,7 +49,7 @@ public final class LeadersQuorum {
                 own.leadership().leader().filter(peer -> mayAsk && !peer.equals(quorum.self()));
         return leader.flatMap(peer -> addressOf(peer.nodeId()))
                 .map(address ->
-                        calls.ask(address, new DescribeQuorum.Request(true), TIMEOUT_MS)
+                        client.call(address, new DescribeQuorum.Request(true), TIMEOUT_MS)
                                 .thenApply(LeadersQuorum::view))
                 .orElseGet(() -> CompletableFuture.failedFuture(notLeading(own)));
     }

@@ -1,5 +1,6 @@
 package io.mlog.broker.life;
 
+import io.mlog.broker.client.BrokerClient;
 import io.mlog.core.metadata.command.MetadataLog;
 import io.mlog.core.metadata.image.BrokerImage;
 import io.mlog.protocol.AwaitMetadata;
@@ -11,13 +12,13 @@ import java.util.concurrent.CompletableFuture;
 public final class MetadataPropagation {
     private final int self;
     private final MetadataLog log;
-    private final PeerCalls calls;
+    private final BrokerClient client;
 
     /** The other brokers of the cluster that {@code log} describes. */
-    public MetadataPropagation(int self, MetadataLog log, PeerCalls calls) {
+    public MetadataPropagation(int self, MetadataLog log, BrokerClient client) {
         this.self = self;
         this.log = log;
-        this.calls = calls;
+        this.client = client;
     }
 
     /**
@@ -30,7 +31,7 @@ public final class MetadataPropagation {
         for (BrokerImage broker : log.image().brokers().values()) {
             if (broker.id() != self && broker.active()) {
                 answers.add(
-                        calls.ask(
+                        client.call(
                                         broker.rpcAddress(),
                                         new AwaitMetadata.Request(index, timeoutMs),
                                         timeoutMs)

@@ -1,5 +1,6 @@
 package io.mlog.broker.life;
 
+import io.mlog.broker.client.BrokerClient;
 import io.mlog.core.metadata.command.MetadataLog;
 import io.mlog.core.metadata.image.BrokerImage;
 import io.mlog.model.ErrorCode;
@@ -18,12 +19,12 @@ public final class RemoteCommittedOffsets implements RemoteOffsets {
     private static final int TIMEOUT_MS = 5_000;
 
     private final MetadataLog log;
-    private final PeerCalls calls;
+    private final BrokerClient client;
 
     /** The brokers of the cluster that {@code log} describes. */
-    public RemoteCommittedOffsets(MetadataLog log, PeerCalls calls) {
+    public RemoteCommittedOffsets(MetadataLog log, BrokerClient client) {
         this.log = log;
-        this.calls = calls;
+        this.client = client;
     }
 
     @Override
@@ -37,7 +38,7 @@ public final class RemoteCommittedOffsets implements RemoteOffsets {
                             "group '%s' is coordinated by broker %d, which is no longer registered"
                                     .formatted(group, coordinator)));
         }
-        return calls.ask(
+        return client.call(
                         broker.rpcAddress(),
                         new FetchOffset.Request(partition.topic(), partition.partition(), group),
                         TIMEOUT_MS)

@@ -1,5 +1,6 @@
 package io.mlog.broker.life;
 
+import io.mlog.broker.client.BrokerClient;
 import io.mlog.core.membership.Member;
 import io.mlog.core.membership.MemberState;
 import io.mlog.protocol.DescribeCluster;
@@ -21,12 +22,12 @@ public final class RemovalCheck {
     private final String nodeId;
     private final String clusterId;
     private final ClusterMembers clusterMembers;
-    private final PeerCalls calls;
+    private final BrokerClient client;
 
     /** For the node {@code nodeId}, whose directory belongs to the cluster. */
     public RemovalCheck(
-            String nodeId, String clusterId, ClusterMembers clusterMembers, PeerCalls calls) {
-        this.calls = calls;
+            String nodeId, String clusterId, ClusterMembers clusterMembers, BrokerClient client) {
+        this.client = client;
         this.nodeId = nodeId;
         this.clusterId = clusterId;
         this.clusterMembers = clusterMembers;
@@ -50,7 +51,7 @@ public final class RemovalCheck {
     private boolean isUnknownTo(Member member) throws InterruptedException {
         try {
             DescribeCluster.Response cluster =
-                    calls.ask(member.rpcAddress(), new DescribeCluster.Request(), ASK_MS)
+                    client.call(member.rpcAddress(), new DescribeCluster.Request(), ASK_MS)
                             .get(2 * ASK_MS, TimeUnit.MILLISECONDS);
             return cluster.clusterId().equals(clusterId)
                     && cluster.nodes().stream().noneMatch(node -> node.id().equals(nodeId));

@@ -73,11 +73,6 @@ public final class Certificates implements MetricSource {
         return contexts.client();
     }
 
-    /** The same for blocking sockets, whose user must ask for the check of names. */
-    public SSLContext jdkClient() {
-        return contexts.jdkClient();
-    }
-
     /**
      * A new context that also trusts this broker itself, at whatever address. It shows the
      * certificate only where one is required, so that a visitor of the console does not pass for

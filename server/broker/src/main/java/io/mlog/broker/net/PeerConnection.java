@@ -1,10 +1,11 @@
 package io.mlog.broker.net;
 
+import io.mlog.broker.net.PeerPipeline.Failure;
 import io.mlog.model.HostPort;
 import io.netty.buffer.Unpooled;
 import io.netty.channel.Channel;
 import io.netty.channel.ChannelInitializer;
-import io.netty.channel.EventLoop;
+import io.netty.handler.ssl.SslContext;
 import io.netty.util.NetUtil;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
@@ -12,24 +13,20 @@ import java.net.UnknownHostException;
 import java.nio.ByteBuffer;
 import java.util.ArrayDeque;
 import java.util.Optional;
-import java.util.concurrent.RejectedExecutionException;
-import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 
 /**
  * Frames to and from one port of another broker, over one connection at a time. Owner: the event
- * loop that it was given; only {@link #execute} and {@link #after} may be called from elsewhere.
+ * loop of its lane.
  *
- * <p>It connects when there is a frame to send and no connection; frames wait until TLS and the
- * login are done. When a connection fails, it is unknown which of its frames arrived, and the next
- * frame opens another connection. This class has no retries and no timeouts: those belong to the
- * {@link Peer}, which knows the meaning of the frames.
+ * <p>It connects when there is a frame to send and no connection; frames wait until TLS and
+ * authentication are done. When a connection fails, it is unknown which of its frames arrived, and
+ * the next frame opens another connection. Timeouts belong to the {@link PeerPipeline}.
  */
-public final class PeerConnection {
-    private final PeerConnections lines;
-    private final EventLoop loop;
+final class PeerConnection {
+    private final PeerConnections connections;
     private final HostPort address;
-    private final Peer peer;
+    private final PeerPipeline pipeline;
     private final ArrayDeque<ByteBuffer> unsent = new ArrayDeque<>();
     private @Nullable Channel channel;
     private boolean connecting;
@@ -44,49 +41,25 @@ public final class PeerConnection {
 
     private long lastByteNanos;
 
-    /** The callbacks of a connection, called on its event loop. */
-    public interface Peer {
-        /**
-         * A frame arrived.
-         *
-         * @param payload without its length, writable; borrowed for the call
-         */
-        void frame(ByteBuffer payload);
+    /** The TLS context of the current connection. */
+    private Optional<SslContext> tlsContext = Optional.empty();
 
-        /**
-         * The connection could not be made, was closed by the other end, or broke; not within a
-         * call of {@link PeerConnection#send}, and not after {@link PeerConnection#hangUp}.
-         *
-         * @param failure description for the log
-         */
-        void lost(Failure failure, String reason);
-    }
-
-    /** Why a connection ended that this side did not end. */
-    public enum Failure {
-        /** The connection was refused, reset or closed. */
-        BROKEN,
-        /** The received bytes are not valid frames. */
-        BAD_FRAME
-    }
-
-    PeerConnection(PeerConnections lines, EventLoop loop, HostPort address, Peer peer) {
-        this.lines = lines;
-        this.loop = loop;
+    PeerConnection(PeerConnections connections, HostPort address, PeerPipeline pipeline) {
+        this.connections = connections;
         this.address = address;
-        this.peer = peer;
-        this.lastByteNanos = lines.nanoTime();
+        this.pipeline = pipeline;
+        this.lastByteNanos = connections.nanoTime();
     }
 
     /**
      * Sends a complete frame, its length included; the caller must not use the buffer afterwards.
      */
-    public void send(ByteBuffer frame) {
-        assert loop.inEventLoop();
+    void send(ByteBuffer frame) {
+        assert connections.inEventLoop();
         Channel present = channel;
         if (present == null) {
             unsent.add(frame);
-            connect(lines.security().certificates());
+            connect(connections.security().certificates());
         } else {
             write(present, frame);
             present.flush();
@@ -94,8 +67,8 @@ public final class PeerConnection {
     }
 
     /** Ends the connection, if there is one, without a message to the peer. */
-    public void hangUp() {
-        assert loop.inEventLoop();
+    void hangUp() {
+        assert connections.inEventLoop();
         unsent.clear();
         endAttempt();
     }
@@ -112,26 +85,15 @@ public final class PeerConnection {
     }
 
     /** Time of the last received byte, or of the creation. */
-    public long lastByteNanos() {
+    long lastByteNanos() {
         return lastByteNanos;
     }
 
-    /** Runs a task on the owner, soon; nothing happens once the lines are closed. Any thread. */
-    public void execute(Runnable task) {
-        try {
-            loop.execute(task);
-        } catch (RejectedExecutionException stopped) {
-            // All connections are closed: the task is not needed any more.
-        }
-    }
-
-    /** Runs a task on the owner after that time; not once the lines are closed. Any thread. */
-    public void after(long delayMs, Runnable task) {
-        try {
-            loop.schedule(task, delayMs, TimeUnit.MILLISECONDS);
-        } catch (RejectedExecutionException stopped) {
-            // As above.
-        }
+    /** False if this broker has reloaded its certificates since the TLS handshake. */
+    boolean hasCurrentCertificates() {
+        return tlsContext.isEmpty()
+                || tlsContext.equals(
+                        connections.security().certificates().map(Certificates::client));
     }
 
     /** The peer has no TLS: the waiting frames go over another connection. */
@@ -154,7 +116,7 @@ public final class PeerConnection {
                     .name("mlog-lookup")
                     .start(() -> {
                         InetSocketAddress resolved = resolve();
-                        execute(() -> connect(of, resolved, tls));
+                        connections.execute(() -> connect(of, resolved, tls));
                     });
         }
     }
@@ -176,8 +138,8 @@ public final class PeerConnection {
             lost(of, Failure.BROKEN, "unknown host " + address.host());
             return;
         }
-        lines.bootstrap()
-                .group(loop)
+        connections
+                .bootstrap()
                 .handler(
                         new ChannelInitializer<>() {
                             @Override
@@ -189,20 +151,19 @@ public final class PeerConnection {
                 .addListener(connected -> {
                     if (!connected.isSuccess()) {
                         String reason = connected.cause().toString();
-                        execute(() -> lost(of, Failure.BROKEN, reason));
+                        connections.execute(() -> lost(of, Failure.BROKEN, reason));
                     }
                 });
     }
 
     private void prepare(int of, Channel fresh, Optional<Certificates> tls) {
         socket = fresh;
-        tls.ifPresent(ours ->
+        tlsContext = tls.map(Certificates::client);
+        tlsContext.ifPresent(context ->
                 fresh.pipeline()
                         .addLast(
-                                ours.client()
-                                        .newHandler(
-                                                fresh.alloc(), address.host(), address.port())));
-        fresh.pipeline().addLast(new PeerFrames(this, of, lines, fresh));
+                                context.newHandler(fresh.alloc(), address.host(), address.port())));
+        fresh.pipeline().addLast(new PeerFrames(this, of, connections, fresh));
     }
 
     HostPort address() {
@@ -216,7 +177,7 @@ public final class PeerConnection {
         }
         connecting = false;
         channel = fresh;
-        lastByteNanos = lines.nanoTime();
+        lastByteNanos = connections.nanoTime();
         for (ByteBuffer frame = unsent.poll(); frame != null; frame = unsent.poll()) {
             write(fresh, frame);
         }
@@ -224,7 +185,7 @@ public final class PeerConnection {
     }
 
     void write(Channel to, ByteBuffer frame) {
-        lines.bytesOut().add(frame.remaining());
+        connections.bytesOut().add(frame.remaining());
         to.write(Unpooled.wrappedBuffer(frame), to.voidPromise());
     }
 
@@ -234,19 +195,18 @@ public final class PeerConnection {
 
     void heard(int of) {
         if (of == attempt) {
-            lastByteNanos = lines.nanoTime();
+            lastByteNanos = connections.nanoTime();
         }
     }
 
     void frame(ByteBuffer payload) {
-        peer.frame(payload);
+        pipeline.received(payload);
     }
 
     /** The connection has ended, or could not be opened. */
     void lost(int of, Failure failure, String reason) {
         if (of == attempt) {
-            hangUp();
-            peer.lost(failure, reason);
+            pipeline.fail(failure, reason);
         }
     }
 }

@@ -1,67 +1,109 @@
 package io.mlog.broker.net;
 
-import io.mlog.metrics.MetricSource;
-import io.mlog.metrics.Samples;
+import io.mlog.broker.client.Lane;
+import io.mlog.broker.client.PeerRequest;
 import io.mlog.model.HostPort;
 import io.netty.bootstrap.Bootstrap;
 import io.netty.channel.ChannelOption;
+import io.netty.channel.EventLoop;
+import java.util.HashMap;
+import java.util.Map;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.LongAdder;
 import java.util.function.LongSupplier;
 
 /**
- * The connections from this broker to the ports of other brokers, and their event loops. Any
- * thread.
+ * What the connections of one lane share: the event loop, the memory for partial responses, and the
+ * counters. Any thread; the event loop owns the pools.
  */
-public final class PeerConnections implements MetricSource, AutoCloseable {
-    private static final int CONNECT_MS = 3_000;
+final class PeerConnections {
+    private static final int KAFKA_CONNECT_MS = 3_000;
+    private static final int JSON_CONNECT_MS = 1_000;
+    private static final String STOPPING = "this broker is stopping";
 
+    private final Lane lane;
     private final Transport transport;
+    private final EventLoop loop;
     private final PeerSecurity security;
     private final FrameBudget budget;
-    private final int maxFrameBytes;
     private final LongSupplier nanoTime;
     private final LongAdder bytesIn = new LongAdder();
     private final LongAdder bytesOut = new LongAdder();
+    private final LongAdder pendingRequests = new LongAdder();
+    private final Map<HostPort, PeerPool> pools = new HashMap<>();
 
-    private PeerConnections(
-            Transport transport, PeerSecurity security, int maxFrameBytes, LongSupplier nanoTime) {
+    PeerConnections(Lane lane, Transport transport, PeerSecurity security, LongSupplier nanoTime) {
+        this.lane = lane;
         this.transport = transport;
+        this.loop = transport.loops().next();
         this.security = security;
-        this.maxFrameBytes = maxFrameBytes;
         this.nanoTime = nanoTime;
-        this.budget = new FrameBudget(maxFrameBytes);
+        this.budget = new FrameBudget(lane.maxResponseBytes());
     }
 
-    /**
-     * Starts no connection and no thread yet.
-     *
-     * @param threadName of the event loops
-     * @param maxFrameBytes longest frame accepted from a peer; the unfinished frames of all peers
-     *     together may take twice that
-     */
-    public static PeerConnections start(
-            Sockets sockets,
-            PeerSecurity security,
-            int eventLoops,
-            String threadName,
-            int maxFrameBytes,
-            LongSupplier nanoTime) {
-        return new PeerConnections(
-                Transport.of(sockets, eventLoops, threadName), security, maxFrameBytes, nanoTime);
+    <R> CompletableFuture<R> send(HostPort address, PeerRequest<R> request) {
+        CompletableFuture<R> response = new CompletableFuture<>();
+        execute(() -> {
+            if (isClosed()) {
+                response.completeExceptionally(request.failure(address, STOPPING));
+            } else {
+                pools.computeIfAbsent(address, _ -> new PeerPool(this, address))
+                        .send(request, response);
+            }
+        });
+        return response;
     }
 
-    /** Creates the connection to that port; it connects when there is first a frame to send. */
-    public PeerConnection line(HostPort address, PeerConnection.Peer peer) {
-        return new PeerConnection(this, transport.loops().next(), address, peer);
+    void remove(HostPort address, PeerPool unused) {
+        pools.remove(address, unused);
+    }
+
+    /** Called after the event loop has ended. */
+    void failAll() {
+        pools.values().forEach(pool -> pool.failAll(STOPPING));
+    }
+
+    boolean isClosed() {
+        return loop.isShuttingDown();
+    }
+
+    /** Runs a task on the event loop, unless the loop has ended. */
+    void execute(Runnable task) {
+        try {
+            loop.execute(task);
+        } catch (RejectedExecutionException stopped) {
+            // All connections are closed, so the task is not needed.
+        }
+    }
+
+    /** The same after a delay. */
+    void after(long delayMs, Runnable task) {
+        try {
+            loop.schedule(task, delayMs, TimeUnit.MILLISECONDS);
+        } catch (RejectedExecutionException stopped) {
+            // As above.
+        }
+    }
+
+    boolean inEventLoop() {
+        return loop.inEventLoop();
     }
 
     Bootstrap bootstrap() {
         return new Bootstrap()
+                .group(loop)
                 .channel(transport.clientChannel())
                 .option(ChannelOption.TCP_NODELAY, true)
                 .option(ChannelOption.SO_KEEPALIVE, true)
-                .option(ChannelOption.CONNECT_TIMEOUT_MILLIS, CONNECT_MS);
+                .option(
+                        ChannelOption.CONNECT_TIMEOUT_MILLIS,
+                        lane.protocol() == Lane.Protocol.JSON ? JSON_CONNECT_MS : KAFKA_CONNECT_MS);
+    }
+
+    Lane lane() {
+        return lane;
     }
 
     PeerSecurity security() {
@@ -72,10 +114,6 @@ public final class PeerConnections implements MetricSource, AutoCloseable {
         return budget;
     }
 
-    int maxFrameBytes() {
-        return maxFrameBytes;
-    }
-
     LongAdder bytesIn() {
         return bytesIn;
     }
@@ -84,36 +122,11 @@ public final class PeerConnections implements MetricSource, AutoCloseable {
         return bytesOut;
     }
 
+    LongAdder pendingRequests() {
+        return pendingRequests;
+    }
+
     long nanoTime() {
         return nanoTime.getAsLong();
-    }
-
-    /** Bytes held for unfinished frames. */
-    public long heldBytes() {
-        return budget.heldBytes();
-    }
-
-    @Override
-    public void collect(Samples samples) {
-        samples.counter(
-                "mlog_peer_in_bytes",
-                "Bytes received on connections that this broker opened to other brokers.",
-                (double) bytesIn.sum());
-        samples.counter(
-                "mlog_peer_out_bytes",
-                "Bytes sent on connections that this broker opened to other brokers.",
-                (double) bytesOut.sum());
-        samples.gauge(
-                "mlog_peer_partial_frame_bytes",
-                "Memory held for partially received responses from other brokers.",
-                (double) heldBytes());
-    }
-
-    /**
-     * Closes every connection without a message to its peer, ends the threads, and waits for them.
-     */
-    @Override
-    public void close() {
-        transport.loops().shutdownGracefully(0, 0, TimeUnit.MILLISECONDS).awaitUninterruptibly();
     }
 }

@@ -1,5 +1,7 @@
 package io.mlog.broker.net;
 
+import io.mlog.model.ErrorCode;
+import io.mlog.model.MlogException;
 import io.netty.buffer.ByteBuf;
 import io.netty.channel.Channel;
 import io.netty.channel.ChannelHandlerContext;
@@ -22,7 +24,8 @@ import org.slf4j.LoggerFactory;
 final class PeerFrames extends ChannelInboundHandlerAdapter {
     private static final Logger LOG = LoggerFactory.getLogger(PeerFrames.class);
 
-    private final PeerConnection line;
+    private final PeerConnections connections;
+    private final PeerConnection connection;
 
     /** Number of this attempt within the {@link PeerConnection}. */
     private final int attempt;
@@ -37,18 +40,24 @@ final class PeerFrames extends ChannelInboundHandlerAdapter {
 
     private boolean retrying;
     private String ending = "the remote broker closed the connection";
-    private PeerConnection.Failure failure = PeerConnection.Failure.BROKEN;
+    private PeerPipeline.Failure failure = PeerPipeline.Failure.BROKEN;
 
-    PeerFrames(PeerConnection line, int attempt, PeerConnections lines, Channel channel) {
-        this.line = line;
+    PeerFrames(
+            PeerConnection connection, int attempt, PeerConnections connections, Channel channel) {
+        this.connections = connections;
+        this.connection = connection;
         this.attempt = attempt;
         this.channel = channel;
-        this.security = lines.security();
+        this.security = connections.security();
         this.encrypted = channel.pipeline().get(SslHandler.class) != null;
         this.frames =
                 new FrameAssembler(
-                        channel.alloc(), lines.budget(), lines.maxFrameBytes(), false, () -> {});
-        FrameReceiveBuffers receiveBuffers = new FrameReceiveBuffers(lines.bytesIn());
+                        channel.alloc(),
+                        connections.budget(),
+                        connections.lane().maxResponseBytes(),
+                        false,
+                        () -> {});
+        FrameReceiveBuffers receiveBuffers = new FrameReceiveBuffers(connections.bytesIn());
         if (!encrypted) {
             receiveBuffers.preferFramesOf(frames);
         }
@@ -64,15 +73,16 @@ final class PeerFrames extends ChannelInboundHandlerAdapter {
 
     @Override
     public void userEventTriggered(ChannelHandlerContext ctx, Object event) {
-        if (!(event instanceof SslHandshakeCompletionEvent handshake) || !line.isCurrent(attempt)) {
+        if (!(event instanceof SslHandshakeCompletionEvent handshake)
+                || !connection.isCurrent(attempt)) {
             return;
         }
         if (handshake.isSuccess()) {
             begin();
-        } else if (security.doesWithoutTls(line.address(), handshake.cause())) {
-            line.connectWithoutTls();
+        } else if (security.doesWithoutTls(connection.address(), handshake.cause())) {
+            connection.connectWithoutTls();
         } else {
-            line.lost(
+            connection.lost(
                     attempt,
                     failure,
                     "TLS handshake failed: " + PeerSecurity.reason(handshake.cause()));
@@ -80,29 +90,40 @@ final class PeerFrames extends ChannelInboundHandlerAdapter {
     }
 
     private void begin() {
-        login = security.login().map(scram -> new PeerLogin(security, scram)).orElse(null);
+        login =
+                security.login()
+                        .map(scram -> new PeerLogin(security, scram, connections.lane().protocol()))
+                        .orElse(null);
         goOn(Optional.ofNullable(login).map(PeerLogin::first));
     }
 
     private void goOn(Optional<ByteBuffer> stepOfLogin) {
         if (stepOfLogin.isPresent()) {
-            line.write(channel, stepOfLogin.get());
+            connection.write(channel, stepOfLogin.get());
             channel.flush();
         } else {
             login = null;
-            line.connected(attempt, channel);
+            connection.connected(attempt, channel);
         }
     }
 
     private void take(ByteBuffer frame) {
         if (login == null) {
-            line.frame(frame);
+            connection.frame(frame);
             return;
         }
         try {
             goOn(login.next(frame));
         } catch (RuntimeException e) {
-            line.lost(attempt, failure, security.loginFailed(line.address(), e));
+            // A broker that is starting has not rejected the key.
+            boolean starting =
+                    e instanceof MlogException error && error.code() == ErrorCode.NOT_READY;
+            connection.lost(
+                    attempt,
+                    failure,
+                    starting
+                            ? String.valueOf(e.getMessage())
+                            : security.loginFailed(connection.address(), e));
         }
     }
 
@@ -114,7 +135,7 @@ final class PeerFrames extends ChannelInboundHandlerAdapter {
 
     /** While this broker waits for memory, the peer does not count as silent. */
     private void takeFrames(ChannelHandlerContext ctx) {
-        line.heard(attempt);
+        connection.heard(attempt);
         try {
             ByteBuffer next = next();
             while (next != null) {
@@ -122,9 +143,9 @@ final class PeerFrames extends ChannelInboundHandlerAdapter {
                 next = next();
             }
             channel.config().setAutoRead(!frames.waitsForMemory());
-            if (frames.waitsForMemory() && !retrying && line.isCurrent(attempt)) {
+            if (frames.waitsForMemory() && !retrying && connection.isCurrent(attempt)) {
                 retrying = true;
-                line.after(
+                connections.after(
                         FrameBudget.RETRY_MS,
                         () -> {
                             retrying = false;
@@ -132,7 +153,7 @@ final class PeerFrames extends ChannelInboundHandlerAdapter {
                         });
             }
         } catch (BadFrameException e) {
-            failure = PeerConnection.Failure.BAD_FRAME;
+            failure = PeerPipeline.Failure.MALFORMED;
             ending = e.reason();
             ctx.close();
         }
@@ -140,7 +161,7 @@ final class PeerFrames extends ChannelInboundHandlerAdapter {
 
     /** No more frames are taken from an abandoned connection. */
     private @Nullable ByteBuffer next() throws BadFrameException {
-        return line.isCurrent(attempt) ? frames.next() : null;
+        return connection.isCurrent(attempt) ? frames.next() : null;
     }
 
     @Override
@@ -157,7 +178,7 @@ final class PeerFrames extends ChannelInboundHandlerAdapter {
     @Override
     public void channelInactive(ChannelHandlerContext ctx) {
         frames.close();
-        line.lost(attempt, failure, ending);
+        connection.lost(attempt, failure, ending);
     }
 
     @Override

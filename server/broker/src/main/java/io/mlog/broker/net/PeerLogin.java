@@ -1,14 +1,23 @@
 package io.mlog.broker.net;
 
+import io.mlog.broker.client.Lane;
 import io.mlog.kafka.api.PeerLoginCodec;
+import io.mlog.model.ErrorCode;
+import io.mlog.model.MlogException;
+import io.mlog.protocol.Authenticate;
+import io.mlog.protocol.Bytes;
+import io.mlog.protocol.ErrorResponse;
 import io.mlog.protocol.NodeLogin;
+import io.mlog.protocol.ResponseCodec;
+import io.mlog.protocol.RpcResponse;
 import io.mlog.protocol.ScramClient;
 import java.nio.ByteBuffer;
 import java.util.Optional;
 
-/** The login of one connection to another broker, in Kafka's protocol. Owner: its event loop. */
+/** The SCRAM authentication of one connection to another broker. Owner: its event loop. */
 final class PeerLogin {
     private enum Awaited {
+        /** Only the Kafka protocol has this step. */
         MECHANISMS,
         CHALLENGE,
         SIGNATURE
@@ -16,40 +25,77 @@ final class PeerLogin {
 
     private final PeerSecurity security;
     private final ScramClient scram;
+    private final boolean json;
     private Awaited awaited = Awaited.MECHANISMS;
 
-    PeerLogin(PeerSecurity security, ScramClient scram) {
+    PeerLogin(PeerSecurity security, ScramClient scram, Lane.Protocol protocol) {
         this.security = security;
         this.scram = scram;
+        this.json = protocol == Lane.Protocol.JSON;
     }
 
     ByteBuffer first() {
-        return PeerLoginCodec.handshake(NodeLogin.MECHANISM.saslName());
+        return json
+                ? step(scram.first(), Awaited.CHALLENGE)
+                : PeerLoginCodec.handshake(NodeLogin.MECHANISM.saslName());
     }
 
     /**
-     * The frame to send after that answer; empty when the work may begin. Any unchecked exception
-     * means that it may not.
+     * The frame to send after that response; empty when requests may be sent. Any unchecked
+     * exception means that authentication has failed.
      */
-    Optional<ByteBuffer> next(ByteBuffer answer) {
+    Optional<ByteBuffer> next(ByteBuffer response) {
         return switch (awaited) {
-            case MECHANISMS -> {
-                if (PeerLoginCodec.hasLogins(answer)) {
-                    yield step(scram.first(), Awaited.CHALLENGE);
-                }
-                security.doWithoutLogin();
-                yield Optional.empty();
-            }
-            case CHALLENGE -> step(scram.proof(PeerLoginCodec.token(answer)), Awaited.SIGNATURE);
+            case MECHANISMS ->
+                    PeerLoginCodec.hasLogins(response)
+                            ? Optional.of(step(scram.first(), Awaited.CHALLENGE))
+                            : skip();
+            case CHALLENGE -> prove(response);
             case SIGNATURE -> {
-                scram.verify(PeerLoginCodec.token(answer));
+                scram.verify(tokenOf(response));
                 yield Optional.empty();
             }
         };
     }
 
-    private Optional<ByteBuffer> step(byte[] token, Awaited then) {
+    private Optional<ByteBuffer> prove(ByteBuffer challenge) {
+        try {
+            return Optional.of(step(scram.proof(tokenOf(challenge)), Awaited.SIGNATURE));
+        } catch (MlogException e) {
+            if (json
+                    && (e.code() == ErrorCode.ILLEGAL_SASL_STATE
+                            || e.code() == ErrorCode.UNKNOWN_TYPE)) {
+                return skip();
+            }
+            throw e;
+        }
+    }
+
+    /** The other broker has authentication turned off, or is too old to have it. */
+    private Optional<ByteBuffer> skip() {
+        security.doWithoutLogin();
+        return Optional.empty();
+    }
+
+    private ByteBuffer step(byte[] token, Awaited then) {
         awaited = then;
-        return Optional.of(PeerLoginCodec.authenticate(token));
+        return json
+                ? PeerJson.encode(
+                        new Authenticate.Request(
+                                NodeLogin.MECHANISM.saslName(), Bytes.of(token), Optional.empty()))
+                : PeerLoginCodec.authenticate(token);
+    }
+
+    private byte[] tokenOf(ByteBuffer response) {
+        if (!json) {
+            return PeerLoginCodec.token(response);
+        }
+        byte[] payload = new byte[response.remaining()];
+        response.get(payload);
+        RpcResponse decoded = ResponseCodec.decode(payload).response();
+        if (decoded instanceof ErrorResponse error) {
+            throw new MlogException(error.code(), error.message());
+        }
+        return ((Authenticate.Response) decoded).token().toByteArray();
     }
 }

@@ -4,7 +4,6 @@ import io.mlog.broker.config.SecurityConfig.Demand;
 import io.netty.buffer.ByteBufAllocator;
 import io.netty.channel.embedded.EmbeddedChannel;
 import io.netty.handler.ssl.ClientAuth;
-import io.netty.handler.ssl.JdkSslContext;
 import io.netty.handler.ssl.SslContext;
 import io.netty.handler.ssl.SslContextBuilder;
 import io.netty.handler.ssl.SslHandler;
@@ -18,7 +17,6 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
-import javax.net.ssl.SSLContext;
 import javax.net.ssl.SSLException;
 import javax.net.ssl.X509ExtendedTrustManager;
 
@@ -27,9 +25,8 @@ import javax.net.ssl.X509ExtendedTrustManager;
  * keys with which every handshake then fails. A handshake in memory selects the implementation.
  *
  * @param client for connections to other brokers
- * @param jdkClient the same for blocking sockets
  */
-record TlsContexts(TlsFiles files, SslContext server, SslContext client, SSLContext jdkClient) {
+record TlsContexts(TlsFiles files, SslContext server, SslContext client) {
     private static final int MAX_FLIGHTS = 10;
     private static final int MIN_RSA_BITS = 2048;
 
@@ -65,12 +62,7 @@ record TlsContexts(TlsFiles files, SslContext server, SslContext client, SSLCont
         if (presentsCertificate) {
             client.keyManager(files.key(), files.chain());
         }
-        JdkSslContext ofJdk = (JdkSslContext) client.sslProvider(SslProvider.JDK).build();
-        return new TlsContexts(
-                files,
-                server.build(),
-                provider == SslProvider.JDK ? ofJdk : client.sslProvider(provider).build(),
-                ofJdk.context());
+        return new TlsContexts(files, server.build(), client.sslProvider(provider).build());
     }
 
     private static SslProvider testedProvider(TlsFiles files) throws SSLException {

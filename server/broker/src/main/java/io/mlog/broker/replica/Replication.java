@@ -1,9 +1,10 @@
 package io.mlog.broker.replica;
 
+import io.mlog.broker.client.Lane;
 import io.mlog.broker.config.BrokerConfig;
 import io.mlog.broker.config.ReplicationConfig;
 import io.mlog.broker.feature.FeatureContext;
-import io.mlog.broker.net.PeerConnections;
+import io.mlog.broker.net.NetworkBrokerClient;
 import io.mlog.core.metadata.image.MetadataImage;
 import io.mlog.core.replication.IsrMember;
 import io.mlog.metrics.Samples;
@@ -21,13 +22,9 @@ import java.util.random.RandomGenerator;
  * sessions of this broker's followers.
  */
 public final class Replication implements Feature {
-    /** The disk limits how fast fetched records are appended; one thread saturates it. */
-    private static final int EVENT_LOOPS = 1;
-
     /** How much longer than a request's wait time a leader may take to answer. */
     private static final long GRACE_MS = 3_000;
 
-    private final PeerConnections lines;
     private final ReplicationThrottle throttle =
             new ReplicationThrottle(ReplicationThrottle.UNLIMITED, System::nanoTime);
     private final ReplicationStats stats = new ReplicationStats();
@@ -39,23 +36,21 @@ public final class Replication implements Feature {
      *
      * @param hints called with leaders that cannot be reached
      */
-    public Replication(FeatureContext broker, UnreachableListener hints) {
+    public Replication(
+            FeatureContext broker, NetworkBrokerClient client, UnreachableListener hints) {
         BrokerConfig config = broker.config();
         IsrMember self = broker.self();
         RandomGenerator random = new SecureRandom();
         ReplicationConfig replication = config.replication();
         FetcherLimits limits = FetcherLimits.forLagTime(replication.isrLagMs());
-        lines =
-                PeerConnections.start(
-                        broker.sockets(),
-                        broker.peers(),
-                        EVENT_LOOPS,
+        Lane lane =
+                Lane.kafka(
+                        "replication",
                         "mlog-replica",
-                        limits.maxBytes() + config.network().maxFrameBytes(),
-                        System::nanoTime);
+                        limits.maxBytes() + config.network().maxFrameBytes());
         fetchers =
                 new ReplicaFetchers(
-                        new KafkaReplicaTransport(lines, System::nanoTime, GRACE_MS),
+                        KafkaReplicaLink.transport(client, lane, GRACE_MS),
                         new FollowerContext(
                                 new ReplicaIdentity(self.brokerId(), self.bootEpoch()),
                                 limits,
@@ -113,13 +108,11 @@ public final class Replication implements Feature {
     public void collect(Samples samples) {
         stats.collect(samples);
         sessions.collect(samples);
-        lines.collect(samples);
     }
 
     /** Ends the fetchers and their connections. */
     @Override
     public void close() {
         fetchers.close();
-        lines.close();
     }
 }

@@ -132,7 +132,7 @@ public final class LazyRegistry implements SchemaService, ValueValidation, Featu
                     true);
         }
         // Without authentication, a broker cannot be told from a client.
-        return call(request, broker.peers().login().isEmpty());
+        return call(request, !broker.client().authenticates());
     }
 
     private CompletableFuture<Response> call(Request request, boolean forwarded) {

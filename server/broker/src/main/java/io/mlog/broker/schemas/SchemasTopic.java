@@ -1,9 +1,10 @@
 package io.mlog.broker.schemas;
 
+import io.mlog.broker.client.Lane;
+import io.mlog.broker.client.Route;
 import io.mlog.broker.config.SchemaSettings;
 import io.mlog.broker.feature.FeatureContext;
 import io.mlog.broker.life.FencingRecordService;
-import io.mlog.broker.life.PeerCalls;
 import io.mlog.broker.topics.InternalTopicCreation;
 import io.mlog.core.metadata.command.CommandResult;
 import io.mlog.core.metadata.command.MetadataCommand;
@@ -60,12 +61,14 @@ final class SchemasTopic implements RegistryLog {
     private static final int MAX_BATCH_BYTES =
             Integer.parseInt(InternalTopic.SCHEMAS.configs().get(TopicConfigs.MAX_MESSAGE_BYTES));
     private static final int MAX_RESPONSE_BYTES = 16 << 20;
+    private static final Lane READS = Lane.json("registry-reads", MAX_RESPONSE_BYTES).withRetries();
+    private static final Lane CHANGES = Lane.json("registry-changes", MAX_RESPONSE_BYTES);
 
     private final FeatureContext broker;
     private final TopicService topics;
     private final GroupService groups;
     private final TopicPartition partition;
-    private final PeerCalls peers;
+    private final Route leader;
     private final LocalPages local;
     private final InternalTopicCreation creation;
 
@@ -78,7 +81,7 @@ final class SchemasTopic implements RegistryLog {
         this.groups = groups;
         partition =
                 new TopicPartition(broker.config().settings().of(SchemaSettings.SCHEMAS_TOPIC), 0);
-        peers = new PeerCalls(broker.peers(), MAX_RESPONSE_BYTES);
+        leader = Route.toLeader(topics::metadata, partition);
         local = new LocalPages(broker.records(), partition, reader, broker.memory());
 
         creation =
@@ -112,17 +115,19 @@ final class SchemasTopic implements RegistryLog {
             CompletableFuture<FetchBatch.Response> fetched =
                     leads()
                             ? local.read(offset)
-                            : peers.ask(
-                                    leader(),
-                                    new FetchBatch.Request(
-                                            topic(),
-                                            0,
-                                            offset,
-                                            LocalPages.PAGE_RECORDS,
-                                            LocalPages.PAGE_BYTES,
-                                            0,
-                                            false),
-                                    READ_TIMEOUT_MS);
+                            : broker.client()
+                                    .call(
+                                            READS,
+                                            leader,
+                                            new FetchBatch.Request(
+                                                    topic(),
+                                                    0,
+                                                    offset,
+                                                    LocalPages.PAGE_RECORDS,
+                                                    LocalPages.PAGE_BYTES,
+                                                    0,
+                                                    false),
+                                            READ_TIMEOUT_MS);
             return fetched.thenApply(some -> page(some, offset, topic.id()));
         });
     }
@@ -159,8 +164,10 @@ final class SchemasTopic implements RegistryLog {
                                 ? broker.records()
                                         .findOffset(partition, new OffsetWanted.Earliest())
                                         .thenApply(OffsetFound::offset)
-                                : peers.ask(
-                                                leader(),
+                                : broker.client()
+                                        .call(
+                                                READS,
+                                                leader,
                                                 new ListOffsets.Request(
                                                         topic(),
                                                         0,
@@ -237,14 +244,12 @@ final class SchemasTopic implements RegistryLog {
         return topics.metadata().partition(partition).map(PartitionImage::leader).orElse(-1);
     }
 
-    private HostPort leader() {
-        return addressOf(leaderId());
-    }
-
     private HostPort addressOf(int brokerId) {
         BrokerImage other = topics.metadata().brokers().get(brokerId);
         if (other == null) {
-            throw new MlogException(ErrorCode.NOT_LEADER, partition + " has no leader");
+            throw new MlogException(
+                    ErrorCode.COORDINATOR_NOT_AVAILABLE,
+                    "broker " + brokerId + " is not registered");
         }
         return other.rpcAddress();
     }
@@ -272,8 +277,10 @@ final class SchemasTopic implements RegistryLog {
                     .thenApply(
                             group -> group.filter(known -> !known.members().isEmpty()).isPresent());
         }
-        return peers.ask(
-                        addressOf(coordinator),
+        return broker.client()
+                .call(
+                        READS,
+                        () -> addressOf(coordinator),
                         new DescribeGroup.Request(OTHER_REGISTRY),
                         READ_TIMEOUT_MS)
                 .thenApply(group -> !group.members().isEmpty())
@@ -314,8 +321,12 @@ final class SchemasTopic implements RegistryLog {
     public CompletableFuture<RegistryApi.Response> forward(RegistryApi.Request request) {
         Authenticate.OnBehalfOf caller =
                 new Authenticate.OnBehalfOf(request.caller().principal(), request.host());
-        return peers.ask(
-                        leader(),
+        // Without a leader this throws, so the caller knows that nothing was sent.
+        Route current = Route.to(leader.address());
+        return broker.client()
+                .call(
+                        CHANGES,
+                        current,
                         new CallSchemaRegistry.Request(
                                 request.method(),
                                 request.uri(),

@@ -19,12 +19,10 @@ import io.mlog.shares.state.StateTopic;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 
-/** Share groups after their start, with their connections to other brokers. */
-record RunningShares(Shares shares, PeerExchanges peers) {
+/** Share groups after their start. */
+record RunningShares(Shares shares) {
 
     static RunningShares start(FeatureContext broker, TopicService topics) {
-        PeerExchanges peers =
-                new PeerExchanges(broker.sockets(), broker.peers(), PeerExchanges.SILENCE_MS);
         InternalTopicCreation stateTopic =
                 new InternalTopicCreation(
                         topics, StateTopic.with(broker.config().groups().offsetsReplicas()));
@@ -36,12 +34,12 @@ record RunningShares(Shares shares, PeerExchanges peers) {
                         broker.records(),
                         new HostedStateLogs(broker.hosted(), new BackedUpPruning()),
                         stateTopic::topic,
-                        peers,
+                        new SharePeers(broker.client(), topics::metadata),
                         () -> deadLetterRules(broker.config()),
                         (group, offsets) -> DeletedRecords.note(broker, group, offsets),
                         broker.timer(),
                         broker.memory());
-        return new RunningShares(new Shares(context, broker.workers()), peers);
+        return new RunningShares(new Shares(context, broker.workers()));
     }
 
     private static DeadLetterRules deadLetterRules(BrokerConfig config) {
@@ -53,7 +51,6 @@ record RunningShares(Shares shares, PeerExchanges peers) {
 
     void close() {
         shares.close();
-        peers.close();
     }
 
     private record HostedStateLogs(HostedPartitions hosted, BackedUpPruning pruning)

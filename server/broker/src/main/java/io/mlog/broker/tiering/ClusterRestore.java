@@ -4,7 +4,6 @@ import io.mlog.broker.config.RemoteSettings;
 import io.mlog.broker.config.StoreUrl;
 import io.mlog.broker.feature.FeatureContext;
 import io.mlog.broker.life.FencingRecordService.From;
-import io.mlog.broker.life.PeerCalls;
 import io.mlog.core.metadata.image.MetadataImage;
 import io.mlog.model.ErrorCode;
 import io.mlog.model.MlogException;
@@ -176,7 +175,7 @@ public final class ClusterRestore implements Feature, RestoreService {
                             tiering.objects(),
                             broker.log(),
                             ClusterKeyCipher.of(broker.config()),
-                            new PartitionLeaders(broker.log(), new PeerCalls(broker.peers())),
+                            new PartitionLeaders(broker.log(), broker.client()),
                             schemaIds,
                             broker.memory(),
                             workers,

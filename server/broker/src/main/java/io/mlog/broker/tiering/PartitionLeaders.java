@@ -1,11 +1,12 @@
 package io.mlog.broker.tiering;
 
-import io.mlog.broker.life.PeerCalls;
+import io.mlog.broker.client.BrokerClient;
+import io.mlog.broker.client.Route;
 import io.mlog.core.metadata.command.MetadataLog;
 import io.mlog.core.metadata.image.BrokerImage;
 import io.mlog.core.metadata.image.TopicImage;
-import io.mlog.model.ErrorCode;
 import io.mlog.model.MlogException;
+import io.mlog.model.TopicPartition;
 import io.mlog.protocol.CountServed;
 import io.mlog.protocol.ListOffsets;
 import io.mlog.services.RestoreService.Served;
@@ -14,7 +15,7 @@ import java.util.List;
 import java.util.concurrent.CompletableFuture;
 
 /** Queries the brokers for a restore, this one included. */
-record PartitionLeaders(MetadataLog log, PeerCalls peers) implements RestoreContext.Leaders {
+record PartitionLeaders(MetadataLog log, BrokerClient client) implements RestoreContext.Leaders {
     private static final int TIMEOUT_MS = 2000;
 
     @Override
@@ -31,7 +32,7 @@ record PartitionLeaders(MetadataLog log, PeerCalls peers) implements RestoreCont
     }
 
     private CompletableFuture<Served> servedBy(BrokerImage broker) {
-        return peers.ask(broker.rpcAddress(), new CountServed.Request(), TIMEOUT_MS)
+        return client.call(broker.rpcAddress(), new CountServed.Request(), TIMEOUT_MS)
                 .thenApply(response -> new Served(response.partitions(), response.problems()))
                 .exceptionally(failure ->
                         new Served(
@@ -46,15 +47,11 @@ record PartitionLeaders(MetadataLog log, PeerCalls peers) implements RestoreCont
 
     @Override
     public boolean isUnused(TopicImage topic) {
-        BrokerImage leader = log.image().brokers().get(topic.partitions().getFirst().leader());
-        if (leader == null) {
-            throw new MlogException(
-                    ErrorCode.LEADER_NOT_AVAILABLE, "the topic " + topic.name() + " has no leader");
-        }
+        Route leader = Route.toLeader(log::image, new TopicPartition(topic.name(), 0));
         ListOffsets.Request latest =
                 new ListOffsets.Request(topic.name(), 0, new ListOffsets.At.Latest(), false);
         return topic.partitions().size() == 1
-                && peers.ask(leader.rpcAddress(), latest, TIMEOUT_MS).join().offset().orElse(-1)
+                && client.call(leader.address(), latest, TIMEOUT_MS).join().offset().orElse(-1)
                         == 0;
     }
 }

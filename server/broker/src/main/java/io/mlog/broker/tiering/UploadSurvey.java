@@ -1,7 +1,8 @@
 package io.mlog.broker.tiering;
 
+import io.mlog.broker.client.Lane;
+import io.mlog.broker.client.Route;
 import io.mlog.broker.feature.FeatureContext;
-import io.mlog.broker.life.PeerCalls;
 import io.mlog.core.metadata.image.BrokerImage;
 import io.mlog.model.MlogException;
 import io.mlog.protocol.SyncUploads;
@@ -17,19 +18,17 @@ import java.util.stream.Stream;
 /** Sends SyncUploads to all brokers, and combines their responses. Any thread; does not block. */
 final class UploadSurvey {
     private static final int TIMEOUT_MS = 2000;
-    private static final int MAX_RESPONSE_BYTES = 16 << 20;
+    private static final Lane LANE = Lane.json("backup", 16 << 20).withRetries();
 
     /** Keeps a request small. The other partitions follow in later requests. */
     private static final int MOST_WANTED = 2000;
 
     private final FeatureContext broker;
     private final BackupService local;
-    private final PeerCalls peers;
 
     UploadSurvey(FeatureContext broker, BackupService local) {
         this.broker = broker;
         this.local = local;
-        this.peers = new PeerCalls(broker.peers(), MAX_RESPONSE_BYTES);
     }
 
     /** A broker that does not respond contributes only a problem. */
@@ -49,7 +48,8 @@ final class UploadSurvey {
     }
 
     private CompletableFuture<Uploads> ask(BrokerImage other, SyncUploads.Request request) {
-        return peers.ask(other.rpcAddress(), request, TIMEOUT_MS)
+        return broker.client()
+                .call(LANE, Route.to(other.rpcAddress()), request, TIMEOUT_MS)
                 .thenApply(its ->
                         new Uploads(
                                 UploadEnds.read(its.ends()),

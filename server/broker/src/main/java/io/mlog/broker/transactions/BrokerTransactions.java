@@ -20,7 +20,6 @@ import java.time.InstantSource;
  */
 public final class BrokerTransactions implements Feature {
     private final ScheduledTimer timer;
-    private final KafkaTransactionPeers peers;
     private final CoordinatorContext context;
     private final TransactionCoordinator coordinator;
     private final int replicas;
@@ -31,7 +30,6 @@ public final class BrokerTransactions implements Feature {
         BrokerConfig config = broker.config();
         replicas = config.groups().offsetsReplicas();
         timer = broker.workers().timer("mlog-transactions");
-        peers = new KafkaTransactionPeers(broker.sockets(), broker.peers());
         context =
                 new CoordinatorContext(
                         broker.self().brokerId(),
@@ -41,7 +39,7 @@ public final class BrokerTransactions implements Feature {
                         InstantSource.system(),
                         producerIds::next,
                         new MarkerWriter(broker.hosted(), groups::complete),
-                        peers);
+                        new KafkaTransactionPeers(broker.client()));
         coordinator = new TransactionCoordinator(context, broker.hosted());
     }
 
@@ -68,6 +66,5 @@ public final class BrokerTransactions implements Feature {
     @Override
     public void close() {
         timer.finish();
-        peers.close();
     }
 }

@@ -4,9 +4,11 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.mlog.broker.BrokerServer;
+import io.mlog.broker.client.Lane;
+import io.mlog.broker.client.PeerRequest;
+import io.mlog.broker.client.Route;
 import io.mlog.broker.config.BrokerConfig;
 import io.mlog.broker.life.ClusterInMemory;
-import io.mlog.broker.life.PeerCalls;
 import io.mlog.broker.pki.Authority;
 import io.mlog.broker.pki.Validity;
 import io.mlog.protocol.DescribeCluster;
@@ -18,7 +20,8 @@ import java.nio.file.Path;
 import java.time.InstantSource;
 import java.util.HexFormat;
 import java.util.List;
-import java.util.concurrent.CompletableFuture;
+import java.util.OptionalInt;
+import java.util.concurrent.Callable;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
@@ -92,6 +95,34 @@ class PeerSecurityTest {
         }
     }
 
+    @Test
+    void aConnectionIsNotReusedAfterTheCertificatesWereReloaded() throws Exception {
+        String tls = tls(authority, "127.0.0.1", authority);
+        PeerSecurity security = security(tls);
+        try (BrokerServer peer = start(tls(authority, "127.0.0.1", authority));
+                NetworkBrokerClient client =
+                        new NetworkBrokerClient(Sockets.FASTEST, security, System::nanoTime)) {
+            Callable<?> call =
+                    () ->
+                            client.call(
+                                            peer.clientAddress(),
+                                            new DescribeCluster.Request(),
+                                            LIMIT_MS)
+                                    .get();
+            call.call();
+
+            Path trusted = Path.of(tls.substring(tls.lastIndexOf('=') + 1));
+            Files.writeString(
+                    trusted, Authority.create(Validity.forDays(100)).identity().certificatePem());
+            security.certificates().orElseThrow().refresh();
+            assertThatThrownBy(call::call).hasMessageContaining("PKIX");
+
+            Files.writeString(trusted, authority.identity().certificatePem());
+            security.certificates().orElseThrow().refresh();
+            call.call();
+        }
+    }
+
     private String tls(Authority signer, String host, Authority... trusted) throws IOException {
         Path folder = Files.createTempDirectory(root, "tls");
         Path own =
@@ -129,42 +160,40 @@ class PeerSecurityTest {
     private void assertServed(BrokerServer peer, String flags) throws Exception {
         PeerSecurity security = security(flags);
         assertThat(call(peer, security)).isEqualTo(peer.clusterId());
-        assertThat(send(peer, security)).isEqualTo("answer 7");
+        assertThat(send(peer, security)).isEqualTo("served");
     }
 
     private void assertRefused(BrokerServer peer, String flags, String why) throws Exception {
         PeerSecurity security = security(flags);
-        assertThatThrownBy(() -> call(peer, security)).hasMessageContaining(why);
+        assertThatThrownBy(() -> call(peer, security)).message().containsIgnoringCase(why);
         assertThat(send(peer, security)).containsIgnoringCase(why);
     }
 
     private static String call(BrokerServer peer, PeerSecurity security) throws Exception {
-        return new PeerCalls(security)
-                .ask(peer.clientAddress(), new DescribeCluster.Request(), LIMIT_MS)
-                .get()
-                .clusterId();
+        try (NetworkBrokerClient client =
+                new NetworkBrokerClient(Sockets.FASTEST, security, System::nanoTime)) {
+            return client.call(peer.clientAddress(), new DescribeCluster.Request(), LIMIT_MS)
+                    .get()
+                    .clusterId();
+        }
     }
 
     private static String send(BrokerServer peer, PeerSecurity security) throws Exception {
-        Outcome outcome = new Outcome(new CompletableFuture<>());
-        try (PeerConnections lines =
-                PeerConnections.start(
-                        Sockets.FASTEST, security, 1, "test-peer", 1 << 20, System::nanoTime)) {
-            PeerConnection line = lines.line(peer.clientAddress(), outcome);
-            line.execute(() -> line.send(ByteBuffer.wrap(HexFormat.of().parseHex(METADATA))));
-            return outcome.first().get();
-        }
-    }
-
-    private record Outcome(CompletableFuture<String> first) implements PeerConnection.Peer {
-        @Override
-        public void frame(ByteBuffer payload) {
-            first.complete("answer " + payload.getInt());
-        }
-
-        @Override
-        public void lost(PeerConnection.Failure failure, String reason) {
-            first.complete(reason);
+        try (NetworkBrokerClient client =
+                new NetworkBrokerClient(Sockets.FASTEST, security, System::nanoTime)) {
+            PeerRequest<String> metadata =
+                    new PeerRequest<>(
+                            "Metadata",
+                            OptionalInt.empty(),
+                            LIMIT_MS,
+                            id -> ByteBuffer.wrap(HexFormat.of().parseHex(METADATA)).putInt(8, id),
+                            (_, _) -> "served");
+            return client.send(
+                            Lane.kafka("test", "test-peer", 1 << 20),
+                            Route.to(peer.clientAddress()),
+                            metadata)
+                    .exceptionally(Throwable::toString)
+                    .get();
         }
     }
 }

@@ -3,9 +3,10 @@ package io.mlog.broker.replica;
 import static io.mlog.fixtures.Await.eventually;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.mlog.broker.client.Lane;
 import io.mlog.broker.config.BrokerConfig;
 import io.mlog.broker.net.Leaks;
-import io.mlog.broker.net.PeerConnections;
+import io.mlog.broker.net.NetworkBrokerClient;
 import io.mlog.broker.net.PeerSecurity;
 import io.mlog.broker.net.Sockets;
 import io.mlog.model.ErrorCode;
@@ -42,14 +43,12 @@ final class KafkaReplicaLinkTest {
 
     private final AtomicInteger looks = new AtomicInteger();
     private final ScriptedPeer peer = new ScriptedPeer();
-    private final PeerConnections lines =
-            PeerConnections.start(
+    private final Lane lane = Lane.kafka("replication", "test-replica", MAX_FRAME_BYTES);
+    private final NetworkBrokerClient client =
+            new NetworkBrokerClient(
                     Sockets.FASTEST,
                     new PeerSecurity(BrokerConfig.ofFlags(), Optional.empty()),
-                    1,
-                    "test-replica",
-                    MAX_FRAME_BYTES,
-                    stoppedNanos::get);
+                    this::look);
     private final BlockingQueue<FetchOutcome> outcomes = new LinkedBlockingQueue<>();
     private final BlockingQueue<String> threads = new LinkedBlockingQueue<>();
     private final ReplicaLink link = link(peer.port());
@@ -58,7 +57,7 @@ final class KafkaReplicaLinkTest {
 
     @AfterEach
     void close() throws IOException {
-        lines.close();
+        client.close();
         peer.close();
     }
 
@@ -103,7 +102,7 @@ final class KafkaReplicaLinkTest {
         fetch(2); // the memory of a frame is given back when the next one begins
         peer.sendFrame(answer(peer.readFrame(), 6));
         answered();
-        eventually("no memory is held", () -> lines.heldBytes() == 0);
+        eventually("no memory is held", () -> client.heldBytes() == 0);
     }
 
     @Test
@@ -146,7 +145,7 @@ final class KafkaReplicaLinkTest {
     @Test
     void aHostThatNobodyKnowsIsLost() throws Exception {
         ReplicaLink nowhere =
-                new KafkaReplicaTransport(lines, System::nanoTime, 10_000)
+                KafkaReplicaLink.transport(client, lane, 10_000)
                         .link(new BrokerEndpoint(1, new HostPort("nowhere.invalid", 9094)));
         fetch(nowhere, 1);
         assertThat(lost())
@@ -179,11 +178,11 @@ final class KafkaReplicaLinkTest {
         peer.accept();
         peer.readFrame();
         peer.send((byte) 0, (byte) 0, (byte) 1, (byte) 0, (byte) 7);
-        eventually("it has begun", () -> lines.heldBytes() > 0);
+        eventually("it has begun", () -> client.heldBytes() > 0);
         awaitLoop();
         pass(GRACE_MS);
         assertThat(lost().cause()).isEqualTo(FetchOutcome.Cause.SILENT);
-        eventually("no memory is held", () -> lines.heldBytes() == 0);
+        eventually("no memory is held", () -> client.heldBytes() == 0);
     }
 
     @Test
@@ -197,7 +196,8 @@ final class KafkaReplicaLinkTest {
             pass(GRACE_MS - 10);
             int before = looks.get();
             peer.send(whole.get(sent++));
-            eventually("the link has looked", () -> looks.get() > before);
+            // Receiving the byte reads the clock, and so does each check for silence.
+            eventually("the link has looked", () -> looks.get() > before + 2);
         }
         assertThat(outcomes).isEmpty();
         byte[] rest = new byte[whole.remaining() - sent];
@@ -243,7 +243,7 @@ final class KafkaReplicaLinkTest {
                 .satisfies(lost -> assertThat(lost.cause()).isEqualTo(FetchOutcome.Cause.MALFORMED))
                 .satisfies(lost ->
                         assertThat(lost.reason()).contains(Integer.toString(MAX_FRAME_BYTES)));
-        assertThat(lines.heldBytes()).isZero();
+        assertThat(client.heldBytes()).isZero();
     }
 
     @Test
@@ -255,11 +255,11 @@ final class KafkaReplicaLinkTest {
         peer.send(
                 (byte) (length >> 24), (byte) (length >> 16), (byte) (length >> 8), (byte) length);
         peer.send(new byte[1000]);
-        eventually("it has begun", () -> lines.heldBytes() > 0);
-        assertThat(lines.heldBytes()).isLessThan(100_000);
+        eventually("it has begun", () -> client.heldBytes() > 0);
+        assertThat(client.heldBytes()).isLessThan(100_000);
         peer.closeConnection();
         assertThat(lost().cause()).isEqualTo(FetchOutcome.Cause.UNREACHABLE);
-        eventually("no memory is held", () -> lines.heldBytes() == 0);
+        eventually("no memory is held", () -> client.heldBytes() == 0);
     }
 
     @Test
@@ -279,13 +279,14 @@ final class KafkaReplicaLinkTest {
     }
 
     private ReplicaLink link(int port) {
-        return new KafkaReplicaTransport(lines, this::look, GRACE_MS)
+        return KafkaReplicaLink.transport(client, lane, GRACE_MS)
                 .link(new BrokerEndpoint(1, new HostPort("127.0.0.1", port)));
     }
 
     private long look() {
+        long nanos = stoppedNanos.get();
         looks.incrementAndGet();
-        return stoppedNanos.get();
+        return nanos;
     }
 
     /** Until the link's owner has done what it was about. */

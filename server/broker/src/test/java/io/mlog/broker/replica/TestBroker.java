@@ -2,12 +2,13 @@ package io.mlog.broker.replica;
 
 import static java.util.Objects.requireNonNull;
 
+import io.mlog.broker.client.Lane;
 import io.mlog.broker.config.BrokerConfig;
 import io.mlog.broker.net.ConnectionLimits;
 import io.mlog.broker.net.ListenAddress;
 import io.mlog.broker.net.Listener;
 import io.mlog.broker.net.ListenerServices;
-import io.mlog.broker.net.PeerConnections;
+import io.mlog.broker.net.NetworkBrokerClient;
 import io.mlog.broker.net.PeerSecurity;
 import io.mlog.broker.net.RequestServices;
 import io.mlog.broker.net.Sockets;
@@ -103,7 +104,7 @@ final class TestBroker implements AutoCloseable {
     private final ReplicaSessions sessions;
     private final PartitionContext context;
     private final int maxWaitMs;
-    private PeerConnections lines;
+    private NetworkBrokerClient client;
     private volatile ReplicaFetchers fetchers;
     private Listener listener;
     private volatile MetadataImage image = MetadataImage.EMPTY;
@@ -122,7 +123,7 @@ final class TestBroker implements AutoCloseable {
                 DataDirectory.open(new RealFileStore(), root, 0, Clock.systemUTC(), new Random(id));
         directory.claim("cluster", "node-" + id);
         this.maxWaitMs = maxWaitMs;
-        lines = newLines();
+        client = newClient();
         fetchers = newFetchers();
         sessions =
                 new ReplicaSessions(
@@ -153,20 +154,18 @@ final class TestBroker implements AutoCloseable {
         listener = listen();
     }
 
-    private PeerConnections newLines() {
-        return PeerConnections.start(
+    private NetworkBrokerClient newClient() {
+        return new NetworkBrokerClient(
                 Sockets.FASTEST,
                 new PeerSecurity(BrokerConfig.ofFlags(), Optional.empty()),
-                1,
-                "test-replica-" + id,
-                100 << 20,
                 System::nanoTime);
     }
 
     private ReplicaFetchers newFetchers() {
         FetcherLimits defaults = FetcherLimits.DEFAULTS;
         return new ReplicaFetchers(
-                new KafkaReplicaTransport(lines, System::nanoTime, 3000),
+                KafkaReplicaLink.transport(
+                        client, Lane.kafka("replication", "test-replica-" + id, 100 << 20), 3000),
                 new FollowerContext(
                         new ReplicaIdentity(id, bootEpoch()),
                         new FetcherLimits(
@@ -186,7 +185,7 @@ final class TestBroker implements AutoCloseable {
 
     /** Talks again after {@link #goSilent}, on another port. */
     void comeBack() throws IOException {
-        lines = newLines();
+        client = newClient();
         fetchers = newFetchers();
         listener = listen();
         fetchers.published(image);
@@ -346,7 +345,7 @@ final class TestBroker implements AutoCloseable {
     /** Ends everything that talks to others, as the death of the process would. */
     void goSilent() {
         fetchers.close();
-        lines.close();
+        client.close();
         listener.close();
     }
 

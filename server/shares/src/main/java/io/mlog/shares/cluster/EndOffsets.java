@@ -62,7 +62,7 @@ public final class EndOffsets implements PartitionMetadataClient {
                                                 .setPartitions(List.of(latest))));
         return leaders.send(
                         partition,
-                        Leaders.OFFSETS_LANE,
+                        Peers.Purpose.OFFSETS,
                         request,
                         VERSION,
                         ListOffsetsResponseData::new)

@@ -13,6 +13,7 @@ import io.mlog.services.ProduceCommand;
 import io.mlog.services.text.ShellWord;
 import io.mlog.shares.cluster.DeadLetterRules;
 import io.mlog.shares.cluster.Leaders;
+import io.mlog.shares.cluster.Peers;
 import io.mlog.shares.cluster.ShareContext;
 import java.nio.ByteBuffer;
 import java.util.List;
@@ -168,7 +169,7 @@ public final class DeadLetterTopics implements DeadLetterWriter {
                 await(
                         leaders.send(
                                 partition,
-                                Leaders.DEAD_LETTER_LANE,
+                                Peers.Purpose.DEAD_LETTERS,
                                 request(partition, batch),
                                 PRODUCE_VERSION,
                                 ProduceResponseData::new));

@@ -2,6 +2,7 @@ package io.mlog.shares.state;
 
 import io.mlog.model.TopicPartition;
 import io.mlog.shares.cluster.Leaders;
+import io.mlog.shares.cluster.Peers;
 import io.mlog.shares.cluster.ShareContext;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
@@ -159,11 +160,7 @@ public final class StateClient implements StateStore {
         return leaders.isHere(partition)
                 ? local.handle(request).thenApply(response -> (R) response)
                 : leaders.send(
-                        partition,
-                        partition.partition(),
-                        request,
-                        versionOf(request),
-                        emptyResponse);
+                        partition, Peers.Purpose.STATE, request, versionOf(request), emptyResponse);
     }
 
     /** Fixed, so that a broker with a newer Kafka library can talk to this one. */

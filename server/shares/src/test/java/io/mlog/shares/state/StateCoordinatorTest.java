@@ -272,7 +272,7 @@ class StateCoordinatorTest implements StateLogs {
         TestBroker other = new TestBroker(2);
         other.brokers(2);
         other.topic(InternalTopics.SHARE_GROUP_STATE, StateTopic.PARTITIONS, 1, 0, Map.of());
-        other.peers = (_, _, frame) -> serve(frame);
+        other.peers = (_, _, frame) -> serve(frame.apply(1));
         ShareContext remote = other.context(Unused.service(RecordService.class), timer);
         client = new StateClient(remote, new Leaders(remote), new StateRequests(coordinator));
 
