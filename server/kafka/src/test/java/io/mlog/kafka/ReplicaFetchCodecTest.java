@@ -99,7 +99,7 @@ final class ReplicaFetchCodecTest {
         response.setSessionId(77);
 
         ByteBuffer frame = frame(response);
-        assertThat(ReplicaFetchCodec.correlationId(frame)).isEqualTo(KafkaExchange.CORRELATION_ID);
+        assertThat(frame.getInt(frame.position())).isEqualTo(KafkaExchange.CORRELATION_ID);
         LeaderAnswer answer = ReplicaFetchCodec.answer(frame);
 
         assertThat(answer.error()).isEqualTo(ErrorCode.NONE);

@@ -183,7 +183,7 @@ final class ReplicaFetchTest {
 
     private static LeaderAnswer answer(KafkaReply reply) throws MalformedAnswerException {
         ByteBuffer frame = KafkaExchange.bytes(reply).position(4);
-        assertThat(ReplicaFetchCodec.correlationId(frame)).isEqualTo(KafkaExchange.CORRELATION_ID);
+        assertThat(frame.getInt(frame.position())).isEqualTo(KafkaExchange.CORRELATION_ID);
         return ReplicaFetchCodec.answer(frame);
     }
 

@@ -113,18 +113,6 @@ public final class ReplicaFetchCodec {
         return topics;
     }
 
-    /** The correlation id of the request that a frame answers. */
-    public static int correlationId(ByteBuffer frame) throws MalformedAnswerException {
-        if (frame.remaining() < Integer.BYTES) {
-            throw new MalformedAnswerException(
-                    "a frame of "
-                            + Plural.of(frame.remaining(), "byte")
-                            + " is too short for a correlation id",
-                    null);
-        }
-        return frame.getInt(frame.position());
-    }
-
     /**
      * Reads one answer.
      *
