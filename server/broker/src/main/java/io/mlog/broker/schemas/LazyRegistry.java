@@ -15,6 +15,7 @@ import io.mlog.services.Caller;
 import io.mlog.services.Feature;
 import io.mlog.services.FindingReport;
 import io.mlog.services.GroupService;
+import io.mlog.services.Retry;
 import io.mlog.services.SchemaService;
 import io.mlog.services.TopicService;
 import io.mlog.services.ValueValidation;
@@ -32,7 +33,7 @@ import org.jspecify.annotations.Nullable;
  * topic. Until then no class of the registry is loaded, and no thread runs. Any thread.
  */
 public final class LazyRegistry implements SchemaService, ValueValidation, Feature {
-    private static final long LOAD_RETRY_MS = 10_000;
+    private static final Retry LOAD_RETRY = Retry.every(10_000);
     private static final String OFF =
             "the schema registry is off on this broker (schema-registry=off)";
 
@@ -71,15 +72,14 @@ public final class LazyRegistry implements SchemaService, ValueValidation, Featu
 
     private void load() {
         var _ =
-                started()
-                        .thenCompose(SchemaRegistry::load)
-                        .whenComplete((_, failure) -> {
+                LOAD_RETRY.run(
+                        broker.timer(),
+                        () -> started().thenCompose(SchemaRegistry::load),
+                        (_, failure, _) -> {
                             unreadable = failure != null;
-                            if (failure != null
+                            return failure != null
                                     && leading.get()
-                                    && !running.isCompletedExceptionally()) {
-                                broker.timer().after(LOAD_RETRY_MS, this::load);
-                            }
+                                    && !running.isCompletedExceptionally();
                         });
     }
 

@@ -10,6 +10,7 @@ import io.mlog.model.ErrorCode;
 import io.mlog.model.MlogException;
 import io.mlog.model.TopicPartition;
 import io.mlog.services.MarkerCommand;
+import io.mlog.services.Retry;
 import java.util.Optional;
 import java.util.Set;
 import java.util.TreeSet;
@@ -26,8 +27,7 @@ import org.slf4j.LoggerFactory;
  */
 final class MarkerDelivery {
     private static final Logger LOG = LoggerFactory.getLogger(MarkerDelivery.class);
-    private static final long FIRST_PAUSE_MS = 10;
-    private static final long LONGEST_PAUSE_MS = 500;
+    private static final Retry RETRY = new Retry(10, 500);
     private static final long WARN_AFTER_MS = 30_000;
 
     private final CoordinatorContext context;
@@ -59,7 +59,7 @@ final class MarkerDelivery {
                             coordinatorEpoch,
                             raisesEpoch,
                             serial),
-                    FIRST_PAUSE_MS);
+                    1);
         }
         if (missing.isEmpty()) {
             context.execute(() -> done.complete(null));
@@ -78,11 +78,11 @@ final class MarkerDelivery {
         return transaction.withPartitions(missing);
     }
 
-    private void send(MarkerCommand marker, long pauseMs) {
+    private void send(MarkerCommand marker, int attempt) {
         if (!done.isDone()) {
             write(marker)
                     .whenComplete((written, failure) ->
-                            context.execute(() -> answered(marker, pauseMs, failure)));
+                            context.execute(() -> answered(marker, attempt, failure)));
         }
     }
 
@@ -104,7 +104,7 @@ final class MarkerDelivery {
                 : context.peers().write(leader, addressed);
     }
 
-    private void answered(MarkerCommand marker, long pauseMs, @Nullable Throwable failure) {
+    private void answered(MarkerCommand marker, int attempt, @Nullable Throwable failure) {
         if (failure == null || isOvertaken(failure)) {
             missing.remove(marker.partition());
             if (missing.isEmpty()) {
@@ -120,7 +120,7 @@ final class MarkerDelivery {
                     marker.partition(),
                     MlogException.causeOf(failure).getMessage());
         }
-        context.timer().after(pauseMs, () -> send(marker, Math.min(2 * pauseMs, LONGEST_PAUSE_MS)));
+        context.timer().after(RETRY.delayMs(attempt), () -> send(marker, attempt + 1));
     }
 
     /**
