@@ -6,6 +6,7 @@ import io.mlog.model.TopicPartition;
 import io.mlog.protocol.FetchedRecord;
 import io.mlog.protocol.Search;
 import io.mlog.records.LogRecord;
+import io.mlog.services.CommittedReader;
 import io.mlog.services.Isolation;
 import io.mlog.services.PartitionStatus;
 import java.util.Iterator;
@@ -53,11 +54,11 @@ final class BackwardScan implements Scan {
     }
 
     @Override
-    public long advance(BatchWalker walker, SearchPace pace) {
+    public long advance(CommittedReader reader, SearchPace pace) {
         while (state.goesOn()) {
             Window window = new Window(pace);
             try {
-                walker.read(
+                reader.read(
                         partition,
                         window.start,
                         Isolation.READ_COMMITTED,
@@ -122,7 +123,7 @@ final class BackwardScan implements Scan {
      * Gathers the matches below {@code to}. It grows to the start of its first batch, and shrinks
      * when it has too many.
      */
-    private final class Window implements BatchWalker.Visitor {
+    private final class Window implements CommittedReader.Visitor {
         final RecordTest.Work work;
         long start = Math.max(state.from, state.to - width);
         OptionalLong firstMs = OptionalLong.empty();
@@ -134,9 +135,9 @@ final class BackwardScan implements Scan {
         }
 
         @Override
-        public boolean visit(
-                long baseOffset, long endOffset, int sizeBytes, Iterator<LogRecord> records) {
-            start = Math.max(state.from, Math.min(start, baseOffset));
+        public boolean visit(CommittedReader.Batch batch) {
+            Iterator<LogRecord> records = batch.records();
+            start = Math.max(state.from, Math.min(start, batch.baseOffset()));
             long openedBytes = 0;
             while (records.hasNext()) {
                 FetchedRecord record = FetchedRecords.fetched(records.next());
@@ -150,10 +151,10 @@ final class BackwardScan implements Scan {
                 }
                 work.pace.passed(recordBytes + RecordTest.OBJECT_BYTES);
             }
-            work.pace.passed(sizeBytes);
-            work.bytes += Math.max(sizeBytes, openedBytes);
-            tooWide = endOffset < state.to && work.bytes > MAX_WINDOW_BYTES;
-            return endOffset < state.to && !tooWide;
+            work.pace.passed(batch.sizeBytes());
+            work.bytes += Math.max(batch.sizeBytes(), openedBytes);
+            tooWide = batch.endOffset() < state.to && work.bytes > MAX_WINDOW_BYTES;
+            return batch.endOffset() < state.to && !tooWide;
         }
 
         private void test(FetchedRecord record) {

@@ -5,6 +5,7 @@ import io.mlog.model.TopicPartition;
 import io.mlog.protocol.FetchedRecord;
 import io.mlog.protocol.Search;
 import io.mlog.records.LogRecord;
+import io.mlog.services.CommittedReader;
 import io.mlog.services.Isolation;
 import io.mlog.services.PartitionStatus;
 import java.util.Iterator;
@@ -50,11 +51,11 @@ final class ForwardScan implements Scan {
     }
 
     @Override
-    public long advance(BatchWalker walker, SearchPace pace) {
+    public long advance(CommittedReader reader, SearchPace pace) {
         Window window = new Window(pace);
         searchedTo = state.from;
         try {
-            walker.read(partition, state.from, Isolation.READ_COMMITTED, windowBytes, window);
+            reader.read(partition, state.from, Isolation.READ_COMMITTED, windowBytes, window);
             if (searchedTo == state.from) {
                 searchedTo = state.to; // The log has no batch at these offsets.
             }
@@ -91,7 +92,7 @@ final class ForwardScan implements Scan {
     }
 
     /** Gathers matches until it has enough, or has read {@link #windowBytes}. */
-    private final class Window implements BatchWalker.Visitor {
+    private final class Window implements CommittedReader.Visitor {
         private final RecordTest.Work work;
         long matchBytes;
 
@@ -100,9 +101,9 @@ final class ForwardScan implements Scan {
         }
 
         @Override
-        public boolean visit(
-                long baseOffset, long endOffset, int sizeBytes, Iterator<LogRecord> records) {
-            work.pace.passed(sizeBytes);
+        public boolean visit(CommittedReader.Batch batch) {
+            Iterator<LogRecord> records = batch.records();
+            work.pace.passed(batch.sizeBytes());
             long openedBytes = 0;
             while (records.hasNext()) {
                 FetchedRecord record = FetchedRecords.fetched(records.next());
@@ -115,9 +116,9 @@ final class ForwardScan implements Scan {
                     return false;
                 }
             }
-            searchedTo = Math.max(searchedTo, endOffset);
-            work.bytes += Math.max(sizeBytes, openedBytes);
-            return endOffset < state.to && work.bytes < windowBytes;
+            searchedTo = Math.max(searchedTo, batch.endOffset());
+            work.bytes += Math.max(batch.sizeBytes(), openedBytes);
+            return batch.endOffset() < state.to && work.bytes < windowBytes;
         }
 
         /** Returns whether the window has room for more matches. */

@@ -6,6 +6,7 @@ import io.mlog.protocol.DescribeLag;
 import io.mlog.protocol.PartitionOffset;
 import io.mlog.records.LogRecord;
 import io.mlog.services.Caller;
+import io.mlog.services.CommittedReader;
 import io.mlog.services.Isolation;
 import io.mlog.services.MemoryBudget;
 import io.mlog.services.OffsetWanted;
@@ -31,16 +32,16 @@ final class LagLookup {
     private static final int MAX_SKIPS = 1000;
 
     private final LedLogs logs;
-    private final BatchWalker walker;
-    private final BatchWalker remoteWalker;
+    private final CommittedReader reader;
+    private final CommittedReader remoteReader;
     private final long remoteEndNanos =
             System.nanoTime() + TimeUnit.MILLISECONDS.toNanos(REMOTE_READ_MS);
     private final long endNanos = System.nanoTime() + TimeUnit.MILLISECONDS.toNanos(READ_MS);
 
     LagLookup(LedLogs logs, MemoryBudget memory) {
         this.logs = logs;
-        this.walker = new BatchWalker(logs, memory);
-        this.remoteWalker = new BatchWalker(logs.until(remoteEndNanos), memory);
+        this.reader = logs.reader(memory);
+        this.remoteReader = logs.until(remoteEndNanos).reader(memory);
     }
 
     DescribeLag.Response run(DescribeLag.Request request, Caller caller) {
@@ -128,7 +129,7 @@ final class LagLookup {
         } else if (from < log.highWatermark()) {
             next.mayExist = isLate();
             if (!next.mayExist) {
-                walker.read(log.partition(), from, isolation, PIECE_BYTES, next);
+                reader.read(log.partition(), from, isolation, PIECE_BYTES, next);
             }
         }
         return next;
@@ -139,7 +140,7 @@ final class LagLookup {
         try {
             next.mayExist = System.nanoTime() - remoteEndNanos > 0;
             if (!next.mayExist) {
-                remoteWalker.read(log.partition(), next.from, isolation, PIECE_BYTES, next);
+                remoteReader.read(log.partition(), next.from, isolation, PIECE_BYTES, next);
             }
         } catch (MlogException unreadable) {
             next.mayExist = true;
@@ -151,7 +152,7 @@ final class LagLookup {
     }
 
     /** The first record at or after an offset. */
-    private final class Next implements BatchWalker.Visitor {
+    private final class Next implements CommittedReader.Visitor {
         private final long from;
         private int skips;
         boolean mayExist;
@@ -162,8 +163,8 @@ final class LagLookup {
         }
 
         @Override
-        public boolean visit(
-                long baseOffset, long endOffset, int sizeBytes, Iterator<LogRecord> records) {
+        public boolean visit(CommittedReader.Batch batch) {
+            Iterator<LogRecord> records = batch.records();
             while (records.hasNext()) {
                 LogRecord record = records.next();
                 if (record.offset() >= from) {

@@ -5,20 +5,18 @@ import io.mlog.model.ErrorCode;
 import io.mlog.model.MlogException;
 import io.mlog.model.OffsetGap;
 import io.mlog.model.TopicPartition;
-import io.mlog.services.FetchCommand;
-import io.mlog.services.Isolation;
+import io.mlog.services.CommittedReader;
 import io.mlog.services.LogSummary;
+import io.mlog.services.MemoryBudget;
 import io.mlog.services.OffsetFound;
 import io.mlog.services.OffsetWanted;
-import io.mlog.services.PartitionFetched;
 import io.mlog.services.PartitionStatus;
 import io.mlog.services.Services;
+import io.mlog.services.WorkMemory;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
-import java.util.concurrent.TimeoutException;
 import java.util.function.LongSupplier;
 
 /**
@@ -28,6 +26,11 @@ import java.util.function.LongSupplier;
 final class LedLogs {
     /** Longer than a fetch or a time lookup waits for a download, whose error names the cause. */
     private static final long PATIENCE_MS = 12_000;
+
+    /** Opening a page must not fill the heap, as one well compressed record could. */
+    private static final int MAX_DECOMPRESSED_BYTES = 16 << 20;
+
+    private static final long MEMORY_WAIT_MS = 5_000;
 
     private final Services services;
     private final LongSupplier patienceMs;
@@ -92,44 +95,15 @@ final class LedLogs {
         return await(services.records().findOffset(partition, new OffsetWanted.Stable(wanted)));
     }
 
-    /** The caller releases the records. */
-    PartitionFetched fetch(TopicPartition partition, long offset, Isolation isolation, int bytes) {
-        CompletableFuture<PartitionFetched> piece = new CompletableFuture<>();
-        services.records()
-                .fetch(
-                        new FetchCommand(
-                                isolation,
-                                false,
-                                0,
-                                1,
-                                bytes,
-                                List.of(
-                                        FetchCommand.PartitionFetch.ofConsumer(
-                                                partition, offset, bytes, FetchCommand.NO_EPOCH))),
-                        fetched -> piece.complete(fetched.getFirst()));
-        try {
-            return await(piece);
-        } catch (MlogException late) {
-            piece.thenAccept(unwanted -> unwanted.records().release());
-            throw late;
-        }
+    CommittedReader reader(MemoryBudget memory) {
+        return new CommittedReader(
+                services.records(),
+                new WorkMemory(memory, MEMORY_WAIT_MS),
+                MAX_DECOMPRESSED_BYTES,
+                patienceMs);
     }
 
     private <T> T await(CompletableFuture<T> result) {
-        long waitMs = patienceMs.getAsLong();
-        try {
-            return result.get(waitMs, TimeUnit.MILLISECONDS);
-        } catch (ExecutionException e) {
-            if (e.getCause() instanceof MlogException refusal) {
-                throw refusal;
-            }
-            throw new IllegalStateException(e);
-        } catch (TimeoutException e) {
-            throw new MlogException(
-                    ErrorCode.REQUEST_TIMED_OUT, "the log was not read within " + waitMs + " ms");
-        } catch (InterruptedException e) {
-            Thread.currentThread().interrupt();
-            throw new MlogException(ErrorCode.NOT_READY, "the broker is stopping");
-        }
+        return CommittedReader.await(result, patienceMs.getAsLong());
     }
 }

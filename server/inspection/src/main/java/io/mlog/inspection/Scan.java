@@ -1,6 +1,7 @@
 package io.mlog.inspection;
 
 import io.mlog.protocol.Search;
+import io.mlog.services.CommittedReader;
 
 /** The search of one span of a partition, in one direction. One thread; blocks. */
 sealed interface Scan permits BackwardScan, ForwardScan {
@@ -10,5 +11,5 @@ sealed interface Scan permits BackwardScan, ForwardScan {
     Search.Match take();
 
     /** Searches some more offsets, and returns the weight of their matches. */
-    long advance(BatchWalker walker, SearchPace pace);
+    long advance(CommittedReader reader, SearchPace pace);
 }

@@ -7,6 +7,7 @@ import io.mlog.protocol.DecodedRecord;
 import io.mlog.protocol.FetchedRecord;
 import io.mlog.protocol.Refusal;
 import io.mlog.protocol.Search;
+import io.mlog.services.CommittedReader;
 import io.mlog.services.MemoryBudget;
 import io.mlog.services.OffsetWanted;
 import io.mlog.services.PartitionStatus;
@@ -31,7 +32,7 @@ final class SearchStep {
     private static final long MAX_HELD_BYTES = 8 << 20;
 
     private final LedLogs logs;
-    private final BatchWalker walker;
+    private final CommittedReader reader;
     private final Search.Request request;
     private final Function<FetchedRecord, DecodedRecord> decoding;
     private final List<Scan> scans = new ArrayList<>();
@@ -45,7 +46,7 @@ final class SearchStep {
             MemoryBudget memory) {
         this.decoding = decoding;
         this.logs = logs;
-        this.walker = new BatchWalker(logs, memory);
+        this.reader = logs.reader(memory);
         this.request = request;
     }
 
@@ -149,6 +150,6 @@ final class SearchStep {
             scans.forEach(each -> each.state().matches.clear());
             heldBytes = 0;
         }
-        heldBytes += scan.advance(walker, pace);
+        heldBytes += scan.advance(reader, pace);
     }
 }

@@ -1,18 +1,22 @@
 package io.mlog.shares.deadletter;
 
+import io.mlog.model.ErrorCode;
+import io.mlog.model.MlogException;
 import io.mlog.records.BatchHeader;
 import io.mlog.records.Codec;
 import io.mlog.records.LogRecord;
 import io.mlog.records.RecordBatchBuilder;
 import io.mlog.records.RecordHeader;
 import io.mlog.records.Room;
+import io.mlog.services.CommittedReader;
+import io.mlog.services.WorkMemory;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /** Builds one batch of dead letters, with the headers of Kafka 4.4, in the order of the offsets. */
-final class DeadLetterBatch {
+final class DeadLetterBatch implements CommittedReader.Visitor {
     /** A batch is complete at this size; its last record may be as large as the topic allows. */
     static final int ENOUGH_BYTES = 512 << 10;
 
@@ -62,6 +66,31 @@ final class DeadLetterBatch {
         while (!complete && nextOffset < offset) {
             added(builder.append(timestampMs, null, null, headers()));
         }
+    }
+
+    /** Copies the wanted records of a source batch. */
+    @Override
+    public boolean visit(CommittedReader.Batch source) {
+        while (!complete && nextOffset < source.endOffset()) {
+            LogRecord record = source.nextFrom(nextOffset);
+            addMissingBefore(record == null ? source.endOffset() : record.offset());
+            if (record != null && !complete && nextOffset == record.offset()) {
+                add(record, source.codec(), source.memory());
+            }
+        }
+        return !complete;
+    }
+
+    @Override
+    public boolean failed(long endOffset, MlogException failure) {
+        boolean retry =
+                WorkMemory.isBusy(failure)
+                        || (letters.waits() && failure.code() != ErrorCode.CORRUPT_MESSAGE);
+        if (retry && nextOffset < endOffset) {
+            throw failure;
+        }
+        addMissingBefore(endOffset);
+        return !complete;
     }
 
     /**
