@@ -1,7 +1,6 @@
 package io.mlog.groups;
 
 import io.mlog.model.InternalTopic;
-import java.util.Map;
 
 /**
  * The topic that keeps groups and their committed offsets, in Kafka's format. Which partition a
@@ -23,10 +22,5 @@ public final class OffsetsTopic {
     public static int partitionFor(String group) {
         int hash = group.hashCode();
         return (hash == Integer.MIN_VALUE ? 0 : Math.abs(hash)) % PARTITIONS;
-    }
-
-    /** The topic's configuration. */
-    public static Map<String, String> configs() {
-        return InternalTopic.CONSUMER_OFFSETS.configs();
     }
 }

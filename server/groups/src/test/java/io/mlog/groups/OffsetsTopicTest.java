@@ -2,6 +2,7 @@ package io.mlog.groups;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.mlog.model.InternalTopic;
 import java.util.HashSet;
 import java.util.Random;
 import java.util.Set;
@@ -28,7 +29,7 @@ final class OffsetsTopicTest {
 
     @Test
     void topicIsCompacted() {
-        assertThat(OffsetsTopic.configs())
+        assertThat(InternalTopic.CONSUMER_OFFSETS.configs())
                 .containsEntry("cleanup.policy", "compact")
                 .containsEntry("compression.type", "producer")
                 .containsEntry("segment.bytes", "16777216");

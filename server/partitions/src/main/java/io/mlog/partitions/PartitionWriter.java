@@ -285,7 +285,7 @@ public final class PartitionWriter implements CoordinatorLog {
 
     @Override
     public ByteBuffer read(long offset, int maxBytes) {
-        // A coordinator whose load fails stays unavailable until the next leader election.
+        // A short wait for a file descriptor costs less than repeating the load.
         return DescriptorWait.call(() -> readBatches(offset, maxBytes));
     }
 

@@ -16,6 +16,7 @@ import io.mlog.schemas.state.RegistryException;
 import io.mlog.schemas.state.RegistryException.Code;
 import io.mlog.schemas.state.RegistryState;
 import io.mlog.services.Caller;
+import io.mlog.services.FindingReport;
 import io.mlog.services.MemoryBudget;
 import io.mlog.services.MemoryKind;
 import io.mlog.services.RegistryApi;
@@ -105,9 +106,14 @@ public final class SchemaRegistry {
         validator.forget();
     }
 
-    /** Reads the topic, which is followed from then on. */
+    /** Reads the topic, which is followed from then on. A failed read is retried. */
     public CompletableFuture<Void> load() {
         return worker.submit(follower::catchUp);
+    }
+
+    /** See {@link LogFollower#report}. */
+    public void report(FindingReport report) {
+        follower.report(report);
     }
 
     /** See {@link LogFollower#lostIds}. */

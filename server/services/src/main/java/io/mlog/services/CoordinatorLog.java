@@ -5,9 +5,8 @@ import java.util.concurrent.CompletableFuture;
 import java.util.function.LongConsumer;
 
 /**
- * One partition of {@code __consumer_offsets} or {@code __transaction_state} as its coordinator
- * sees it. The coordinator is its only writer. Any thread; only {@link #read} may block, on a page
- * that is not in memory.
+ * One partition of an internal topic as its coordinator sees it. The coordinator is its only
+ * writer. Any thread; only {@link #read} may block, on a page that is not in memory.
  */
 public interface CoordinatorLog {
     /** Largest record batch that {@link #append} takes, in bytes. */

@@ -1,5 +1,6 @@
 package io.mlog.services;
 
+import io.mlog.model.InternalTopic;
 import java.util.List;
 import java.util.Map;
 
@@ -17,6 +18,16 @@ public record NewTopic(
         int replicas,
         List<List<Integer>> assignments,
         Map<String, String> configs) {
+    /** An internal topic with its default name. */
+    public static NewTopic internal(InternalTopic topic, int replicas) {
+        return internal(topic, topic.defaultName(), replicas);
+    }
+
+    /** An internal topic with a configured name. */
+    public static NewTopic internal(InternalTopic topic, String name, int replicas) {
+        return new NewTopic(name, topic.partitions(), replicas, List.of(), topic.configs());
+    }
+
     /** A topic with the defaults of the cluster. */
     public static NewTopic withDefaults(String name) {
         return new NewTopic(name, -1, -1, List.of(), Map.of());

@@ -188,6 +188,7 @@ public final class Shares implements ShareService, ShareStorage, Feature {
 
     @Override
     public void report(FindingReport report) {
+        coordinator.report(report);
         deliveries.report(report);
     }
 

@@ -12,15 +12,17 @@ import io.mlog.groups.coordinator.KafkaGroups;
 import io.mlog.groups.embed.GroupConfigTable;
 import io.mlog.groups.embed.ShareStorage;
 import io.mlog.metrics.Samples;
+import io.mlog.model.InternalTopic;
 import io.mlog.services.Feature;
+import io.mlog.services.FindingReport;
 import io.mlog.services.GroupCaller;
 import io.mlog.services.GroupService;
 import io.mlog.services.MarkerCommand;
 import io.mlog.services.NewTopic;
 import io.mlog.services.Timer;
+import io.mlog.services.TopicLoads;
 import io.mlog.services.TopicService;
 import io.mlog.services.Workers.OnFailure;
-import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Supplier;
 import org.slf4j.Logger;
@@ -34,6 +36,7 @@ public final class ConsumerGroups implements Feature {
     private static final Logger LOG = LoggerFactory.getLogger(ConsumerGroups.class);
 
     private final LocalCoordinator coordinator;
+    private final TopicLoads loads;
     private final GroupsConfig config;
     private final int offsetsReplicas;
 
@@ -44,12 +47,19 @@ public final class ConsumerGroups implements Feature {
     public ConsumerGroups(FeatureContext broker, Supplier<ShareStorage> shares) {
         config = groupsConfig(broker.config().groups());
         offsetsReplicas = broker.config().groups().offsetsReplicas();
+        loads = new TopicLoads(OffsetsTopic.NAME, "groups", broker.timer());
         coordinator =
                 new LocalCoordinator(
                         new HostedLogs(broker.hosted()),
                         logs ->
                                 KafkaGroups.start(
-                                        config, logs, this::create, shares.get(), broker.memory()),
+                                        config,
+                                        logs,
+                                        loads,
+                                        broker.workers(),
+                                        this::create,
+                                        shares.get(),
+                                        broker.memory()),
                         broker.workers().coalescing("mlog-groups", OnFailure.STOP_BROKER),
                         broker.fatal());
     }
@@ -122,12 +132,7 @@ public final class ConsumerGroups implements Feature {
         return new Groups(
                 brokerId,
                 topics,
-                new NewTopic(
-                        OffsetsTopic.NAME,
-                        OffsetsTopic.PARTITIONS,
-                        offsetsReplicas,
-                        List.of(),
-                        OffsetsTopic.configs()),
+                NewTopic.internal(InternalTopic.CONSUMER_OFFSETS, offsetsReplicas),
                 coordinator,
                 NoGroups::handle,
                 NoGroups::whileLoading,
@@ -138,6 +143,11 @@ public final class ConsumerGroups implements Feature {
     /** The number of groups, and how close they are to the memory limit. */
     public GroupUsage usage() {
         return coordinator.usage();
+    }
+
+    @Override
+    public void report(FindingReport report) {
+        loads.report(report);
     }
 
     @Override

@@ -4,12 +4,13 @@ import io.mlog.core.transaction.Step;
 import io.mlog.core.transaction.Transaction;
 import io.mlog.core.transaction.TransactionMachine;
 import io.mlog.core.transaction.TransactionRecords;
-import io.mlog.records.BatchHeader;
 import io.mlog.records.Codec;
 import io.mlog.records.LogRecord;
 import io.mlog.records.RecordBatchBuilder;
 import io.mlog.records.RecordReader;
 import io.mlog.services.CoordinatorLog;
+import io.mlog.services.PartitionLoad;
+import io.mlog.services.TopicLoads;
 import java.nio.ByteBuffer;
 import java.util.ArrayDeque;
 import java.util.List;
@@ -20,7 +21,6 @@ import java.util.Optional;
  * tells when they are committed. Owner: the coordinator's thread.
  */
 final class StateLog {
-    private static final int READ_BYTES = 1 << 20;
     private static final int MAX_BATCH_BYTES = 64 << 20;
 
     private final CoordinatorLog log;
@@ -32,7 +32,6 @@ final class StateLog {
     /** In the order of the log; one for each transactional id at most. */
     private final ArrayDeque<Uncommitted> uncommitted = new ArrayDeque<>();
 
-    private long position;
     private long highWatermark;
 
     private record Uncommitted(long endOffset, Runnable whenCommitted) {}
@@ -41,7 +40,6 @@ final class StateLog {
         this.log = log;
         this.epoch = epoch;
         this.context = context;
-        this.position = log.startOffset();
         this.registration =
                 log.onHighWatermark(epoch, offset -> context.execute(() -> committed(offset)));
     }
@@ -55,25 +53,16 @@ final class StateLog {
         return log.leaderEpoch() == epoch;
     }
 
-    /**
-     * Reads the next megabyte into the machine; false at the log's end.
-     *
-     * @throws io.mlog.model.MlogException when the log cannot be read
-     * @throws IllegalArgumentException for a record that is not a coordinator's
-     */
-    boolean readInto(TransactionMachine machine) {
-        ByteBuffer batches = log.read(position, READ_BYTES);
-        for (int at = 0; at < batches.limit(); at += BatchHeader.sizeBytes(batches, at)) {
-            if (BatchHeader.recordCount(batches, at) > 0) {
-                try (RecordReader records = RecordReader.open(batches, at, MAX_BATCH_BYTES)) {
-                    while (records.hasNext()) {
-                        load(records.next(), machine);
-                    }
-                }
-            }
-            position = BatchHeader.lastOffset(batches, at) + 1;
+    /** Creates the load of this leadership. */
+    PartitionLoad newLoad(TopicLoads loads, int partition, PartitionLoad.Target target) {
+        return new PartitionLoad(loads, partition, log, epoch, context::execute, target);
+    }
+
+    /** Throws if the batch is corrupt, or has a record that is not a coordinator's. */
+    static void replay(ByteBuffer batch, TransactionMachine machine) {
+        try (RecordReader records = RecordReader.open(batch, 0, MAX_BATCH_BYTES)) {
+            records.forEachRemaining(record -> load(record, machine));
         }
-        return batches.hasRemaining();
     }
 
     private static void load(LogRecord record, TransactionMachine machine) {
@@ -84,15 +73,6 @@ final class StateLog {
                         machine.load(
                                 id,
                                 value == null ? null : TransactionRecords.transaction(id, value)));
-    }
-
-    /**
-     * Runs {@code task} once all that was read is committed: an earlier leader's last records may
-     * not be.
-     */
-    void whenReadIsCommitted(Runnable task) {
-        uncommitted.add(new Uncommitted(position, task));
-        committed(highWatermark);
     }
 
     /**

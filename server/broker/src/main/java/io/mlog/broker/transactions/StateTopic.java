@@ -6,8 +6,6 @@ import io.mlog.core.metadata.image.TopicImage;
 import io.mlog.model.InternalTopic;
 import io.mlog.model.InternalTopics;
 import io.mlog.model.TopicPartition;
-import io.mlog.services.NewTopic;
-import java.util.List;
 import java.util.Optional;
 
 /**
@@ -19,16 +17,6 @@ public final class StateTopic {
     static final int PARTITIONS = InternalTopic.TRANSACTION_STATE.partitions();
 
     private StateTopic() {}
-
-    /** How it is created. */
-    public static NewTopic with(int replicas) {
-        return new NewTopic(
-                InternalTopics.TRANSACTION_STATE,
-                PARTITIONS,
-                replicas,
-                List.of(),
-                InternalTopic.TRANSACTION_STATE.configs());
-    }
 
     /** The partition that keeps the id; empty before the topic exists. */
     public static Optional<PartitionImage> partitionOf(

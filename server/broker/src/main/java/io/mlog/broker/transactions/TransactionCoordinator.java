@@ -14,7 +14,9 @@ import io.mlog.partitions.HostedPartitions;
 import io.mlog.partitions.Partition;
 import io.mlog.partitions.PartitionWriter;
 import io.mlog.services.Enlistment;
+import io.mlog.services.FindingReport;
 import io.mlog.services.ProducerIdentity;
+import io.mlog.services.TopicLoads;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
@@ -34,6 +36,7 @@ public final class TransactionCoordinator {
 
     private final CoordinatorContext context;
     private final HostedPartitions hosted;
+    private final TopicLoads loads;
     private final TransactionMetrics metrics = new TransactionMetrics();
     private final Map<Integer, TransactionRunner> runners = new TreeMap<>();
     private volatile MetadataImage image = MetadataImage.EMPTY;
@@ -42,6 +45,7 @@ public final class TransactionCoordinator {
     public TransactionCoordinator(CoordinatorContext context, HostedPartitions hosted) {
         this.context = context;
         this.hosted = hosted;
+        loads = new TopicLoads(InternalTopics.TRANSACTION_STATE, "transactions", context.timer());
     }
 
     /** The partitions have acted on the image; the reconciler calls it in order. */
@@ -54,6 +58,11 @@ public final class TransactionCoordinator {
 
     MetadataImage image() {
         return image;
+    }
+
+    /** Reports the loads that do not finish. */
+    public void report(FindingReport report) {
+        loads.report(report);
     }
 
     public MetricSource metrics() {
@@ -166,6 +175,7 @@ public final class TransactionCoordinator {
         if (known != null) {
             runners.remove(index);
             known.close();
+            loads.ended(index);
         }
         Partition partition =
                 hosted.find(new TopicPartition(InternalTopics.TRANSACTION_STATE, index));
@@ -184,6 +194,7 @@ public final class TransactionCoordinator {
                 new TransactionRunner(
                         partition.name(),
                         new StateLog(partition.writer(), epoch, context),
+                        loads,
                         context,
                         this::image,
                         metrics);

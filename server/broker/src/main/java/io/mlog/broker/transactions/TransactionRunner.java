@@ -12,8 +12,10 @@ import io.mlog.model.ErrorCode;
 import io.mlog.model.MlogException;
 import io.mlog.model.TopicPartition;
 import io.mlog.services.MemoryKind;
+import io.mlog.services.PartitionLoad;
 import io.mlog.services.ProducerIdentity;
 import io.mlog.services.Timer;
+import io.mlog.services.TopicLoads;
 import java.util.Collection;
 import java.util.HashMap;
 import java.util.LinkedHashMap;
@@ -38,9 +40,8 @@ import org.slf4j.LoggerFactory;
  *     any ── the leadership ends ─► CLOSED
  * </pre>
  */
-final class TransactionRunner {
+final class TransactionRunner implements PartitionLoad.Target {
     private static final Logger LOG = LoggerFactory.getLogger(TransactionRunner.class);
-    private static final long READ_AGAIN_MS = 10_000;
     private static final long WARN_EVERY_MS = 60_000;
     private static final int MOST_EXPIRED_AT_ONCE = 1_000;
 
@@ -59,6 +60,7 @@ final class TransactionRunner {
 
     private final TopicPartition name;
     private final StateLog log;
+    private final PartitionLoad load;
     private final CoordinatorContext context;
     private final Supplier<MetadataImage> metadata;
     private final TransactionMetrics metrics;
@@ -80,6 +82,7 @@ final class TransactionRunner {
     TransactionRunner(
             TopicPartition name,
             StateLog log,
+            TopicLoads loads,
             CoordinatorContext context,
             Supplier<MetadataImage> metadata,
             TransactionMetrics metrics) {
@@ -90,35 +93,27 @@ final class TransactionRunner {
         this.metrics = metrics;
         this.machine = new TransactionMachine(context.limits());
         this.requests = new OpenRequests(context.timer());
+        this.load = log.newLoad(loads, name.partition(), this);
     }
 
     // ---- the leadership
 
-    /** Reads the log, a piece in each turn, so that the other runners go on. */
     void load() {
-        if (phase == Phase.CLOSED || !log.isLed()) {
-            return;
-        }
-        boolean more;
+        load.run();
+    }
+
+    /** Reads once in each turn, so that the other runners continue. */
+    @Override
+    public boolean replay() {
         try {
-            more = log.readInto(machine);
-        } catch (MlogException | IllegalArgumentException unreadable) {
-            LOG.error(
-                    "the transactions in {} are unavailable until the partition can be read: {}",
-                    name,
-                    unreadable.getMessage());
-            context.timer().after(READ_AGAIN_MS, this::load);
-            return;
-        }
-        reportMemory();
-        if (more) {
-            context.execute(this::load);
-        } else {
-            log.whenReadIsCommitted(this::serve);
+            return load.read(batch -> StateLog.replay(batch, machine));
+        } finally {
+            reportMemory();
         }
     }
 
-    private void serve() {
+    @Override
+    public void loaded() {
         phase = Phase.SERVING;
         limitMemory();
         machine.open().forEach(this::pursue);
@@ -132,6 +127,7 @@ final class TransactionRunner {
     /** The next leader finds in the log what is left to do. */
     void close() {
         phase = Phase.CLOSED;
+        load.cancel();
         log.close();
         reportMemory();
         deliveries.values().forEach(delivery -> delivery.done().cancel(false));

@@ -10,12 +10,14 @@ import io.mlog.core.transaction.TransactionVersion;
 import io.mlog.core.transaction.TransactionalProducer;
 import io.mlog.groups.OffsetsTopic;
 import io.mlog.model.ErrorCode;
+import io.mlog.model.InternalTopic;
 import io.mlog.model.InternalTopics;
 import io.mlog.model.MlogException;
 import io.mlog.model.TopicPartition;
 import io.mlog.services.Enlistment;
 import io.mlog.services.GroupService;
 import io.mlog.services.MarkerCommand;
+import io.mlog.services.NewTopic;
 import io.mlog.services.ProducerIdentity;
 import io.mlog.services.TopicService;
 import io.mlog.services.TransactionService;
@@ -50,7 +52,9 @@ public final class Transactions implements TransactionService {
         this.markers = markers;
         this.topics = topics;
         this.groups = groups;
-        this.stateTopic = new InternalTopicCreation(topics, StateTopic.with(replicas));
+        this.stateTopic =
+                new InternalTopicCreation(
+                        topics, NewTopic.internal(InternalTopic.TRANSACTION_STATE, replicas));
     }
 
     @Override

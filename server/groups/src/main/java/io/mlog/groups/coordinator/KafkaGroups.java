@@ -26,6 +26,8 @@ import io.mlog.services.GroupRequest;
 import io.mlog.services.MarkerCommand;
 import io.mlog.services.MemoryBudget;
 import io.mlog.services.MemoryKind;
+import io.mlog.services.TopicLoads;
+import io.mlog.services.Workers;
 import java.nio.ByteBuffer;
 import java.time.Duration;
 import java.util.List;
@@ -69,6 +71,8 @@ public final class KafkaGroups implements GroupCoordination {
     KafkaGroups(
             GroupsConfig config,
             CoordinatorLogs logs,
+            TopicLoads loads,
+            Workers workers,
             TopicCreation creation,
             ShareStorage storage,
             MemoryBudget budget,
@@ -82,12 +86,14 @@ public final class KafkaGroups implements GroupCoordination {
                         budget.shareBytes(MemoryKind.GROUPS) / JOURNAL_PARTS_OF_SHARE);
         memory = new GroupMemory(budget, time::hiResClockMs);
         large = new LargeResponses(memory, budget);
-        LazyShareStorage lazy = new LazyShareStorage(storage);
+        LazyShareStorage lazy = new LazyShareStorage(storage, workers);
         ShareStates states = new ShareStates(lazy::persister, memory, () -> topics);
         coordinator =
                 new EmbeddedCoordinator(
                         config,
                         logs,
+                        loads,
+                        workers,
                         new JournalRecorder(journal, config.consumerSessionTimeoutMs()),
                         memory,
                         states,
@@ -138,12 +144,16 @@ public final class KafkaGroups implements GroupCoordination {
     public static GroupCoordination start(
             GroupsConfig config,
             CoordinatorLogs logs,
+            TopicLoads loads,
+            Workers workers,
             TopicCreation creation,
             ShareStorage shares,
             MemoryBudget budget) {
         return new KafkaGroups(
                 config,
                 logs,
+                loads,
+                workers,
                 creation,
                 shares,
                 budget,

@@ -2,6 +2,7 @@ package io.mlog.groups.embed;
 
 import io.mlog.groups.GroupTopics;
 import java.util.Set;
+import java.util.concurrent.Executor;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.locks.ReentrantLock;
 import org.apache.kafka.common.Uuid;
@@ -16,12 +17,14 @@ import org.apache.kafka.image.MetadataProvenance;
 /** Tells the coordinator about the cluster's topics, one change at a time. Any thread. */
 final class CoordinatorTopics {
     private final GroupCoordinator coordinator;
+    private final Executor background;
     private final KafkaMetadataView view = new KafkaMetadataView();
     private final ReentrantLock lock = new ReentrantLock();
     private final AtomicBoolean repeating = new AtomicBoolean();
     private MetadataImage image = MetadataImage.EMPTY; // guarded by lock
 
-    CoordinatorTopics(GroupCoordinator coordinator) {
+    CoordinatorTopics(GroupCoordinator coordinator, Executor background) {
+        this.background = background;
         this.coordinator = coordinator;
     }
 
@@ -42,7 +45,7 @@ final class CoordinatorTopics {
      */
     void repeatDeletion(Set<Uuid> topicIds) {
         if (repeating.compareAndSet(false, true)) {
-            Thread.ofPlatform().name("group-deleted-topics").daemon().start(() -> report(topicIds));
+            background.execute(() -> report(topicIds));
         }
     }
 

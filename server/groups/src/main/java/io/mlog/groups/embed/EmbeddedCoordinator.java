@@ -6,16 +6,19 @@ import io.mlog.groups.GroupTopics;
 import io.mlog.groups.GroupsConfig;
 import io.mlog.groups.OffsetsTopic;
 import io.mlog.groups.memory.GroupMemory;
+import io.mlog.services.TopicLoads;
+import io.mlog.services.Workers;
 import java.util.Map;
 import java.util.Optional;
 import java.util.OptionalInt;
 import java.util.Properties;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.ExecutorService;
 import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Supplier;
+import java.util.stream.IntStream;
 import org.apache.kafka.common.KafkaException;
 import org.apache.kafka.common.Uuid;
 import org.apache.kafka.common.internals.Plugin;
@@ -50,8 +53,6 @@ public final class EmbeddedCoordinator implements AutoCloseable {
         Exit.setShutdownHookAdder((_, _) -> {});
     }
 
-    private final LoadEpochs tenures = new LoadEpochs();
-    private final Map<Integer, Integer> leading = new ConcurrentHashMap<>();
     private final MetricsRegistry yammer = new MetricsRegistry();
     private final Metrics metrics = new Metrics();
     private final GroupCoordinatorService service;
@@ -60,6 +61,8 @@ public final class EmbeddedCoordinator implements AutoCloseable {
     private final TopicUpdates feed;
     private final GroupMemory memory;
     private final LogLoader loader;
+    private final ExecutorService loaderThread;
+    private final ExecutorService deletedTopicsThread;
     private final UnloadedDeletion deletion;
     private final int writeTimeoutMs;
     private volatile boolean closed;
@@ -68,7 +71,9 @@ public final class EmbeddedCoordinator implements AutoCloseable {
     public EmbeddedCoordinator(
             GroupsConfig config,
             CoordinatorLogs logs,
-            RecordObserver passing,
+            TopicLoads loads,
+            Workers workers,
+            RecordObserver observer,
             GroupMemory memory,
             Persister shareStates,
             PartitionMetadataClient endOffsets,
@@ -76,13 +81,24 @@ public final class EmbeddedCoordinator implements AutoCloseable {
             Timer timer) {
         this.memory = memory;
         writeTimeoutMs = config.writeTimeoutMs();
-        loader = new LogLoader(logs, tenures, passing, memory, this::reload, time);
-        deletion = new UnloadedDeletion(logs, tenures, memory, time);
+        // The queue holds one task for each load, and the deletions that clients wait for.
+        loaderThread =
+                workers.bounded(
+                        "group-loader", 1, Integer.MAX_VALUE, Workers.OnFailure.STOP_BROKER);
+        loader =
+                new LogLoader(
+                        logs,
+                        loads,
+                        new GroupRecords(observer, memory),
+                        loaderThread,
+                        (partition, epoch) -> requests().onElection(partition, epoch),
+                        (partition, epoch) -> requests().onResignation(partition, epoch));
+        deletion = new UnloadedDeletion(logs, loader, memory, time);
         GroupCoordinatorConfig settings = CoordinatorSettings.of(config);
         configs = new GroupConfigManager(settings, CoordinatorSettings.share());
         service =
                 new GroupCoordinatorService.Builder(NO_NODE_ID, settings)
-                        .withWriter(new LogWriter(logs, tenures, passing, memory))
+                        .withWriter(loader.newWriter())
                         .withLoader(loader)
                         .withTime(time)
                         .withTimer(timer)
@@ -97,8 +113,10 @@ public final class EmbeddedCoordinator implements AutoCloseable {
                         .withPartitionMetadataClient(endOffsets)
                         .build();
         service.startup(() -> OffsetsTopic.PARTITIONS);
-        known = new CoordinatorTopics(service);
-        feed = new TopicUpdates(known::apply);
+        deletedTopicsThread =
+                workers.limitedByCallers("group-deleted-topics", 1, Workers.OnFailure.LOG);
+        known = new CoordinatorTopics(service, deletedTopicsThread);
+        feed = new TopicUpdates(known::apply, workers);
     }
 
     /** The object that answers requests. */
@@ -145,11 +163,7 @@ public final class EmbeddedCoordinator implements AutoCloseable {
         known.repeatDeletion(topicIds);
     }
 
-    /**
-     * Loads the partition. A partition that is led already is loaded again: its writes under the
-     * earlier epoch would be refused for ever, and the runtime does not reload by itself for a
-     * higher epoch.
-     */
+    /** Loads the partition, even if it is loaded already. */
     public synchronized void becomeLeader(int partition, int leaderEpoch) {
         if (closed) {
             return;
@@ -162,21 +176,12 @@ public final class EmbeddedCoordinator implements AutoCloseable {
                             + partition
                             + " but has no metadata");
         }
-        Integer before = leading.put(partition, leaderEpoch);
-        if (before != null) {
-            resign(partition, true);
-        } else {
-            memory.leads(partition, true);
-        }
-        service.onElection(partition, leaderEpoch);
+        loader.elect(partition, leaderEpoch);
     }
 
     /** Drops the partition's state and loads it again, if this broker leads it. Any thread. */
-    public synchronized void reload(int partition) {
-        Integer epoch = leading.get(partition);
-        if (epoch != null) {
-            becomeLeader(partition, epoch);
-        }
+    public void reload(int partition) {
+        loader.reload(partition);
     }
 
     /** Deletes a group that did not fit into memory; fails with Kafka's exceptions. */
@@ -191,7 +196,7 @@ public final class EmbeddedCoordinator implements AutoCloseable {
 
     private CompletableFuture<Void> writeBetweenLoads(Supplier<CompletableFuture<Void>> write) {
         try {
-            return CompletableFuture.supplyAsync(write, loader.betweenLoads())
+            return CompletableFuture.supplyAsync(write, loaderThread)
                     .thenCompose(committed ->
                             committed
                                     .orTimeout(writeTimeoutMs, TimeUnit.MILLISECONDS)
@@ -204,33 +209,24 @@ public final class EmbeddedCoordinator implements AutoCloseable {
     }
 
     /**
-     * Unloads the partition. The new epoch is not passed to the runtime, which would ignore one
-     * that is not higher than its own; here the order of the calls decides.
+     * Unloads the partition.
      *
      * @param newEpoch an epoch older than the present leadership ends nothing
      * @return whether the partition was led
      */
     public synchronized boolean stopLeading(int partition, OptionalInt newEpoch) {
-        Integer present = leading.get(partition);
-        if (closed || present == null || newEpoch.orElse(present) < present) {
+        int current = loader.leaderEpoch(partition);
+        if (closed || current < 0 || newEpoch.orElse(current) < current) {
             return false;
         }
-        leading.remove(partition);
-        resign(partition, false);
+        loader.resign(partition);
         return true;
-    }
-
-    private void resign(int partition, boolean leadsAgain) {
-        tenures.end(partition);
-        memory.leads(partition, leadsAgain);
-        service.onResignation(partition, OptionalInt.empty());
     }
 
     /** Unloads every partition, for good: later calls have no effect. */
     public synchronized void stopLeading() {
         closed = true;
-        leading.keySet().forEach(partition -> resign(partition, false));
-        leading.clear();
+        IntStream.range(0, OffsetsTopic.PARTITIONS).forEach(loader::resign);
     }
 
     /** Ends the coordinator and its threads. */
@@ -239,8 +235,11 @@ public final class EmbeddedCoordinator implements AutoCloseable {
         closed = true;
         memory.close();
         feed.close();
+        loader.close();
+        loaderThread.close();
         service.shutdown();
         feed.await();
+        deletedTopicsThread.shutdown();
         metrics.close();
         yammer.shutdown();
     }

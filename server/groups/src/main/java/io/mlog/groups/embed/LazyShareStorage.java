@@ -1,5 +1,6 @@
 package io.mlog.groups.embed;
 
+import io.mlog.services.Workers;
 import java.util.HashMap;
 import java.util.Map;
 import java.util.Set;
@@ -16,11 +17,13 @@ import org.jspecify.annotations.Nullable;
  * thread of its own: the callers are threads that serve all other groups too. Any thread.
  */
 public final class LazyShareStorage implements PartitionMetadataClient {
+    private final Workers workers;
     private final Part<Persister> persister;
     private final Part<PartitionMetadataClient> endOffsets;
 
     /** Starts nothing yet. */
-    public LazyShareStorage(ShareStorage shares) {
+    public LazyShareStorage(ShareStorage shares, Workers workers) {
+        this.workers = workers;
         persister = new Part<>(shares::persister);
         endOffsets = new Part<>(shares::endOffsets);
     }
@@ -57,7 +60,7 @@ public final class LazyShareStorage implements PartitionMetadataClient {
     public void close() {}
 
     /** A part whose start has failed is started again by the next use. */
-    private static final class Part<T> {
+    private final class Part<T> {
         private final Supplier<T> start;
         private @Nullable CompletableFuture<T> started; // guarded by this
 
@@ -69,12 +72,7 @@ public final class LazyShareStorage implements PartitionMetadataClient {
             if (started == null || started.isCompletedExceptionally()) {
                 started =
                         CompletableFuture.supplyAsync(
-                                start,
-                                task ->
-                                        Thread.ofPlatform()
-                                                .name("share-start")
-                                                .daemon()
-                                                .start(task));
+                                start, task -> workers.start("share-start", task));
             }
             return started;
         }

@@ -1,180 +1,239 @@
 package io.mlog.groups.embed;
 
 import io.mlog.groups.CoordinatorLogs;
-import io.mlog.groups.embed.LoadEpochs.Tenure;
-import io.mlog.groups.memory.GroupMemory;
-import io.mlog.groups.memory.PartitionLedger;
-import io.mlog.model.MlogException;
 import io.mlog.services.CoordinatorLog;
+import io.mlog.services.PartitionLoad;
+import io.mlog.services.TopicLoads;
+import java.util.HashMap;
+import java.util.Map;
+import java.util.Optional;
+import java.util.OptionalInt;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.Executor;
-import java.util.concurrent.LinkedBlockingQueue;
-import java.util.concurrent.ThreadPoolExecutor;
-import java.util.concurrent.TimeUnit;
-import java.util.concurrent.locks.LockSupport;
+import java.util.function.BiConsumer;
 import java.util.function.IntConsumer;
 import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.utils.Time;
 import org.apache.kafka.coordinator.common.runtime.CoordinatorLoader;
 import org.apache.kafka.coordinator.common.runtime.CoordinatorPlayback;
 import org.apache.kafka.coordinator.common.runtime.CoordinatorRecord;
+import org.apache.kafka.coordinator.common.runtime.PartitionWriter;
+import org.jspecify.annotations.Nullable;
 
 /**
- * Reads a partition from its beginning to its end, uncommitted tail included, into a coordinator's
- * state. Loads run one after the other on a thread that exists only while there are any. The queue
- * is bounded: one load for each partition, superseded ones, which end at once, and the deletions of
- * unloaded groups that clients wait for.
+ * Passes leaderships to one of Kafka's coordinators, and loads its partitions with {@link
+ * PartitionLoad}. Any thread; changes are guarded by the monitor, and no method blocks.
+ *
+ * <p>Kafka's runtime queues elections, and finds the state of a load by its partition alone. The
+ * end of an old load would therefore activate a newer state that is still empty. Only the load of
+ * the last queued election runs, and a load is cancelled before its resignation is queued.
  */
-final class LogLoader implements CoordinatorLoader<CoordinatorRecord> {
-    private static final int IDLE_SECONDS = 10;
-
-    private static final long COMMIT_PATIENCE_NANOS = TimeUnit.SECONDS.toNanos(2);
-    private static final long LOOK_EVERY_NANOS = TimeUnit.MILLISECONDS.toNanos(2);
-
+public final class LogLoader implements CoordinatorLoader<CoordinatorRecord> {
     private final CoordinatorLogs logs;
-    private final LoadEpochs tenures;
-    private final RecordObserver passing;
-    private final GroupMemory memory;
-    private final IntConsumer reload;
-    private final Time time;
-    private final ThreadPoolExecutor executor;
+    private final TopicLoads status;
+    private final CoordinatorRecords records;
+    private final Executor executor;
+    private final BiConsumer<Integer, Integer> onElection;
+    private final BiConsumer<Integer, OptionalInt> onResignation;
+
+    private final Map<Integer, Integer> leaderEpochs = new HashMap<>();
+
+    /** By partition, the number of elections that the runtime has not processed yet. */
+    private final Map<Integer, Integer> queuedElections = new HashMap<>();
+
+    private final Map<Integer, CoordinatorLoad> loads = new ConcurrentHashMap<>();
+    private boolean closed;
 
     /**
-     * Starts no thread yet.
+     * Leads nothing yet.
      *
-     * @param reload begins another load of a partition, with an empty state
+     * @param executor runs the loads one at a time
+     * @param onElection the coordinator's method of that name
+     * @param onResignation the coordinator's method of that name
      */
-    LogLoader(
+    public LogLoader(
             CoordinatorLogs logs,
-            LoadEpochs tenures,
-            RecordObserver passing,
-            GroupMemory memory,
-            IntConsumer reload,
-            Time time) {
-        this.memory = memory;
-        this.reload = reload;
+            TopicLoads status,
+            CoordinatorRecords records,
+            Executor executor,
+            BiConsumer<Integer, Integer> onElection,
+            BiConsumer<Integer, OptionalInt> onResignation) {
         this.logs = logs;
-        this.tenures = tenures;
-        this.passing = passing;
-        this.time = time;
-        executor =
-                new ThreadPoolExecutor(
-                        1,
-                        1,
-                        IDLE_SECONDS,
-                        TimeUnit.SECONDS,
-                        new LinkedBlockingQueue<>(),
-                        Thread.ofPlatform().daemon().name("group-loader").factory());
-        executor.allowCoreThreadTimeOut(true);
+        this.status = status;
+        this.records = records;
+        this.executor = executor;
+        this.onElection = onElection;
+        this.onResignation = onResignation;
     }
 
+    /** Creates the writer for the same coordinator. */
+    public PartitionWriter newWriter() {
+        return new LogWriter(logs, this, records);
+    }
+
+    /**
+     * Loads the partition. A led partition resigns first, because a higher epoch alone causes no
+     * reload.
+     */
+    public synchronized void elect(int partition, int leaderEpoch) {
+        if (closed) {
+            return;
+        }
+        unload(partition, true);
+        if (leaderEpochs.put(partition, leaderEpoch) != null) {
+            onResignation.accept(partition, OptionalInt.empty());
+        }
+        status.reading(partition);
+        queuedElections.merge(partition, 1, Integer::sum);
+        onElection.accept(partition, leaderEpoch);
+    }
+
+    /** Drops the partition's state and loads it again, if this broker leads it. */
+    synchronized void reload(int partition) {
+        if (leaderEpochs.containsKey(partition)) {
+            elect(partition, leaderEpoch(partition));
+        }
+    }
+
+    /** Unloads the partition, if this broker leads it. */
+    public synchronized void resign(int partition) {
+        if (leaderEpochs.remove(partition) != null) {
+            stopServing(partition);
+        }
+    }
+
+    /** The epoch of the partition's last election; -1 after a resignation. */
+    public synchronized int leaderEpoch(int partition) {
+        return leaderEpochs.getOrDefault(partition, -1);
+    }
+
+    /** The load of the partition's current state; null if there is none. Takes no lock. */
+    @Nullable CoordinatorLoad current(int partition) {
+        return loads.get(partition);
+    }
+
+    /** Passes no epoch, because the runtime ignores a resignation without a higher one. */
+    private void stopServing(int partition) {
+        unload(partition, false);
+        status.ended(partition);
+        onResignation.accept(partition, OptionalInt.empty());
+    }
+
+    private void unload(int partition, boolean loadFollows) {
+        CoordinatorLoad load = loads.remove(partition);
+        if (load != null) {
+            load.cancel();
+        }
+        records.unloaded(partition, loadFollows);
+    }
+
+    /** The runtime calls this for each election, and after an append at an unexpected offset. */
     @Override
     public CompletableFuture<LoadSummary> load(
             TopicPartition partition, CoordinatorPlayback<CoordinatorRecord> playback) {
-        memory.loading(partition.partition());
-        CompletableFuture<LoadSummary> done = begin(partition, playback);
-        return done.whenComplete((_, failure) -> {
-            if (failure != null) {
-                memory.loadFailed(partition.partition());
+        return new CompletableFuture<>() {
+            // A load that ended before the runtime listens would be reported out of order.
+            @Override
+            public CompletableFuture<LoadSummary> whenComplete(
+                    BiConsumer<? super LoadSummary, ? super Throwable> action) {
+                CompletableFuture<LoadSummary> result = super.whenComplete(action);
+                begin(partition, playback, this);
+                return result;
             }
-        });
+        };
     }
 
-    /** Runs tasks between the loads. */
-    Executor betweenLoads() {
-        return executor;
-    }
-
-    private CompletableFuture<LoadSummary> begin(
-            TopicPartition partition, CoordinatorPlayback<CoordinatorRecord> playback) {
-        CoordinatorLog log = logs.log(partition.partition()).orElse(null);
-        if (log == null) {
-            return CompletableFuture.failedFuture(
-                    KafkaErrors.notLeader(partition + " has no replica on this broker"));
-        }
-        int epoch = log.leaderEpoch();
-        if (epoch < 0) {
-            return CompletableFuture.failedFuture(
-                    KafkaErrors.notLeader("this broker does not lead " + partition));
-        }
-        Tenure tenure = tenures.begin(partition.partition(), epoch);
-        CompletableFuture<LoadSummary> done = new CompletableFuture<>();
-        long queuedMs = time.milliseconds();
-        long patientUntilNanos = time.nanoseconds() + COMMIT_PATIENCE_NANOS;
-        executor.execute(() -> {
-            awaitCommitted(log, tenure, patientUntilNanos);
-            run(partition, log, tenure, playback, queuedMs, done);
-        });
-        return done;
-    }
-
-    private void run(
-            TopicPartition partition,
-            CoordinatorLog log,
-            Tenure tenure,
+    private synchronized void begin(
+            TopicPartition name,
             CoordinatorPlayback<CoordinatorRecord> playback,
-            long queuedMs,
             CompletableFuture<LoadSummary> done) {
-        if (tenure.superseded()) {
+        int partition = name.partition();
+        queuedElections.computeIfPresent(partition, (_, count) -> count == 1 ? null : count - 1);
+        if (queuedElections.containsKey(partition) || !leaderEpochs.containsKey(partition)) {
             return;
         }
-        try {
-            long startMs = time.milliseconds();
-            int number = partition.partition();
-            PartitionLedger ledger = memory.newLedger();
-            LogReplay replay = new LogReplay(partition, log, tenure, playback, passing, ledger);
-            passing.loading(number);
-            if (memory.isOversized(number)) {
-                replay.count();
-                memory.select(number, ledger);
-                replay.replaySelected();
-            } else if (!replay.replayAll(memory.roomBytes(number))) {
-                memory.oversized(number);
-                reload.accept(number);
-                return;
+        CoordinatorLog log = logs.log(partition).orElse(null);
+        int epoch = log == null ? -1 : log.leaderEpoch();
+        if (log == null || epoch < 0) {
+            stopServing(partition);
+            return;
+        }
+        unload(partition, true);
+        Attempt attempt = new Attempt(name, log, epoch, playback, done);
+        loads.put(partition, attempt.load);
+        executor.execute(attempt.reader::run);
+    }
+
+    /**
+     * Fills one empty state. A failure replaces the state, so it keeps no memory until the retry.
+     */
+    private final class Attempt implements PartitionLoad.Target {
+        private final PartitionLoad reader;
+        private final CoordinatorLoad load;
+        private final CompletableFuture<LoadSummary> done;
+        private final long startMs = Time.SYSTEM.milliseconds();
+        private Optional<Runnable> beforeServing = Optional.empty();
+
+        Attempt(
+                TopicPartition name,
+                CoordinatorLog log,
+                int epoch,
+                CoordinatorPlayback<CoordinatorRecord> playback,
+                CompletableFuture<LoadSummary> done) {
+            this.done = done;
+            reader = new PartitionLoad(status, name.partition(), log, epoch, executor, this);
+            load = new CoordinatorLoad(name, epoch, reader, playback);
+        }
+
+        /**
+         * Reads everything in one task, because a load's memory limit depends on the earlier loads.
+         */
+        @Override
+        public boolean replay() {
+            beforeServing = records.replay(load);
+            if (beforeServing.isEmpty()) {
+                ifCurrent(LogLoader.this::reload);
             }
-            if (log.leaderEpoch() != tenure.epoch()) {
-                throw KafkaErrors.notLeader(
-                        "this broker lost the leadership of " + partition + " while loading it");
+            return false;
+        }
+
+        @Override
+        public void loaded() {
+            beforeServing.orElseThrow().run();
+            done.complete(load.summary(startMs));
+        }
+
+        @Override
+        public void failed() {
+            ifCurrent(LogLoader.this::reload);
+        }
+
+        @Override
+        public void leadershipLost() {
+            ifCurrent(LogLoader.this::stopServing);
+        }
+
+        private void ifCurrent(IntConsumer action) {
+            synchronized (LogLoader.this) {
+                if (load.equals(current(load.partition()))) {
+                    action.accept(load.partition());
+                }
             }
-            LoadSummary summary =
-                    new LoadSummary(
-                            startMs,
-                            time.milliseconds(),
-                            startMs - queuedMs,
-                            replay.records(),
-                            replay.bytes());
-            tenure.unlessSuperseded(() -> {
-                passing.loadingEnds(number, tenure.epoch());
-                memory.loaded(number, ledger);
-                done.complete(summary);
-            });
-        } catch (MlogException e) {
-            tenure.unlessSuperseded(() -> done.completeExceptionally(KafkaErrors.of(e)));
-        } catch (RuntimeException e) {
-            tenure.unlessSuperseded(() -> done.completeExceptionally(e));
         }
     }
 
     /**
-     * Waits until the records of the previous leader are committed, which takes a moment after an
-     * election. A coordinator that starts earlier would return offsets older than the acknowledged
-     * ones, or none. A tail that stays uncommitted for longer is loaded as uncommitted. Partitions
-     * elected together share one wait.
+     * Cancels all loads. Kafka would log an error for a resignation that its shutdown overtakes, so
+     * none is queued.
      */
-    private void awaitCommitted(CoordinatorLog log, Tenure tenure, long untilNanos) {
-        long end = log.endOffset();
-        while (log.highWatermark() < end
-                && !tenure.superseded()
-                && time.nanoseconds() - untilNanos < 0) {
-            LockSupport.parkNanos(LOOK_EVERY_NANOS);
-        }
-    }
-
-    /** The coordinator closes this. A running load ends after its current batch. */
     @Override
-    public void close() {
-        tenures.endAll();
-        executor.close();
+    public synchronized void close() {
+        closed = true;
+        for (int partition : leaderEpochs.keySet()) {
+            unload(partition, false);
+            status.ended(partition);
+        }
+        leaderEpochs.clear();
     }
 }

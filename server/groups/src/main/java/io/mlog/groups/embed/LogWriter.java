@@ -1,9 +1,6 @@
 package io.mlog.groups.embed;
 
 import io.mlog.groups.CoordinatorLogs;
-import io.mlog.groups.embed.LoadEpochs.Tenure;
-import io.mlog.groups.memory.GroupMemory;
-import io.mlog.groups.memory.PartitionLedger;
 import io.mlog.model.MlogException;
 import io.mlog.services.CoordinatorLog;
 import io.mlog.services.ProduceCommand;
@@ -11,22 +8,15 @@ import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import org.apache.kafka.common.TopicPartition;
-import org.apache.kafka.common.errors.UnsupportedVersionException;
-import org.apache.kafka.common.record.internal.ControlRecordType;
 import org.apache.kafka.common.record.internal.MemoryRecords;
-import org.apache.kafka.common.record.internal.MutableRecordBatch;
-import org.apache.kafka.common.record.internal.Record;
-import org.apache.kafka.coordinator.common.runtime.CoordinatorRecord;
 import org.apache.kafka.coordinator.common.runtime.PartitionWriter;
-import org.apache.kafka.coordinator.group.GroupCoordinatorRecordSerde;
 import org.apache.kafka.storage.internals.log.LogConfig;
 import org.apache.kafka.storage.internals.log.VerificationGuard;
-import org.jspecify.annotations.Nullable;
 
 /**
  * Writes a coordinator's records, only under the leader epoch in which its state was loaded ({@link
- * LoadEpochs}). The batches are appended without a copy: the log sets offsets and leader epoch in
- * place. Called by the coordinator's threads, one for a partition at a time.
+ * CoordinatorLoad}). The batches are appended without a copy: the log sets offsets and leader epoch
+ * in place. Called by the coordinator's threads, one for a partition at a time.
  */
 final class LogWriter implements PartitionWriter {
     /**
@@ -38,36 +28,28 @@ final class LogWriter implements PartitionWriter {
     private static final short FIRST_MARKER_THAT_RAISES = 2;
 
     private final CoordinatorLogs logs;
-    private final LoadEpochs tenures;
-    private final RecordObserver passing;
-    private final GroupMemory memory;
-    private final GroupCoordinatorRecordSerde serde = new GroupCoordinatorRecordSerde();
+    private final LogLoader loader;
+    private final CoordinatorRecords accounting;
     private final Map<Listener, CoordinatorLog.Registration> listening = new ConcurrentHashMap<>();
     private final Map<Integer, LogConfig> configs = new ConcurrentHashMap<>();
 
-    LogWriter(
-            CoordinatorLogs logs, LoadEpochs tenures, RecordObserver passing, GroupMemory memory) {
-        this.memory = memory;
+    LogWriter(CoordinatorLogs logs, LogLoader loader, CoordinatorRecords accounting) {
         this.logs = logs;
-        this.tenures = tenures;
-        this.passing = passing;
+        this.loader = loader;
+        this.accounting = accounting;
     }
 
-    /**
-     * The log reports the high watermark at once: a coordinator that has loaded records above it
-     * would otherwise wait for its next move, which may never happen.
-     */
     @Override
     public void registerListener(TopicPartition partition, Listener listener) {
-        Tenure tenure = tenure(partition);
+        CoordinatorLoad load = currentLoad(partition);
         listening.put(
                 listener,
                 log(partition)
                         .onHighWatermark(
-                                tenure.epoch(),
+                                load.epoch(),
                                 offset ->
                                         listener.onHighWatermarkUpdated(
-                                                partition, tenure.log().highWatermark(offset))));
+                                                partition, load.log().highWatermark(offset))));
     }
 
     @Override
@@ -92,61 +74,21 @@ final class LogWriter implements PartitionWriter {
             VerificationGuard guard,
             MemoryRecords records,
             short transactionVersion) {
+        CoordinatorLoad load = currentLoad(partition);
         long end;
         try {
-            Tenure tenure = tenure(partition);
             end =
-                    tenure.log()
+                    load.log()
                             .append(
                                     log(partition),
-                                    tenure.epoch(),
+                                    load.epoch(),
                                     records.buffer().duplicate(),
                                     transactionVersion >= FIRST_MARKER_THAT_RAISES);
         } catch (MlogException e) {
             throw KafkaErrors.of(e);
         }
-        show(partition.partition(), records);
+        accounting.appended(load, records);
         return end;
-    }
-
-    private void show(int partition, MemoryRecords records) {
-        PartitionLedger ledger = memory.find(partition);
-        for (MutableRecordBatch batch : records.batches()) {
-            for (Record record : batch) {
-                if (batch.isControlBatch()) {
-                    boolean commit =
-                            ControlRecordType.parse(record.key()) == ControlRecordType.COMMIT;
-                    if (ledger != null) {
-                        ledger.endTransaction(batch.producerId(), commit);
-                    }
-                    passing.ended(partition, batch.producerId(), record.timestamp(), commit);
-                } else {
-                    show(partition, ledger, batch, record);
-                }
-            }
-        }
-        passing.batchEnds(partition);
-    }
-
-    private void show(
-            int partition,
-            @Nullable PartitionLedger ledger,
-            MutableRecordBatch batch,
-            Record record) {
-        CoordinatorRecord decoded = serde.deserialize(record.key(), record.value());
-        if (ledger != null) {
-            ledger.apply(
-                    record.offset(),
-                    record.timestamp(),
-                    batch.producerId(),
-                    decoded,
-                    record.valueSize());
-        }
-        if (batch.isTransactional()) {
-            passing.staged(partition, batch.producerId(), decoded);
-        } else {
-            passing.written(partition, record.timestamp(), decoded);
-        }
     }
 
     private CoordinatorLog log(TopicPartition partition) {
@@ -155,12 +97,12 @@ final class LogWriter implements PartitionWriter {
                         () -> KafkaErrors.notLeader(partition + " has no replica on this broker"));
     }
 
-    private Tenure tenure(TopicPartition partition) {
-        Tenure tenure = tenures.present(partition.partition());
-        if (tenure == null) {
+    private CoordinatorLoad currentLoad(TopicPartition partition) {
+        CoordinatorLoad load = loader.current(partition.partition());
+        if (load == null) {
             throw KafkaErrors.notLeader("this broker no longer leads " + partition);
         }
-        return tenure;
+        return load;
     }
 
     /** The log keeps the guard itself, and looks at it in {@link #append}. */
@@ -184,10 +126,9 @@ final class LogWriter implements PartitionWriter {
                                         : failure));
     }
 
-    /** The offsets topic is compacted; only the state coordinator of share groups calls this. */
+    /** Only the share coordinator calls this. */
     @Override
     public CompletableFuture<Void> deleteRecords(TopicPartition partition, long beforeOffset) {
-        return CompletableFuture.failedFuture(
-                new UnsupportedVersionException("the offsets topic cannot be truncated"));
+        return logs.deleteBefore(partition.partition(), beforeOffset).thenAccept(_ -> {});
     }
 }

@@ -1,11 +1,10 @@
 package io.mlog.groups.embed;
 
 import io.mlog.groups.GroupTopics;
-import java.util.concurrent.ArrayBlockingQueue;
-import java.util.concurrent.BlockingQueue;
+import io.mlog.services.Workers;
+import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Semaphore;
 import java.util.function.Consumer;
-import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -24,13 +23,13 @@ final class TopicUpdates {
     static final int MAX_WAITING = 64;
 
     private final Consumer<GroupTopics> coordinator;
-    private final BlockingQueue<GroupTopics> waiting = new ArrayBlockingQueue<>(MAX_WAITING);
-    private final Semaphore turn = new Semaphore(1);
-    private boolean running;
+    private final ExecutorService thread;
+    private final Semaphore queueSlots = new Semaphore(MAX_WAITING);
     private volatile boolean fed;
     private volatile boolean closed;
 
-    TopicUpdates(Consumer<GroupTopics> coordinator) {
+    TopicUpdates(Consumer<GroupTopics> coordinator, Workers workers) {
+        this.thread = workers.limitedByCallers("group-topics", 1, Workers.OnFailure.LOG);
         this.coordinator = coordinator;
     }
 
@@ -44,13 +43,13 @@ final class TopicUpdates {
             fed = true;
             return;
         }
-        waiting.put(topics);
-        synchronized (this) {
-            if (!running) {
-                running = true;
-                Thread.ofVirtual().name("group-topics").start(this::drain);
+        queueSlots.acquire();
+        thread.execute(() -> {
+            queueSlots.release();
+            if (!closed) {
+                apply(topics);
             }
-        }
+        });
     }
 
     /** Whether the coordinator has the first view. */
@@ -58,18 +57,7 @@ final class TopicUpdates {
         return fed;
     }
 
-    private void drain() {
-        turn.acquireUninterruptibly();
-        try {
-            for (GroupTopics topics = take(); topics != null; topics = take()) {
-                handOn(topics);
-            }
-        } finally {
-            turn.release();
-        }
-    }
-
-    private void handOn(GroupTopics topics) {
+    private void apply(GroupTopics topics) {
         try {
             coordinator.accept(topics);
         } catch (RuntimeException e) {
@@ -82,15 +70,6 @@ final class TopicUpdates {
         }
     }
 
-    private synchronized @Nullable GroupTopics take() {
-        if (closed) {
-            waiting.clear();
-        }
-        GroupTopics taken = waiting.poll();
-        running = taken != null;
-        return taken;
-    }
-
     /** Passes nothing more on. */
     void close() {
         closed = true;
@@ -98,7 +77,6 @@ final class TopicUpdates {
 
     /** Waits for the present call; the coordinator was closed, so that call ends soon. */
     void await() {
-        turn.acquireUninterruptibly();
-        turn.release();
+        thread.close();
     }
 }

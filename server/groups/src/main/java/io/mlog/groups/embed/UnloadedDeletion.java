@@ -2,7 +2,6 @@ package io.mlog.groups.embed;
 
 import io.mlog.groups.CoordinatorLogs;
 import io.mlog.groups.OffsetsTopic;
-import io.mlog.groups.embed.LoadEpochs.Tenure;
 import io.mlog.groups.memory.GroupMemory;
 import io.mlog.groups.memory.PartitionLedger;
 import io.mlog.model.ErrorCode;
@@ -35,14 +34,14 @@ final class UnloadedDeletion {
     private static final int RECORD_OVERHEAD_BYTES = 32;
 
     private final CoordinatorLogs logs;
-    private final LoadEpochs tenures;
+    private final LogLoader loader;
     private final GroupMemory memory;
     private final Time time;
     private final GroupCoordinatorRecordSerde serde = new GroupCoordinatorRecordSerde();
 
-    UnloadedDeletion(CoordinatorLogs logs, LoadEpochs tenures, GroupMemory memory, Time time) {
+    UnloadedDeletion(CoordinatorLogs logs, LogLoader loader, GroupMemory memory, Time time) {
         this.logs = logs;
-        this.tenures = tenures;
+        this.loader = loader;
         this.memory = memory;
         this.time = time;
     }
@@ -76,15 +75,15 @@ final class UnloadedDeletion {
                                 new ApiMessageAndVersion(value, (short) 0))));
     }
 
-    private record Target(CoordinatorLog log, Tenure tenure, PartitionLedger ledger) {}
+    private record Target(CoordinatorLog log, CoordinatorLoad load, PartitionLedger ledger) {}
 
     private Target targetOf(String group) {
         int partition = OffsetsTopic.partitionFor(group);
-        // The tenure first: a load that begins in between removes the ledger.
-        Tenure tenure = tenures.present(partition);
+        // Get the load first: a newer one that begins in between removes the ledger.
+        CoordinatorLoad load = loader.current(partition);
         PartitionLedger ledger = memory.ledgerOf(group);
         CoordinatorLog log = logs.log(partition).orElse(null);
-        if (tenure == null || log == null) {
+        if (load == null || log == null) {
             throw Errors.NOT_COORDINATOR.exception();
         }
         if (!ledger.isUnloaded(group)) {
@@ -93,7 +92,7 @@ final class UnloadedDeletion {
                             : Errors.GROUP_ID_NOT_FOUND)
                     .exception();
         }
-        return new Target(log, tenure, ledger);
+        return new Target(log, load, ledger);
     }
 
     /** Removes as many of the first keys as fit into a batch, and returns their tombstones. */
@@ -121,9 +120,7 @@ final class UnloadedDeletion {
         CompletableFuture<Void> committed;
         try {
             committed =
-                    to.tenure
-                            .log()
-                            .insert(to.log, to.tenure.epoch(), batch.buffer(), encoded.length);
+                    to.load.log().insert(to.log, to.load.epoch(), batch.buffer(), encoded.length);
         } catch (MlogException e) {
             throw (e.code() == ErrorCode.NOT_LEADER
                             ? Errors.NOT_COORDINATOR

@@ -43,7 +43,6 @@ public final class GroupMemory {
     /** One partition; written under the monitor of all. */
     private static final class Slot {
         private volatile boolean led;
-        private volatile boolean failed;
         private volatile @Nullable PartitionLedger ledger;
         private boolean oversized;
         private long nextReloadMs = Long.MIN_VALUE;
@@ -88,9 +87,7 @@ public final class GroupMemory {
             throw Errors.COORDINATOR_NOT_AVAILABLE.exception();
         }
         if (ledger == null) {
-            throw (slot.led && !slot.failed
-                            ? Errors.COORDINATOR_LOAD_IN_PROGRESS
-                            : Errors.NOT_COORDINATOR)
+            throw (slot.led ? Errors.COORDINATOR_LOAD_IN_PROGRESS : Errors.NOT_COORDINATOR)
                     .exception();
         }
         return ledger;
@@ -98,8 +95,7 @@ public final class GroupMemory {
 
     /** Whether a partition that this broker leads is not loaded yet. */
     public boolean isLoading() {
-        return Arrays.stream(slots)
-                .anyMatch(slot -> slot.led && !slot.failed && slot.ledger == null);
+        return Arrays.stream(slots).anyMatch(slot -> slot.led && slot.ledger == null);
     }
 
     /** The ledgers of the loaded partitions. */
@@ -119,25 +115,15 @@ public final class GroupMemory {
 
     // ---- leaderships and loads
 
-    /** This broker begins or ceases to lead the partition. */
+    /** Drops the partition's ledger, before a load or at the end of a leadership. */
     public synchronized void leads(int partition, boolean led) {
         slots[partition].led = led;
-        loading(partition);
+        slots[partition].replace(null);
     }
 
     /** The coordinator has ended. */
     public void close() {
         closed = true;
-    }
-
-    /** A load begins; the present ledger is void. */
-    public synchronized void loading(int partition) {
-        slots[partition].failed = false;
-        slots[partition].replace(null);
-    }
-
-    public synchronized void loadFailed(int partition) {
-        slots[partition].failed = true;
     }
 
     /** An empty ledger for a load. */

@@ -10,7 +10,6 @@ import io.mlog.model.TopicId;
 import java.util.OptionalInt;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CountDownLatch;
-import java.util.concurrent.atomic.AtomicLong;
 import java.util.concurrent.locks.LockSupport;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
@@ -158,69 +157,55 @@ final class CoordinatorTrapsTest {
                 .isEqualTo(ErrorCode.NOT_COORDINATOR);
     }
 
-    /** The high watermark passes what was read while it is read, and then never moves again. */
+    /** The previous leader may have acknowledged the tail, so any older offset could be stale. */
     @Test
-    void highWatermarkIsToldToACoordinatorThatWasLoaded() {
-        commit(1);
-        log.hold();
-        long end = log.endOffset();
-        CompletableFuture<Void> waiting = broker.commit(GROUP, "orders", 0, 2);
-        log.awaitAppend(end);
-        assertThat(committed()).isEqualTo(1);
-        broker.resign(2);
-        assertThat(GroupsBroker.refusal(waiting)).isEqualTo(ErrorCode.NOT_COORDINATOR);
-        try (GroupsBroker next = second()) {
-            log.beforeNextRead(log::commitAll);
-            next.leadInSpiteOf(log, 2);
-            while (next.committed(GROUP, "orders", 0) != 2) {
-                LockSupport.parkNanos(1_000_000);
-            }
-        }
-    }
-
-    /** Else it would tell offsets that are older than what was acknowledged. */
-    @Test
-    void loadWaitsUntilWhatTheLeaderBeforeWroteIsCommitted() {
-        commit(1);
-        log.hold();
-        long end = log.endOffset();
-        broker.commit(GROUP, "orders", 0, 2);
-        log.awaitAppend(end);
-        broker.resign(2);
-        AtomicLong atFirstRead = new AtomicLong();
-        try (GroupsBroker next = second()) {
-            log.beforeNextRead(() -> atFirstRead.set(log.highWatermark()));
-            broker.logs.lead(2);
-            log.commitAllAtLook(10);
-            next.groups.becomeLeader(PARTITION, 2);
-            next.awaitLoaded(GROUP);
-
-            assertThat(atFirstRead).hasValue(log.endOffset());
-            assertThat(next.committed(GROUP, "orders", 0)).isEqualTo(2);
-        }
-    }
-
-    @Test
-    void uncommittedTailIsLoadedAndToldAsItIsCommitted() {
+    void noOffsetIsReturnedUntilTheWholeTailIsCommitted() {
         commit(1);
         log.hold();
         long second = log.endOffset();
-        broker.commit(GROUP, "orders", 0, 2);
+        CompletableFuture<Void> waiting = broker.commit(GROUP, "orders", 0, 2);
         log.awaitAppend(second);
         long third = log.endOffset();
         broker.commit(GROUP, "orders", 0, 3);
         log.awaitAppend(third);
+        assertThat(committed()).isEqualTo(1);
         broker.resign(2);
+        assertThat(GroupsBroker.refusal(waiting)).isEqualTo(ErrorCode.NOT_COORDINATOR);
+
         try (GroupsBroker next = second()) {
-            next.leadInSpiteOf(log, 2);
-            assertThat(next.committed(GROUP, "orders", 0)).isEqualTo(1);
+            next.leadAndAwaitTail(log, 2);
+            next.time.advance(60_000);
             log.commit(third);
-            while (next.committed(GROUP, "orders", 0) != 2) {
-                LockSupport.parkNanos(1_000_000);
-            }
+            // Loads run in order, and the waiting one does not delay another partition.
+            int other = (PARTITION + 1) % OffsetsTopic.PARTITIONS;
+            next.groups.becomeLeader(other, 2);
+            next.awaitLoaded(GroupsBroker.groupOf(other));
+            assertLoading(next);
+
             log.commitAll();
-            while (next.committed(GROUP, "orders", 0) != 3) {
-                LockSupport.parkNanos(1_000_000);
+            next.awaitLoaded(GROUP);
+            assertThat(next.committed(GROUP, "orders", 0)).isEqualTo(3);
+            assertThat(log.listeners()).isEqualTo(1);
+        }
+    }
+
+    private static void assertLoading(GroupsBroker coordinator) {
+        assertThat(GroupsBroker.refusal(coordinator.groups.committed(GROUP)))
+                .isEqualTo(ErrorCode.COORDINATOR_LOAD_IN_PROGRESS);
+    }
+
+    /** The runtime processes these elections only after their leaderships have ended. */
+    @Test
+    void queuedElectionsNeverActivateAnEmptyOrFailedState() {
+        commit(1);
+        for (int epoch = 2; epoch <= 600; epoch++) {
+            log.lose();
+            broker.groups.stopLeading(PARTITION, OptionalInt.empty());
+            log.lead(epoch);
+            broker.groups.becomeLeader(PARTITION, epoch);
+            if (epoch % 6 == 0) {
+                broker.awaitLoaded(GROUP);
+                assertThat(committed()).isEqualTo(1);
             }
         }
     }
@@ -299,13 +284,12 @@ final class CoordinatorTrapsTest {
         log.remove(base -> base == gap);
         broker.resign(2);
         try (GroupsBroker next = second()) {
-            next.leadInSpiteOf(log, 2);
-            assertThat(next.committed(GROUP, "orders", 0)).isEqualTo(1);
-            assertThat(next.committed(GROUP, "orders", 1)).isEqualTo(-1);
+            next.leadAndAwaitTail(log, 2);
+            assertLoading(next);
             log.commitAll();
-            while (next.committed(GROUP, "orders", 1) != 7) {
-                LockSupport.parkNanos(1_000_000);
-            }
+            next.awaitLoaded(GROUP);
+            assertThat(next.committed(GROUP, "orders", 0)).isEqualTo(1);
+            assertThat(next.committed(GROUP, "orders", 1)).isEqualTo(7);
         }
     }
 

@@ -1,5 +1,7 @@
 package io.mlog.groups.coordinator;
 
+import static org.assertj.core.api.Assertions.assertThat;
+
 import io.mlog.groups.GroupTopics;
 import io.mlog.groups.GroupsConfig;
 import io.mlog.groups.OffsetsTopic;
@@ -11,6 +13,8 @@ import io.mlog.services.GroupCaller;
 import io.mlog.services.GroupCommit;
 import io.mlog.services.GroupRequest;
 import io.mlog.services.MemoryBudget;
+import io.mlog.services.TopicLoads;
+import io.mlog.services.Workers;
 import java.nio.ByteBuffer;
 import java.time.Duration;
 import java.util.Collections;
@@ -34,9 +38,6 @@ import org.apache.kafka.common.protocol.MessageUtil;
  * speaks to it in bytes.
  */
 final class GroupsBroker implements AutoCloseable {
-    /** How long a load waits until what it finds is committed. */
-    private static final long COMMIT_PATIENCE_MS = 2_000;
-
     /** Longer than any test takes. */
     private static final Duration GIVE_UP = Duration.ofMinutes(5);
 
@@ -48,6 +49,7 @@ final class GroupsBroker implements AutoCloseable {
     final KafkaGroups groups;
     final FakeCreation creation = new FakeCreation(this);
     private final Map<String, GroupTopics.Topic> topics = new LinkedHashMap<>();
+    private final CompletableFuture<Throwable> bug = new CompletableFuture<>();
     private long topicsVersion;
 
     /** A broker that leads nothing yet. */
@@ -58,7 +60,18 @@ final class GroupsBroker implements AutoCloseable {
     GroupsBroker(MemoryLogs logs, GroupsConfig config, MemoryBudget budget) {
         this.logs = logs;
         shares = logs.shares;
-        groups = new KafkaGroups(config, logs, creation, shares, budget, time, time, GIVE_UP);
+        groups =
+                new KafkaGroups(
+                        config,
+                        logs,
+                        new TopicLoads(OffsetsTopic.NAME, "groups", time),
+                        new Workers(bug::complete),
+                        creation,
+                        shares,
+                        budget,
+                        time,
+                        time,
+                        GIVE_UP);
     }
 
     /** A broker that leads every partition, and the topic {@code orders} of 4 partitions. */
@@ -99,15 +112,14 @@ final class GroupsBroker implements AutoCloseable {
         awaitAllLoaded();
     }
 
-    /** The same when {@code held} does not commit, and its loader has waited for that in vain. */
-    void leadInSpiteOf(MemoryLog held, int epoch) {
-        long looks = held.looks();
+    /**
+     * Leads everything, and returns when the load of {@code held} waits for its uncommitted tail.
+     */
+    void leadAndAwaitTail(MemoryLog held, int epoch) {
         beginToLead(epoch);
-        while (held.looks() == looks) {
+        while (held.listeners() == 0) {
             LockSupport.parkNanos(1_000_000);
         }
-        time.advance(COMMIT_PATIENCE_MS);
-        awaitAllLoaded();
     }
 
     private void beginToLead(int epoch) {
@@ -206,5 +218,6 @@ final class GroupsBroker implements AutoCloseable {
     @Override
     public void close() {
         groups.close();
+        assertThat(bug).isNotDone();
     }
 }

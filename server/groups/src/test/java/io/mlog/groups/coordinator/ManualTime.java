@@ -9,7 +9,7 @@ import org.apache.kafka.server.util.timer.TimerTaskEntry;
 import org.jspecify.annotations.Nullable;
 
 /** A clock and a timer that move when a test says so; what is due runs on the test's thread. */
-final class ManualTime implements Time, Timer {
+final class ManualTime implements Time, Timer, io.mlog.services.Timer {
     private final PriorityQueue<TimerTaskEntry> waiting =
             new PriorityQueue<>(
                     Comparator.comparingLong((TimerTaskEntry task) -> task.expirationMs));
@@ -45,6 +45,24 @@ final class ManualTime implements Time, Timer {
         synchronized (this) {
             waiting.add(new TimerTaskEntry(task, nowMs + task.delayMs));
         }
+    }
+
+    @Override
+    public Cancellable after(long delayMs, Runnable action) {
+        TimerTask task =
+                new TimerTask(delayMs) {
+                    @Override
+                    public void run() {
+                        action.run();
+                    }
+                };
+        add(task);
+        return task::cancel;
+    }
+
+    @Override
+    public long nowMs() {
+        return milliseconds();
     }
 
     @Override

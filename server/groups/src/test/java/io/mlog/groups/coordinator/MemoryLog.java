@@ -34,8 +34,6 @@ final class MemoryLog implements CoordinatorLog {
     private boolean held;
     private @Nullable ErrorCode refusal;
     private boolean ambiguous;
-    private int looksBeforeCommit;
-    private long looks;
     private @Nullable Runnable beforeRead;
     private @Nullable Runnable beforeAppend;
 
@@ -58,11 +56,6 @@ final class MemoryLog implements CoordinatorLog {
     synchronized void commitAll() {
         held = false;
         commit(end);
-    }
-
-    /** Everything is committed when the high watermark has been looked at so often. */
-    synchronized void commitAllAtLook(int number) {
-        looksBeforeCommit = number;
     }
 
     synchronized void commit(long offset) {
@@ -107,11 +100,6 @@ final class MemoryLog implements CoordinatorLog {
         while (endOffset() <= offset) {
             LockSupport.parkNanos(1_000_000);
         }
-    }
-
-    /** How often the high watermark was looked at. */
-    synchronized long looks() {
-        return looks;
     }
 
     synchronized int listeners() {
@@ -197,10 +185,6 @@ final class MemoryLog implements CoordinatorLog {
 
     @Override
     public synchronized long highWatermark() {
-        looks++;
-        if (looksBeforeCommit > 0 && --looksBeforeCommit == 0) {
-            commitAll();
-        }
         return highWatermark;
     }
 

@@ -8,6 +8,9 @@ import io.mlog.schemas.state.LogRecords;
 import io.mlog.schemas.state.RegistryException;
 import io.mlog.schemas.state.RegistryException.Code;
 import io.mlog.schemas.state.RegistryState;
+import io.mlog.services.FindingReport;
+import io.mlog.services.Timer;
+import io.mlog.services.TopicLoads;
 import java.util.Map;
 import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
@@ -30,6 +33,7 @@ public final class LogFollower {
     private static final long OUTDATED_MS = 3_600_000;
 
     private static final int LOGGED_RECORDS = 10;
+    private static final int PARTITION = 0;
 
     private final RegistryLog log;
     private final Worker worker;
@@ -37,13 +41,14 @@ public final class LogFollower {
     private final long maxBytes;
     private final Runnable changed;
     private final RecordedIds ids;
+    private final TopicLoads loads;
 
     private TopicId topicId = TopicId.ZERO;
     private long nextOffset;
     private boolean loaded;
     private long readMs;
     private int unreadable;
-    private boolean refreshing;
+    private Timer.@Nullable Cancellable refresh;
     private @Nullable RegistryException lastFailure;
 
     /**
@@ -66,6 +71,7 @@ public final class LogFollower {
         this.worker = worker;
         this.state = state;
         this.maxBytes = maxBytes;
+        this.loads = new TopicLoads(log.topic(), "schemas", worker.timer());
         this.ids = new RecordedIds(log, worker, state);
         this.changed =
                 () -> {
@@ -79,6 +85,11 @@ public final class LogFollower {
      */
     public Map<String, Integer> lostIds() {
         return ids.lost();
+    }
+
+    /** Reports a read of the topic that fails or does not finish. Any thread. */
+    public void report(FindingReport report) {
+        loads.report(report);
     }
 
     /** Whether the state was complete at some time, so that what it contains can be served. */
@@ -122,6 +133,7 @@ public final class LogFollower {
     private void begin() {
         round = nextRound;
         nextRound = null;
+        loads.reading(PARTITION);
         ids.beforeRead();
         read(worker.nowMs() + PATIENCE_MS);
     }
@@ -248,22 +260,34 @@ public final class LogFollower {
         CompletableFuture<Void> ended = Objects.requireNonNull(round);
         lastFailure = failure;
         if (failure == null) {
+            loads.ended(PARTITION);
             ended.complete(null);
         } else {
+            loads.failed(PARTITION, String.valueOf(failure.getMessage()));
             ended.completeExceptionally(failure);
         }
         round = null;
         if (nextRound != null) {
             begin();
-        } else if (!refreshing && !topicId.equals(TopicId.ZERO)) {
-            refreshing = true;
-            worker.after(REFRESH_MS, this::refresh);
+        } else if (failure != null) {
+            scheduleRefresh(loads.retryDelayMs(PARTITION));
+        } else if (refresh == null && !topicId.equals(TopicId.ZERO)) {
+            // Validation asks only about unknown IDs, so it would otherwise never learn of a
+            // delete.
+            scheduleRefresh(REFRESH_MS);
         }
     }
 
-    /** Validation asks only about unknown IDs, so it would otherwise never learn of a delete. */
-    private void refresh() {
-        refreshing = false;
-        var _ = catchUp();
+    private void scheduleRefresh(long delayMs) {
+        if (refresh != null) {
+            refresh.cancel();
+        }
+        refresh =
+                worker.after(
+                        delayMs,
+                        () -> {
+                            refresh = null;
+                            var _ = catchUp();
+                        });
     }
 }

@@ -1,14 +1,10 @@
 package io.mlog.shares.cluster;
 
-import io.mlog.services.CoordinatorLog;
-import java.util.Optional;
+import io.mlog.groups.CoordinatorLogs;
 import java.util.concurrent.CompletableFuture;
 
 /** The partitions of {@code __share_group_state} that this broker hosts. Any thread. */
-public interface StateLogs {
-    /** The log of that partition, if this broker has a replica of it. */
-    Optional<CoordinatorLog> log(int partition);
-
-    /** Raises the log start offset of a partition that this broker leads. */
+public interface StateLogs extends CoordinatorLogs {
+    @Override
     CompletableFuture<?> deleteBefore(int partition, long offset);
 }

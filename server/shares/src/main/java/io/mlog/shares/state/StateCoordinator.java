@@ -4,14 +4,17 @@ import io.mlog.core.metadata.image.MetadataImage;
 import io.mlog.core.metadata.image.TopicImage;
 import io.mlog.groups.GroupTopics;
 import io.mlog.groups.embed.KafkaMetadataView;
-import io.mlog.groups.embed.LoadEpochs;
+import io.mlog.groups.embed.LogLoader;
 import io.mlog.groups.embed.SilentRuntimeMetrics;
+import io.mlog.model.InternalTopics;
 import io.mlog.services.CoordinatorLog;
+import io.mlog.services.FindingReport;
+import io.mlog.services.TopicLoads;
 import io.mlog.shares.cluster.ShareContext;
 import java.util.Collections;
 import java.util.HashMap;
 import java.util.Map;
-import java.util.OptionalInt;
+import java.util.Objects;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
@@ -39,25 +42,24 @@ public final class StateCoordinator {
     /** How often idle keys get a snapshot and older records are deleted. It bounds a load. */
     private static final int PRUNE_INTERVAL_MS = 30_000;
 
-    private static final int RELOAD_DELAY_MS = 5_000;
-
     private final ShareContext broker;
     private final Executor executor;
     private final int pruneIntervalMs;
     private final StateLedger ledger;
-    private final LoadEpochs loads = new LoadEpochs();
+    private final TopicLoads loads;
+    private final LogLoader loader;
     private final AtomicBoolean updatePending = new AtomicBoolean();
     private final CompletableFuture<ShareCoordinator> started = new CompletableFuture<>();
 
+    /** Written by the executor. */
+    private volatile @Nullable Running running;
+
     // Owned by the executor.
-    private final Map<Integer, Integer> leaderEpochs = new HashMap<>();
-    private @Nullable Running running;
     private Map<String, GroupTopics.Topic> topics = Map.of();
     private boolean closed;
 
     private record Running(
             ShareCoordinatorService service,
-            StateLogLoader loader,
             KafkaMetadataView view,
             Timer timer,
             Metrics metrics) {}
@@ -71,6 +73,24 @@ public final class StateCoordinator {
         this.broker = broker;
         this.executor = executor;
         this.ledger = new StateLedger(broker.memory(), () -> broker.image().brokers().size());
+        loads = new TopicLoads(InternalTopics.SHARE_GROUP_STATE, "share groups", broker.timer());
+        loader =
+                new LogLoader(
+                        broker.stateLogs(),
+                        loads,
+                        new StateRecords(broker::image, ledger),
+                        executor,
+                        (partition, epoch) -> runningService().onElection(partition, epoch),
+                        (partition, epoch) -> runningService().onResignation(partition, epoch));
+    }
+
+    private ShareCoordinator runningService() {
+        return Objects.requireNonNull(running).service;
+    }
+
+    /** Reports the loads that do not finish. Any thread. */
+    public void report(FindingReport report) {
+        loads.report(report);
     }
 
     /** The coordinator; null until this broker has led a partition. Any thread. */
@@ -96,13 +116,9 @@ public final class StateCoordinator {
         }
         Running current = running == null ? start() : running;
         running = current;
-        for (int partition : Set.copyOf(leaderEpochs.keySet())) {
-            if (!Integer.valueOf(epochOf(partition)).equals(leaderEpochs.get(partition))) {
-                resign(current, partition);
-            }
-        }
+        partitions().filter(this::hasOtherEpoch).forEach(loader::resign);
         followTopics(current, broker.image());
-        partitions().forEach(partition -> elect(current, partition));
+        partitions().forEach(this::elect);
         started.complete(current.service);
     }
 
@@ -114,29 +130,14 @@ public final class StateCoordinator {
         return broker.stateLogs().log(partition).map(CoordinatorLog::leaderEpoch).orElse(-1);
     }
 
-    private void elect(Running current, int partition) {
+    private boolean hasOtherEpoch(int partition) {
+        return epochOf(partition) != loader.leaderEpoch(partition);
+    }
+
+    private void elect(int partition) {
         int epoch = epochOf(partition);
-        if (epoch >= 0 && leaderEpochs.putIfAbsent(partition, epoch) == null) {
-            current.loader.elect(() -> current.service.onElection(partition, epoch));
-        }
-    }
-
-    private void resign(Running current, int partition) {
-        leaderEpochs.remove(partition);
-        loads.end(partition);
-        current.service.onResignation(partition, OptionalInt.empty());
-        ledger.unload(partition);
-    }
-
-    /** Kafka's coordinator would stay unavailable until the next election. */
-    private void loadFailed(int partition) {
-        broker.timer().after(RELOAD_DELAY_MS, () -> executor.execute(() -> reload(partition)));
-    }
-
-    private void reload(int partition) {
-        if (running != null && leaderEpochs.containsKey(partition)) {
-            resign(running, partition);
-            follow();
+        if (epoch >= 0 && loader.leaderEpoch(partition) < 0) {
+            loader.elect(partition, epoch);
         }
     }
 
@@ -176,11 +177,9 @@ public final class StateCoordinator {
                         new AbstractConfig(ShareCoordinatorConfig.CONFIG_DEF, settings, false));
         Timer timer = new SystemTimerReaper("share-state-timer", new SystemTimer("share-state"));
         Metrics metrics = new Metrics();
-        StateLogLoader loader =
-                new StateLogLoader(broker, loads, ledger, executor, this::loadFailed);
         ShareCoordinatorService service =
                 new ShareCoordinatorService.Builder(broker.brokerId(), config)
-                        .withWriter(new StateLogWriter(broker.stateLogs(), loads, ledger))
+                        .withWriter(loader.newWriter())
                         .withLoader(loader)
                         .withTime(Time.SYSTEM)
                         .withTimer(timer)
@@ -188,20 +187,18 @@ public final class StateCoordinator {
                         .withCoordinatorRuntimeMetrics(new SilentRuntimeMetrics())
                         .build();
         service.startup(() -> StateTopic.PARTITIONS);
-        return new Running(service, loader, KafkaMetadataView.withShareGroups(), timer, metrics);
+        return new Running(service, KafkaMetadataView.withShareGroups(), timer, metrics);
     }
 
     /** Ends a running load, and then stops the coordinator on the executor. Any thread. */
     public void close() {
-        loads.endAll();
+        loader.close();
         executor.execute(() -> {
             closed = true;
             Running current = running;
             running = null;
             if (current != null) {
-                // Kafka would log an error for each resignation that the shutdown overtakes.
                 current.service.shutdown();
-                partitions().forEach(ledger::unload);
                 Utils.closeQuietly(current.timer, "the share coordinator's timer");
                 current.metrics.close();
             }
