@@ -19,6 +19,7 @@ import io.mlog.services.GroupMembership;
 import io.mlog.services.GroupRequest;
 import io.mlog.services.GroupService;
 import io.mlog.services.NewTopic;
+import io.mlog.services.Retry;
 import io.mlog.services.Timer;
 import io.mlog.services.TopicService;
 import java.nio.ByteBuffer;
@@ -27,6 +28,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Function;
 import java.util.function.IntPredicate;
 import java.util.function.Supplier;
@@ -46,7 +48,7 @@ public final class Groups implements GroupService {
     /** How long a JSON request waits for a coordinator that is still loading here. */
     private static final long BEGIN_WAIT_MS = 5_000;
 
-    private static final long LOOK_AGAIN_MS = 10;
+    private static final Retry WHILE_LOADING = Retry.every(10);
 
     /** Kafka's API key of OffsetFetch. */
     private static final short OFFSET_FETCH = 9;
@@ -273,26 +275,26 @@ public final class Groups implements GroupService {
         return topics.metadata().topic(InternalTopics.CONSUMER_OFFSETS).isEmpty();
     }
 
-    private <T> CompletableFuture<T> here(
-            String group, Function<GroupCoordination, CompletableFuture<T>> call) {
-        return here(group, call, timer.nowMs() + BEGIN_WAIT_MS);
-    }
-
     /**
      * Retries while the coordinator is still loading, after the first question ever or after an
      * election, so that JSON clients need not.
      */
     private <T> CompletableFuture<T> here(
-            String group, Function<GroupCoordination, CompletableFuture<T>> call, long untilMs) {
-        return coordinatorOf(group)
-                .thenCompose(coordinator ->
-                        coordinator == brokerId
-                                ? once(group, call)
-                                        .exceptionallyCompose(failure ->
-                                                isBeginning(failure) && timer.nowMs() < untilMs
-                                                        ? later(() -> here(group, call, untilMs))
-                                                        : CompletableFuture.failedFuture(failure))
-                                : CompletableFuture.failedFuture(notHere(group, coordinator)));
+            String group, Function<GroupCoordination, CompletableFuture<T>> call) {
+        AtomicBoolean elsewhere = new AtomicBoolean();
+        return WHILE_LOADING.whileFailing(
+                timer,
+                BEGIN_WAIT_MS,
+                () ->
+                        coordinatorOf(group)
+                                .thenCompose(coordinator -> {
+                                    elsewhere.set(coordinator != brokerId);
+                                    return elsewhere.get()
+                                            ? CompletableFuture.failedFuture(
+                                                    notHere(group, coordinator))
+                                            : once(group, call);
+                                }),
+                failure -> !elsewhere.get() && isBeginning(failure));
     }
 
     private <T> CompletableFuture<T> once(
@@ -302,12 +304,6 @@ public final class Groups implements GroupService {
                         started.map(call)
                                 .orElseGet(() ->
                                         CompletableFuture.failedFuture(notHere(group, brokerId))));
-    }
-
-    private <T> CompletableFuture<T> later(Supplier<CompletableFuture<T>> call) {
-        CompletableFuture<Void> due = new CompletableFuture<>();
-        timer.after(LOOK_AGAIN_MS, () -> due.complete(null));
-        return due.thenCompose(now -> call.get());
     }
 
     /** The coordinator is loading the group's records, or does not know yet that it leads. */

@@ -1,5 +1,6 @@
 package io.mlog.shares.delivery;
 
+import io.mlog.services.Retry;
 import io.mlog.shares.state.StateException;
 import io.mlog.shares.state.StateKey;
 import java.util.ArrayList;
@@ -28,8 +29,7 @@ import org.jspecify.annotations.Nullable;
  * in memory although the write may have been stored, and would not undo an expired lock at all.
  */
 final class StateWrites extends NoOpStatePersister {
-    private static final long FIRST_BACKOFF_MS = 10;
-    private static final long MAX_BACKOFF_MS = 500;
+    private static final Retry BACKOFF = new Retry(10, 500);
 
     private final DeliveryContext context;
     private final StateKey key;
@@ -154,11 +154,11 @@ final class StateWrites extends NoOpStatePersister {
             Write write = next;
             sent = write;
             next = null;
-            send(write, FIRST_BACKOFF_MS);
+            send(write, 1);
         }
     }
 
-    private void send(Write write, long backoffMs) {
+    private void send(Write write, int attempt) {
         if (closed) {
             return;
         }
@@ -172,7 +172,7 @@ final class StateWrites extends NoOpStatePersister {
                     if (failure == null) {
                         committed(write, sentAtMs);
                     } else {
-                        failed(write, StateException.of(failure), backoffMs);
+                        failed(write, StateException.of(failure), attempt);
                     }
                 });
     }
@@ -186,10 +186,10 @@ final class StateWrites extends NoOpStatePersister {
         sendNext();
     }
 
-    private void failed(Write write, StateException failure, long backoffMs) {
+    private void failed(Write write, StateException failure, int attempt) {
         if (failure.isRetriable()) {
             problem = "the group's state cannot be stored: " + failure.reason();
-            context.after(backoffMs, () -> send(write, Math.min(2 * backoffMs, MAX_BACKOFF_MS)));
+            context.after(BACKOFF.delayMs(attempt), () -> send(write, attempt + 1));
         } else {
             listener.fenced(failure);
         }

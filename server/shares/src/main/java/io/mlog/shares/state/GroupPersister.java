@@ -1,5 +1,6 @@
 package io.mlog.shares.state;
 
+import io.mlog.services.Retry;
 import io.mlog.services.Timer;
 import java.util.ArrayList;
 import java.util.List;
@@ -32,8 +33,7 @@ public final class GroupPersister extends NoOpStatePersister {
     /** The coordinator reports a topic as unknown until its metadata has caught up. */
     private static final long UNKNOWN_TOPIC_RETRY_MS = 1_000;
 
-    private static final long FIRST_BACKOFF_MS = 10;
-    private static final long MAX_BACKOFF_MS = 200;
+    private static final Retry BACKOFF = new Retry(10, 200);
 
     /** Partitions of one call that are requested at a time, which bounds its memory. */
     private static final int PARALLEL = 64;
@@ -134,11 +134,7 @@ public final class GroupPersister extends NoOpStatePersister {
                 CompletableFuture<?> turn =
                         results.size() < PARALLEL ? go : results.get(results.size() - PARALLEL);
                 results.add(
-                        turn.thenCompose(_ ->
-                                        retry(
-                                                () -> attempt.apply(key, partition),
-                                                startMs,
-                                                FIRST_BACKOFF_MS))
+                        turn.thenCompose(_ -> retry(() -> attempt.apply(key, partition), startMs))
                                 .exceptionally(
                                         failure -> failed.apply(key, StateException.of(failure))));
             }
@@ -165,18 +161,13 @@ public final class GroupPersister extends NoOpStatePersister {
         return topics;
     }
 
-    private <R> CompletableFuture<R> retry(
-            Supplier<CompletableFuture<R>> attempt, long startMs, long backoffMs) {
-        return attempt.get()
-                .exceptionallyCompose(failure -> {
-                    if (!isRetried(StateException.of(failure), timer.nowMs() - startMs)) {
-                        return CompletableFuture.failedFuture(failure);
-                    }
-                    CompletableFuture<Void> due = new CompletableFuture<>();
-                    timer.after(backoffMs, () -> due.complete(null));
-                    return due.thenCompose(
-                            _ -> retry(attempt, startMs, Math.min(2 * backoffMs, MAX_BACKOFF_MS)));
-                });
+    private <R> CompletableFuture<R> retry(Supplier<CompletableFuture<R>> attempt, long startMs) {
+        return BACKOFF.run(
+                timer,
+                attempt,
+                (_, failure, _) ->
+                        failure != null
+                                && isRetried(StateException.of(failure), timer.nowMs() - startMs));
     }
 
     private static boolean isRetried(StateException failure, long elapsedMs) {
