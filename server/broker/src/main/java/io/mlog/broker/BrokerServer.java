@@ -17,15 +17,15 @@ import io.mlog.broker.net.ListenerServices;
 import io.mlog.broker.net.PeerSecurity;
 import io.mlog.broker.net.RequestServices;
 import io.mlog.broker.net.Sockets;
+import io.mlog.broker.schemas.RegistryRoutes;
 import io.mlog.broker.security.Security;
 import io.mlog.metrics.Metrics;
 import io.mlog.metrics.RequestMetrics;
 import io.mlog.model.HostPort;
 import io.mlog.rpc.JsonRpc;
 import io.mlog.rpc.NotReadyRpc;
+import io.mlog.services.Frontends;
 import io.mlog.services.MemoryBudget;
-import io.mlog.services.Pages;
-import io.mlog.services.RecordApi;
 import io.mlog.services.SecurityService;
 import io.mlog.services.TopicService;
 import io.mlog.services.Workers;
@@ -39,9 +39,7 @@ import java.util.Optional;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicReference;
-import java.util.function.BiFunction;
 import java.util.function.Consumer;
-import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -74,8 +72,8 @@ public final class BrokerServer implements AutoCloseable {
     private final PeerSecurity peers;
     private final Listener listener;
     private final BrokerPorts ports;
-    private final Optional<OnFirstUse<Pages>> console;
-    private final Optional<OnFirstUse<RecordApi>> recordApi;
+    private final HttpSite site;
+    private final Optional<OnFirstUse<Frontends>> frontends;
 
     /**
      * What the program around a broker gives it.
@@ -102,12 +100,7 @@ public final class BrokerServer implements AutoCloseable {
         }
     }
 
-    /** Creates the HTTP frontends, which are clients of the brokers, each for its first request. */
-    public record Frontends(
-            Function<Pages.Network, Pages> console,
-            BiFunction<Pages.Network, MemoryBudget, RecordApi> records) {}
-
-    private BrokerServer(BrokerConfig config, Host host, Optional<Frontends> frontends)
+    private BrokerServer(BrokerConfig config, Host host, Optional<Frontends.Factory> frontends)
             throws IOException {
         memory = new MemoryBudget(MemoryBudget.forHeap(host.heapBytes()));
         live = new LiveConfig(config);
@@ -126,14 +119,11 @@ public final class BrokerServer implements AutoCloseable {
                                         InstantSource.system()));
         peers = new PeerSecurity(config, certificates);
 
-        console =
-                frontends.map(make ->
-                        new OnFirstUse<>(() -> make.console().apply(network()), Pages::close));
-        recordApi =
-                frontends.map(make ->
+        this.frontends =
+                frontends.map(factory ->
                         new OnFirstUse<>(
-                                () -> make.records().apply(network(), memory), RecordApi::close));
-        HttpSite site =
+                                () -> factory.create(frontendContext()), Frontends::close));
+        site =
                 new HttpSite(
                         config,
                         security,
@@ -141,7 +131,8 @@ public final class BrokerServer implements AutoCloseable {
                         metrics,
                         memory,
                         this::siteServices,
-                        new HttpSite.Frontends(console.map(it -> it), recordApi.map(it -> it)));
+                        this.frontends.map(it -> it));
+        site.announce(new RegistryRoutes());
         listener =
                 undo.begun(
                         Listener.bind(
@@ -188,13 +179,13 @@ public final class BrokerServer implements AutoCloseable {
      *
      * @throws IOException as {@code start}
      */
-    public static BrokerServer startWithFrontends(BrokerConfig config, Frontends frontends)
+    public static BrokerServer startWithFrontends(BrokerConfig config, Frontends.Factory frontends)
             throws IOException {
         return start(config, new RealFileStore(), Optional.of(frontends));
     }
 
     private static BrokerServer start(
-            BrokerConfig config, FileStore files, Optional<Frontends> frontends)
+            BrokerConfig config, FileStore files, Optional<Frontends.Factory> frontends)
             throws IOException {
         NetworkClusterServices services = NetworkClusterServices.bind(config.node());
         try {
@@ -231,7 +222,8 @@ public final class BrokerServer implements AutoCloseable {
         return start(config, host, Optional.empty());
     }
 
-    private static BrokerServer start(BrokerConfig config, Host host, Optional<Frontends> frontends)
+    private static BrokerServer start(
+            BrokerConfig config, Host host, Optional<Frontends.Factory> frontends)
             throws IOException {
         BrokerServer server = new BrokerServer(config, host, frontends);
         try {
@@ -276,14 +268,14 @@ public final class BrokerServer implements AutoCloseable {
         JsonRpc json = broker.json(requests);
         metrics.add(json);
         listener.serve(new RequestServices(json, broker.kafka(metrics)));
-        console.ifPresent(undo::onEnd);
-        console.ifPresent(pages ->
+        broker.routes().forEach(site::add);
+        frontends.ifPresent(undo::onEnd);
+        frontends.ifPresent(lazy ->
                 metrics.add(
                         new GroupFindingMetrics(
                                 () -> GroupFindingMetrics.isResponsible(broker.services()),
-                                () -> pages.get().countGroupFindings(),
+                                () -> lazy.get().console().countGroupFindings(),
                                 broker.timer())));
-        recordApi.ifPresent(undo::onEnd);
         readiness.become(Readiness.Phase.READY, "");
         undo.onEnd(() -> readiness.become(Readiness.Phase.STOPPING, "stopping"));
     }
@@ -293,8 +285,12 @@ public final class BrokerServer implements AutoCloseable {
         Thread.ofPlatform().name("mlog-leave").start(this::close);
     }
 
-    private Pages.Network network() {
-        return ClusterRoutes.network(clientAddress(), siteServices(), peers);
+    private Frontends.Context frontendContext() {
+        return new Frontends.Context(
+                ClusterRoutes.network(clientAddress(), siteServices(), peers),
+                memory,
+                workers,
+                Objects.requireNonNull(running.get()).timer());
     }
 
     private HttpSite.Services siteServices() {

@@ -4,6 +4,7 @@ import io.mlog.core.metadata.image.MetadataImage;
 import io.mlog.metrics.Metrics;
 import io.mlog.services.Feature;
 import io.mlog.services.FindingReport;
+import io.mlog.services.HttpRoutes;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CopyOnWriteArrayList;
@@ -58,6 +59,11 @@ final class Features {
     /** Adds the findings of every feature. */
     void report(FindingReport report) {
         all.forEach(feature -> feature.report(report));
+    }
+
+    /** The HTTP routes of every feature. */
+    List<HttpRoutes> routes() {
+        return all.stream().flatMap(feature -> feature.routes().stream()).toList();
     }
 
     /** The features that listen to one kind of event. Guarded by its monitor. */

@@ -3,6 +3,7 @@ package io.mlog.broker;
 import io.mlog.broker.config.NetworkConfig;
 import io.mlog.broker.http.HttpSite;
 import io.mlog.broker.net.KafkaService;
+import io.mlog.broker.schemas.RegistryRoutes;
 import io.mlog.kafka.KafkaApi;
 import io.mlog.kafka.api.KafkaConnection;
 import io.mlog.kafka.api.KafkaLimits;
@@ -11,12 +12,14 @@ import io.mlog.metrics.Metrics;
 import io.mlog.metrics.RequestMetrics;
 import io.mlog.rpc.JsonRpc;
 import io.mlog.rpc.RpcLimits;
+import io.mlog.services.HttpRoutes;
 import io.mlog.services.MemoryBudget;
 import io.mlog.services.Services;
 import io.mlog.services.Timer;
 import io.mlog.services.WaitingFetch;
 import java.nio.ByteBuffer;
 import java.time.Clock;
+import java.util.List;
 import java.util.concurrent.Executor;
 import java.util.function.Consumer;
 
@@ -80,8 +83,11 @@ record RunningBroker(
     }
 
     HttpSite.Services siteServices() {
-        return new HttpSite.Services(
-                services.topics(), services.records(), services.broker(), services.schemas());
+        return new HttpSite.Services(services.topics(), services.records(), services.broker());
+    }
+
+    List<HttpRoutes> routes() {
+        return List.of(RegistryRoutes.of(services.schemas(), services.workers()));
     }
 
     @Override

@@ -77,6 +77,11 @@ class RegistryPermissionsTest extends RegistryFixture {
         assertThat(assertFails(40301, line, body)).contains("User:ann");
         assertThat(audit).containsExactly("denied " + needed);
 
+        if (content != null) {
+            grant("WRITE other");
+            assertFails(40301, line, "{ not JSON");
+        }
+
         grant(needed);
         ok(line, body);
     }

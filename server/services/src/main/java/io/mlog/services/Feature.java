@@ -3,6 +3,7 @@ package io.mlog.services;
 import io.mlog.core.metadata.image.MetadataImage;
 import io.mlog.metrics.MetricSource;
 import io.mlog.metrics.Samples;
+import java.util.List;
 
 /**
  * A part of a broker that follows the metadata, reports metrics or has resources to release. The
@@ -26,6 +27,11 @@ public interface Feature extends MetricSource, AutoCloseable {
 
     /** Adds the feature's current findings. Any thread may call this method. Must not block. */
     default void report(FindingReport report) {}
+
+    /** The feature's HTTP routes. The broker calls this method once, at the end of its start. */
+    default List<HttpRoutes> routes() {
+        return List.of();
+    }
 
     /** Releases the feature's resources. Images may still arrive afterwards. */
     @Override

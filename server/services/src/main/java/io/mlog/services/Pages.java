@@ -1,7 +1,6 @@
 package io.mlog.services;
 
 import io.mlog.model.HostPort;
-import java.nio.ByteBuffer;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -10,26 +9,8 @@ import java.util.function.Supplier;
 import java.util.function.UnaryOperator;
 import javax.net.ssl.SSLContext;
 
-/**
- * Pages that a program around a broker adds to its port. The broker has checked the host's name,
- * the origin and the login before it asks. Any thread; only {@link #close} blocks.
- */
-public interface Pages extends AutoCloseable {
-    /**
-     * Who asks.
-     *
-     * @param host the IP address
-     * @param mayChange whether commands are offered; ACLs still decide on each
-     * @param session whether there is a login that the visitor can end
-     */
-    record Visitor(String principal, String host, boolean mayChange, boolean session) {}
-
-    /** A GET or a POST, with the first value of each parameter of its query. */
-    record Request(
-            boolean post, String path, Map<String, String> query, String body, Visitor visitor) {}
-
-    /** A whole answer, with its HTTP status. */
-    record Answer(int status, String contentType, ByteBuffer body) {}
+/** The handler of the web console's pages and their requests. Any thread; never blocks. */
+public interface Pages extends HttpRoutes.Handler {
 
     /**
      * How the brokers are reached from within this one.
@@ -50,9 +31,6 @@ public interface Pages extends AutoCloseable {
         }
     }
 
-    /** Answers; a refusal is an answer too. */
-    CompletableFuture<Answer> answer(Request request);
-
     /** The cause and level of a finding. */
     record FindingKind(String cause, String level) {}
 
@@ -63,7 +41,4 @@ public interface Pages extends AutoCloseable {
     default CompletableFuture<Map<FindingKind, Integer>> countGroupFindings() {
         return CompletableFuture.completedFuture(Map.of());
     }
-
-    @Override
-    void close();
 }

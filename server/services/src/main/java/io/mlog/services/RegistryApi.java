@@ -1,23 +1,11 @@
 package io.mlog.services;
 
-import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 
 /** The schema registry's REST API, without HTTP. Any thread; never blocks. */
 public interface RegistryApi {
     /** The content type of every response. */
     String CONTENT_TYPE = "application/vnd.schemaregistry.v1+json";
-
-    /** The first path segments of the registry's routes. */
-    Set<String> ROOTS =
-            Set.of(
-                    "subjects",
-                    "schemas",
-                    "config",
-                    "mode",
-                    "compatibility",
-                    "contexts",
-                    "associations");
 
     /** The largest body of a request. */
     int MAX_BODY_BYTES = 4 << 20;

@@ -19,7 +19,7 @@ final class ClusterCommands {
     static String changeSetting(Visit visit, Query query) {
         String name = query.text("name");
         Optional<String> value =
-                Optional.of(query.request().body().strip()).filter(text -> !text.isEmpty());
+                Optional.of(query.request().text().strip()).filter(text -> !text.isEmpty());
         visit.admin()
                 .alterConfigs(
                         new AlterConfigs.Request(

@@ -9,7 +9,7 @@ import io.mlog.model.MlogException;
 import io.mlog.model.Principals;
 import io.mlog.protocol.DescribeLoad;
 import io.mlog.protocol.Finding;
-import io.mlog.services.Pages;
+import io.mlog.services.HttpSender;
 import java.util.Comparator;
 import java.util.HashSet;
 import java.util.List;
@@ -55,14 +55,14 @@ final class ClusterViews {
             boolean partial) {}
 
     static Who visitor(Visit visit, Query query) {
-        Pages.Visitor visitor = query.request().visitor();
+        HttpSender visitor = query.request().client();
         return new Who(
                 Optional.of(visitor.principal())
                         .filter(name -> !name.equals(Principals.ANONYMOUS))
                         .map(Principals::userOf),
                 visitor.mayChange(),
                 visit.logins(),
-                visitor.session(),
+                visitor.hasSession(),
                 visit.address().toString());
     }
 

@@ -67,7 +67,7 @@ final class Commands {
     static Produce.Response write(Visit visit, Query query) {
         String topic = query.text("topic");
         RecordLine line =
-                RecordLine.read(Bytes.utf8(query.request().body()))
+                RecordLine.read(Bytes.utf8(query.request().text()))
                         .orElseThrow(() -> Query.refusal("the request body contains no record"));
         int partitions = visit.admin().describeTopic(topic).partitions().size();
         Bytes key = line.record().key();

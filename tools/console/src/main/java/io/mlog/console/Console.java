@@ -3,21 +3,27 @@ package io.mlog.console;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
 import io.mlog.client.AdminClient;
+import io.mlog.console.clients.ClientPool;
 import io.mlog.model.ErrorCode;
 import io.mlog.model.MlogException;
 import io.mlog.protocol.Bytes;
+import io.mlog.protocol.Frame;
+import io.mlog.services.Http;
+import io.mlog.services.Http.Response;
+import io.mlog.services.HttpSender.Permission;
 import io.mlog.services.Pages;
+import io.mlog.services.Workers;
 import io.mlog.services.text.JsonText;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Optional;
 import java.util.Set;
-import java.util.concurrent.ArrayBlockingQueue;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ExecutorService;
 import java.util.concurrent.RejectedExecutionException;
-import java.util.concurrent.ThreadPoolExecutor;
-import java.util.concurrent.TimeUnit;
 import java.util.function.BiFunction;
+import java.util.function.Consumer;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -25,7 +31,7 @@ import org.slf4j.LoggerFactory;
  * Routes the requests of the pages. Answers are made on a few threads that exist only while
  * somebody asks; when too many wait, the browser is told to come again.
  */
-public final class Console implements Pages {
+public final class Console implements Pages, AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(Console.class);
     private static final int THREADS = 8;
     private static final int MAX_WAITING = 32;
@@ -37,7 +43,12 @@ public final class Console implements Pages {
         COMMAND
     }
 
-    private record Route(Kind kind, BiFunction<Visit, Query, Object> action) {}
+    /**
+     * The brokers authorize every action. A route that parses a body also checks its permission
+     * first.
+     */
+    private record Route(
+            Kind kind, BiFunction<Visit, Query, Object> action, Consumer<Query> permission) {}
 
     private static final Map<String, Route> ROUTES =
             Map.ofEntries(
@@ -54,8 +65,16 @@ public final class Console implements Pages {
                     route("volume", Kind.READ, RecordViews::volume),
                     route("record", Kind.READ, RecordViews::one),
                     route("value", Kind.READ, RecordViews::value),
-                    route("search", Kind.QUESTION, RecordViews::search),
-                    route("follow", Kind.QUESTION, RecordViews::follow),
+                    route(
+                            "search",
+                            Kind.QUESTION,
+                            RecordViews::search,
+                            onTopic(Permission.READ_TOPIC)),
+                    route(
+                            "follow",
+                            Kind.QUESTION,
+                            RecordViews::follow,
+                            onTopic(Permission.READ_TOPIC)),
                     route("groups", Kind.READ, GroupViews::list),
                     route("group", Kind.READ, GroupViews::one),
                     route("plan", Kind.READ, GroupViews::plan),
@@ -92,26 +111,37 @@ public final class Console implements Pages {
                     route("keep-broker", Kind.COMMAND, ClusterCommands::keepBroker),
                     route("delete-records", Kind.COMMAND, Commands::deleteRecords),
                     route("delete-group", Kind.COMMAND, Commands::deleteGroup),
-                    route("create-topic", Kind.COMMAND, Commands::createTopic),
-                    route("alter-topic", Kind.COMMAND, Commands::alterTopic),
+                    route(
+                            "create-topic",
+                            Kind.COMMAND,
+                            Commands::createTopic,
+                            onTopic(Permission.CREATE_TOPIC)),
+                    route(
+                            "alter-topic",
+                            Kind.COMMAND,
+                            Commands::alterTopic,
+                            query ->
+                                    query.require(
+                                            query.flag("partitions")
+                                                    ? Permission.ALTER_TOPIC
+                                                    : Permission.CONFIGURE_TOPIC,
+                                            "topic")),
                     route("delete-topic", Kind.COMMAND, Commands::deleteTopic),
-                    route("write", Kind.COMMAND, Commands::write),
-                    route("set-offsets", Kind.COMMAND, Commands::setOffsets));
+                    route("write", Kind.COMMAND, Commands::write, onTopic(Permission.WRITE_TOPIC)),
+                    route(
+                            "set-offsets",
+                            Kind.COMMAND,
+                            Commands::setOffsets,
+                            query -> query.require(Permission.READ_GROUP, "group")));
 
-    private final Visits visits;
-    private final ThreadPoolExecutor threads =
-            new ThreadPoolExecutor(
-                    THREADS,
-                    THREADS,
-                    10,
-                    TimeUnit.SECONDS,
-                    new ArrayBlockingQueue<>(MAX_WAITING),
-                    Thread.ofPlatform().daemon().name("mlog-console-", 0).factory());
+    private final ClientPool clients;
+    private final ExecutorService threads;
 
     /** Connects when it is first asked. */
-    public Console(Pages.Network network) {
-        visits = new Visits(network);
-        threads.allowCoreThreadTimeOut(true);
+    public Console(ClientPool clients, Workers workers) {
+        this.clients = clients;
+        this.threads =
+                workers.bounded("mlog-console-", THREADS, MAX_WAITING, Workers.OnFailure.LOG);
     }
 
     /** The paths that answer with data of the cluster. */
@@ -127,12 +157,36 @@ public final class Console implements Pages {
     }
 
     @Override
-    public CompletableFuture<Pages.Answer> answer(Pages.Request request) {
+    public Optional<Response> authorize(Http.Request request) {
+        String path = request.uri().path();
+        Route route = ROUTES.get(path);
+        if (route == null || route.kind == Kind.READ) {
+            return Optional.empty();
+        }
+        if (!request.method().equals("POST")) {
+            return Optional.of(Response.text(400, path + " requires a POST request"));
+        }
+        if (route.kind == Kind.COMMAND && !request.client().mayChange()) {
+            return Optional.of(
+                    Response.text(
+                            403,
+                            "the console is read-only; to allow changes, set console=full on the broker"));
+        }
         try {
-            return CompletableFuture.supplyAsync(() -> answerOrRefusal(request), threads);
+            route.permission.accept(new Query(request));
+            return Optional.empty();
+        } catch (MlogException denied) {
+            return Optional.of(Response.text(status(denied.code()), denied.reason()));
+        }
+    }
+
+    @Override
+    public CompletableFuture<Response> call(Http.Request request) {
+        try {
+            return CompletableFuture.supplyAsync(() -> respond(request), threads);
         } catch (RejectedExecutionException full) {
             return CompletableFuture.completedFuture(
-                    text(503, "the console is busy; try again in a moment"));
+                    Response.text(503, "the console is busy; try again in a moment"));
         }
     }
 
@@ -140,41 +194,39 @@ public final class Console implements Pages {
     public CompletableFuture<Map<FindingKind, Integer>> countGroupFindings() {
         return CompletableFuture.supplyAsync(
                 () -> {
-                    try (AdminClient admin = visits.connectAsBroker()) {
+                    try (AdminClient admin = clients.connectAsBroker(Frame.DEFAULT_MAX_BYTES)) {
                         return GroupFindingCounts.of(admin.inspect());
                     }
                 },
                 threads);
     }
 
-    private Pages.Answer answerOrRefusal(Pages.Request request) {
+    private Response respond(Http.Request request) {
         try {
-            Route route = ROUTES.get(request.path());
+            Route route = ROUTES.get(request.uri().path());
             return route != null
                     ? serve(route, request)
-                    : WebFiles.at(request.path())
-                            .orElseGet(() -> text(404, "page not found: " + request.path()));
+                    : WebFiles.at(request.uri().path())
+                            .orElseGet(() ->
+                                    Response.text(404, "page not found: " + request.uri().path()));
         } catch (MlogException refusal) {
-            return text(status(refusal.code()), refusal.reason());
+            return Response.text(status(refusal.code()), refusal.reason());
         } catch (RuntimeException bug) {
             LOG.error("console request failed", bug);
-            return text(500, "internal error in the console; see the broker log for details");
+            return Response.text(
+                    500, "internal error in the console; see the broker log for details");
         }
     }
 
-    private Pages.Answer serve(Route route, Pages.Request request) {
-        if (route.kind != Kind.READ && !request.post()) {
-            return text(400, request.path() + " requires a POST request");
-        }
-        if (route.kind == Kind.COMMAND && !request.visitor().mayChange()) {
-            return text(
-                    403,
-                    "the console is read-only; to allow changes, set console=full on the broker");
-        }
+    private Response serve(Route route, Http.Request request) {
         Object result =
-                visits.with(
-                        request.visitor(),
-                        visit -> {
+                clients.with(
+                        ClientPool.Lane.CONSOLE,
+                        request.client(),
+                        entry -> {
+                            Visit visit =
+                                    entry.attachment(
+                                            Visit.class, () -> new Visit(entry, clients.network()));
                             Object done = route.action.apply(visit, new Query(request));
                             if (route.kind == Kind.COMMAND) {
                                 visit.forget();
@@ -182,8 +234,8 @@ public final class Console implements Pages {
                             return done;
                         });
         return result instanceof Bytes bytes
-                ? new Pages.Answer(200, "application/octet-stream", bytes.asByteBuffer())
-                : new Pages.Answer(200, "application/json", UTF_8.encode(JsonText.of(result)));
+                ? Response.of(200, "application/octet-stream", bytes.asByteBuffer())
+                : Response.of(200, "application/json", UTF_8.encode(JsonText.of(result)));
     }
 
     private static int status(ErrorCode code) {
@@ -203,18 +255,25 @@ public final class Console implements Pages {
         };
     }
 
-    private static Pages.Answer text(int status, String sentence) {
-        return new Pages.Answer(status, "text/plain; charset=utf-8", UTF_8.encode(sentence + "\n"));
+    private static Map.Entry<String, Route> route(
+            String name, Kind kind, BiFunction<Visit, Query, Object> action) {
+        return route(name, kind, action, _ -> {});
     }
 
     private static Map.Entry<String, Route> route(
-            String name, Kind kind, BiFunction<Visit, Query, Object> action) {
-        return Map.entry("/api/" + name, new Route(kind, action));
+            String name,
+            Kind kind,
+            BiFunction<Visit, Query, Object> action,
+            Consumer<Query> permission) {
+        return Map.entry("/api/" + name, new Route(kind, action, permission));
+    }
+
+    private static Consumer<Query> onTopic(Permission permission) {
+        return query -> query.require(permission, "topic");
     }
 
     @Override
     public void close() {
         threads.shutdownNow();
-        visits.close();
     }
 }

@@ -4,7 +4,8 @@ import io.mlog.console.registry.NumberOrLatest;
 import io.mlog.model.ErrorCode;
 import io.mlog.model.MlogException;
 import io.mlog.model.TopicPartition;
-import io.mlog.services.Pages;
+import io.mlog.services.Http;
+import io.mlog.services.HttpSender.Permission;
 import java.util.List;
 import java.util.Locale;
 import java.util.Optional;
@@ -16,9 +17,9 @@ import java.util.stream.Stream;
  * The parameters of a request; an empty one counts as missing. What is wrong is an INVALID_REQUEST
  * that names it.
  */
-record Query(Pages.Request request) {
+record Query(Http.Request request) {
     Optional<String> optional(String name) {
-        return Optional.ofNullable(request.query().get(name)).filter(text -> !text.isEmpty());
+        return request.uri().parameter(name);
     }
 
     String text(String name) {
@@ -49,6 +50,11 @@ record Query(Pages.Request request) {
         } catch (IllegalArgumentException e) {
             throw refusal("invalid %s: %s".formatted(name, e.getMessage()));
         }
+    }
+
+    /** Throws unless the sender has the permission on the resource that this parameter names. */
+    void require(Permission permission, String name) {
+        request.client().require(permission, text(name));
     }
 
     boolean flag(String name) {
@@ -90,7 +96,7 @@ record Query(Pages.Request request) {
 
     /** The lines of the body that are not blank. */
     List<String> lines() {
-        return request.body().lines().filter(line -> !line.isBlank()).toList();
+        return request.text().lines().filter(line -> !line.isBlank()).toList();
     }
 
     static long parse(String name, String text, long max) {

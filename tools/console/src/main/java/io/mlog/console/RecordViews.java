@@ -82,7 +82,7 @@ final class RecordViews {
     }
 
     static Step search(Visit visit, Query query) {
-        String cursor = query.request().body();
+        String cursor = query.request().text();
         SearchProgress before =
                 cursor.isEmpty()
                         ? begin(visit, query)
@@ -103,7 +103,7 @@ final class RecordViews {
      * What one step does not reach is passed over, so that a page keeps up with any producer.
      */
     static Step follow(Visit visit, Query query) {
-        String cursor = query.request().body();
+        String cursor = query.request().text();
         Map<Integer, Search.Span> seen = new TreeMap<>();
         if (!cursor.isEmpty()) {
             Cursor.parse(cursor).spans().forEach(span -> seen.put(span.partition(), span));

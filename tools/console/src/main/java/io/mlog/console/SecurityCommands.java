@@ -16,10 +16,10 @@ final class SecurityCommands {
 
     /** The password is the body, so that it appears in no URL. */
     static boolean setUser(Visit visit, Query query) {
-        if (query.request().body().isEmpty()) {
+        if (query.request().text().isEmpty()) {
             throw Query.refusal("the password is empty");
         }
-        return visit.admin().setUser(query.text("user"), query.request().body());
+        return visit.admin().setUser(query.text("user"), query.request().text());
     }
 
     static boolean deleteUser(Visit visit, Query query) {

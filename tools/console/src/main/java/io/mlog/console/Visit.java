@@ -3,8 +3,11 @@ package io.mlog.console;
 import io.mlog.client.AdminClient;
 import io.mlog.client.Inspector;
 import io.mlog.client.why.GroupLag;
+import io.mlog.console.clients.ClientPool;
 import io.mlog.model.HostPort;
 import io.mlog.protocol.DescribeLoad;
+import io.mlog.protocol.Frame;
+import io.mlog.services.Pages;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -30,10 +33,10 @@ final class Visit {
         }
     }
 
-    Visit(AdminClient admin, HostPort address, boolean logins) {
-        this.address = address;
-        this.admin = admin;
-        this.logins = logins;
+    Visit(ClientPool.Entry clients, Pages.Network network) {
+        this.admin = clients.client("console", Frame.DEFAULT_MAX_BYTES);
+        this.address = network.self();
+        this.logins = !network.clusterKeys().isEmpty();
     }
 
     AdminClient admin() {

@@ -2,7 +2,7 @@ package io.mlog.console;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
-import io.mlog.services.Pages;
+import io.mlog.services.Http.Response;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.UncheckedIOException;
@@ -24,7 +24,7 @@ final class WebFiles {
 
     private WebFiles() {}
 
-    static Optional<Pages.Answer> at(String path) {
+    static Optional<Response> at(String path) {
         if (PAGE.matcher(path).matches()) {
             // Links are relative, so that the console works below the path prefix of a proxy.
             long depth = path.chars().filter(c -> c == '/').count() - 1;
@@ -56,14 +56,13 @@ final class WebFiles {
         };
     }
 
-    private static Optional<Pages.Answer> read(
-            String name, String type, UnaryOperator<String> edit) {
+    private static Optional<Response> read(String name, String type, UnaryOperator<String> edit) {
         try (InputStream in = WebFiles.class.getResourceAsStream("web/" + name)) {
             if (in == null) {
                 return Optional.empty();
             }
             String text = edit.apply(new String(in.readAllBytes(), UTF_8));
-            return Optional.of(new Pages.Answer(200, type + "; charset=utf-8", UTF_8.encode(text)));
+            return Optional.of(Response.of(200, type + "; charset=utf-8", UTF_8.encode(text)));
         } catch (IOException e) {
             throw new UncheckedIOException(e);
         }

@@ -4,8 +4,8 @@ import io.mlog.model.ErrorCode;
 import io.mlog.model.TopicId;
 import io.mlog.protocol.ShareAcknowledge;
 import io.mlog.protocol.ShareAcknowledge.Action;
-import io.mlog.services.RecordApi;
-import io.mlog.services.RecordApi.Response;
+import io.mlog.services.Http;
+import io.mlog.services.Http.Response;
 import io.mlog.services.text.JsonText;
 import java.util.ArrayList;
 import java.util.Comparator;
@@ -67,7 +67,7 @@ final class Acknowledgements {
         this.topic = topic;
     }
 
-    Response respond(Route route, RecordApi.Request request, Query query) {
+    Response respond(Route route, Http.Request request, Query query) {
         Action action = Action.valueOf(route.name());
         List<Receipt> receipts = PostedReceipts.of(request.body(), query, group);
         apply(receipts, action);

@@ -6,8 +6,9 @@ import io.mlog.protocol.Bytes;
 import io.mlog.protocol.FetchBatch;
 import io.mlog.protocol.FetchedRecord;
 import io.mlog.protocol.ListOffsets;
-import io.mlog.services.RecordApi;
-import io.mlog.services.RecordApi.Response;
+import io.mlog.services.Http;
+import io.mlog.services.Http.Response;
+import io.mlog.services.HttpSender;
 import java.nio.ByteBuffer;
 import java.time.Duration;
 import java.time.Instant;
@@ -40,7 +41,7 @@ final class ConsumeRoutes {
         this.threads = threads;
     }
 
-    Response consume(RecordApi.Request request, Query query) {
+    Response consume(Http.Request request, Query query) {
         ReadOptions options =
                 ReadOptions.of(
                         query,
@@ -54,7 +55,7 @@ final class ConsumeRoutes {
         return follows ? follow(request.client(), options) : page(request.client(), options);
     }
 
-    private Response page(RecordApi.Client caller, ReadOptions options) {
+    private Response page(HttpSender caller, ReadOptions options) {
         long deadlineNanos = System.nanoTime() + options.maxWait().toNanos();
         RecordLines out = new RecordLines(false, PAGE_BYTES, options.limit().orElse(DEFAULT_LIMIT));
         TopicReader reader = begin(caller, options, out);
@@ -74,7 +75,7 @@ final class ConsumeRoutes {
     }
 
     /** The first step precedes the response, so that its errors have an HTTP status. */
-    private Response follow(RecordApi.Client caller, ReadOptions options) {
+    private Response follow(HttpSender caller, ReadOptions options) {
         long limit = options.limit().orElse(Long.MAX_VALUE);
         RecordLines out = new RecordLines(true, memory.chunkBytes(Integer.MAX_VALUE), limit);
         out.write("retry: 1000\n\n");
@@ -97,7 +98,7 @@ final class ConsumeRoutes {
                 Optional.of(stream));
     }
 
-    private TopicReader begin(RecordApi.Client caller, ReadOptions options, RecordLines out) {
+    private TopicReader begin(HttpSender caller, ReadOptions options, RecordLines out) {
         RestMemory.awaitRoomForRecords(caller);
         return clients.forRequest(
                 caller,
@@ -111,7 +112,7 @@ final class ConsumeRoutes {
                 });
     }
 
-    private Follower follower(RecordApi.Client caller, TopicReader reader) {
+    private Follower follower(HttpSender caller, TopicReader reader) {
         Subscription subscription = new Subscription(watchers, memory);
         followers.incrementAndGet();
         var _ =
@@ -124,7 +125,7 @@ final class ConsumeRoutes {
         return new Follower(clients, caller, reader, subscription);
     }
 
-    Response value(RecordApi.Request request, Query query) {
+    Response value(Http.Request request, Query query) {
         TopicPartition partition =
                 new TopicPartition(query.variable("topic"), query.partition().orElseThrow());
         long offset = query.number("offset", 0, Long.MAX_VALUE).orElseThrow();

@@ -6,7 +6,7 @@ import io.mlog.model.KeyHash;
 import io.mlog.model.TopicPartition;
 import io.mlog.protocol.Bytes;
 import io.mlog.protocol.ProduceBatch;
-import io.mlog.services.RecordApi;
+import io.mlog.services.HttpSender;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Arrays;
@@ -76,7 +76,7 @@ final class Delivery {
     }
 
     /** Returns when all records are acknowledged, or throws a problem that lists those that are. */
-    void send(Records client, Acks acks, RecordApi.Client caller) {
+    void send(Records client, Acks acks, HttpSender caller) {
         while (!unsent.isEmpty()) {
             Problem.checkConnected(caller);
             List<Problem> problems = new ArrayList<>();

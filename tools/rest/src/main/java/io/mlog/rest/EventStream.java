@@ -1,7 +1,7 @@
 package io.mlog.rest;
 
 import io.mlog.model.ErrorCode;
-import io.mlog.services.RecordApi;
+import io.mlog.services.Http;
 import java.nio.ByteBuffer;
 import java.time.Duration;
 import java.util.Optional;
@@ -15,7 +15,7 @@ import java.util.function.IntSupplier;
  * only when the socket has taken the previous one, so a stalled client has no thread and causes no
  * fetches. Temporary errors are retried; any other error is the last event.
  */
-final class EventStream implements RecordApi.BodyStream {
+final class EventStream implements Http.BodyStream {
     static final String CONTENT_TYPE = "text/event-stream";
 
     /** The longest silence, and the interval at which the topic is described again. */

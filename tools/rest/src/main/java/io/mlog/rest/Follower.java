@@ -1,6 +1,6 @@
 package io.mlog.rest;
 
-import io.mlog.services.RecordApi;
+import io.mlog.services.HttpSender;
 import java.time.Duration;
 import java.util.function.Consumer;
 
@@ -8,8 +8,7 @@ import java.util.function.Consumer;
  * A request that waits for new records. It holds a client of the brokers, and memory for records,
  * only while it reads. Owned by one thread at a time.
  */
-record Follower(
-        Clients clients, RecordApi.Client caller, TopicReader reader, Subscription subscription) {
+record Follower(Clients clients, HttpSender caller, TopicReader reader, Subscription subscription) {
     /** A partition without a leader delays the others by this much. */
     private static final Duration PATIENCE = Duration.ofMillis(500);
 

@@ -4,8 +4,8 @@ import io.mlog.client.ShareMember;
 import io.mlog.client.ShareStart;
 import io.mlog.model.MlogException;
 import io.mlog.model.TopicPartition;
+import io.mlog.services.HttpSender;
 import io.mlog.services.MemoryQueue;
-import io.mlog.services.RecordApi;
 import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Semaphore;
@@ -40,7 +40,7 @@ final class Membership {
     private volatile boolean startChosen;
 
     /** The heartbeats use the permissions of a recent request. */
-    private RecordApi.Client caller;
+    private HttpSender caller;
 
     private int users;
     private long usedNanos = System.nanoTime();
@@ -49,7 +49,7 @@ final class Membership {
 
     record Key(String principal, String group, String topic) {}
 
-    Membership(Clients clients, EndWatchers watchers, Key key, RecordApi.Client caller) {
+    Membership(Clients clients, EndWatchers watchers, Key key, HttpSender caller) {
         this.clients = clients;
         this.watchers = watchers;
         this.key = key;
@@ -75,7 +75,7 @@ final class Membership {
     }
 
     /** Waits until the member has joined, and throws if it cannot. */
-    void awaitJoined(RecordApi.Client request, boolean fromStart) {
+    void awaitJoined(HttpSender request, boolean fromStart) {
         Problem.await(partitions, request);
         if (fromStart && !startChosen) {
             startChosen =
@@ -89,7 +89,7 @@ final class Membership {
     }
 
     /** A request has fetched successfully, so its address is allowed to use the group. */
-    synchronized void servedTo(RecordApi.Client request) {
+    synchronized void servedTo(HttpSender request) {
         caller = request;
     }
 
@@ -174,7 +174,7 @@ final class Membership {
         return ended;
     }
 
-    private synchronized RecordApi.Client caller() {
+    private synchronized HttpSender caller() {
         return caller;
     }
 

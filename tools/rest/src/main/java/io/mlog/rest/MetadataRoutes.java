@@ -8,8 +8,8 @@ import io.mlog.protocol.DescribeTopic;
 import io.mlog.protocol.ListOffsets;
 import io.mlog.protocol.ListTopics;
 import io.mlog.protocol.PartitionOffset;
-import io.mlog.services.RecordApi;
-import io.mlog.services.RecordApi.Response;
+import io.mlog.services.Http;
+import io.mlog.services.Http.Response;
 import io.mlog.services.text.JsonText;
 import java.util.List;
 import java.util.Map;
@@ -39,7 +39,7 @@ final class MetadataRoutes {
         this.memory = memory;
     }
 
-    Response topics(RecordApi.Request request) {
+    Response topics(Http.Request request) {
         return clients.forRequest(
                 request.client(),
                 session ->
@@ -59,7 +59,7 @@ final class MetadataRoutes {
                                                                 .toList()))));
     }
 
-    Response topic(RecordApi.Request request, Query query) {
+    Response topic(Http.Request request, Query query) {
         return clients.forRequest(
                 request.client(),
                 session -> {
@@ -88,7 +88,7 @@ final class MetadataRoutes {
                 admin.listOffset(partition, new ListOffsets.At.Latest()).offset());
     }
 
-    Response commit(RecordApi.Request request, Query query) {
+    Response commit(Http.Request request, Query query) {
         String group = query.variable("group");
         Cursor cursor = cursorIn(request);
         return clients.forRequest(
@@ -109,7 +109,7 @@ final class MetadataRoutes {
                 });
     }
 
-    private static Cursor cursorIn(RecordApi.Request request) {
+    private static Cursor cursorIn(Http.Request request) {
         if (request.body().remaining() > MAX_COMMIT_BYTES) {
             throw Problem.invalid(COMMIT_FORM);
         }

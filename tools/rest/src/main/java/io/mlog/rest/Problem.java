@@ -2,6 +2,8 @@ package io.mlog.rest;
 
 import io.mlog.model.ErrorCode;
 import io.mlog.model.MlogException;
+import io.mlog.services.Http;
+import io.mlog.services.HttpSender;
 import io.mlog.services.RecordApi;
 import java.util.LinkedHashMap;
 import java.util.Map;
@@ -74,14 +76,14 @@ final class Problem extends RuntimeException {
     }
 
     /** The same, but gives up when the caller has gone. */
-    static <T> T await(CompletableFuture<T> future, RecordApi.Client caller) {
+    static <T> T await(CompletableFuture<T> future, HttpSender caller) {
         await(CompletableFuture.anyOf(future, caller.finished()));
         checkConnected(caller);
         return await(future);
     }
 
     /** Ends the work for a client that has gone, which may already have repeated its request. */
-    static void checkConnected(RecordApi.Client caller) {
+    static void checkConnected(HttpSender caller) {
         if (caller.finished().isDone()) {
             throw busy("the client has disconnected");
         }
@@ -142,9 +144,8 @@ final class Problem extends RuntimeException {
         return RecordApi.problem(status, detail(), members);
     }
 
-    RecordApi.Response response() {
-        RecordApi.Response response =
-                RecordApi.Response.of(status, RecordApi.PROBLEM_TYPE, json() + "\n");
+    Http.Response response() {
+        Http.Response response = Http.Response.of(status, RecordApi.PROBLEM_TYPE, json() + "\n");
         return status == 503 ? response.with("retry-after", "1") : response;
     }
 }

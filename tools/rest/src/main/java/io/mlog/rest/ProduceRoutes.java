@@ -3,9 +3,9 @@ package io.mlog.rest;
 import io.mlog.client.AdminClient;
 import io.mlog.model.Acks;
 import io.mlog.protocol.Bytes;
+import io.mlog.services.Http;
+import io.mlog.services.Http.Response;
 import io.mlog.services.MemoryQueue;
-import io.mlog.services.RecordApi;
-import io.mlog.services.RecordApi.Response;
 import io.mlog.services.text.JsonText;
 import java.nio.ByteBuffer;
 import java.util.List;
@@ -33,7 +33,7 @@ final class ProduceRoutes {
         this.memory = memory;
     }
 
-    Response produce(RecordApi.Request request, Query query) {
+    Response produce(Http.Request request, Query query) {
         Options options =
                 new Options(
                         query.variable("topic"),
@@ -48,7 +48,7 @@ final class ProduceRoutes {
     }
 
     /** Any failed record fails the request, because some clients ignore the errors of records. */
-    Response produceAsRestProxy(RecordApi.Request request, Query query) {
+    Response produceAsRestProxy(Http.Request request, Query query) {
         try {
             Options options =
                     new Options(
@@ -64,13 +64,17 @@ final class ProduceRoutes {
                             + offsets
                             + ",\"key_schema_id\":null,\"value_schema_id\":null}");
         } catch (RuntimeException e) {
-            Problem problem = Problem.of(e);
-            throw problem.with("error_code", problem.status() * 100 + 1)
-                    .with("message", problem.detail());
+            throw forRestProxy(Problem.of(e));
         }
     }
 
-    private String write(RecordApi.Request request, Options options, String moreFields) {
+    /** Adds the members that clients of Confluent's REST Proxy read. */
+    static Problem forRestProxy(Problem problem) {
+        return problem.with("error_code", problem.status() * 100 + 1)
+                .with("message", problem.detail());
+    }
+
+    private String write(Http.Request request, Options options, String moreFields) {
         ByteBuffer body = request.body();
         long objects = options.format().maxObjects(body);
         long bytes =
@@ -133,7 +137,7 @@ final class ProduceRoutes {
         return delivery;
     }
 
-    private static String mediaType(RecordApi.Request request) {
+    private static String mediaType(Http.Request request) {
         return request.headers()
                 .getOrDefault("content-type", "")
                 .split(";", 2)[0]

@@ -1,10 +1,8 @@
 package io.mlog.rest;
 
 import io.mlog.protocol.Bytes;
-import java.io.ByteArrayOutputStream;
-import java.util.ArrayList;
+import io.mlog.services.RequestUri;
 import java.util.HashMap;
-import java.util.HexFormat;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
@@ -18,19 +16,17 @@ final class Query {
     private final Map<String, List<Bytes>> values = new HashMap<>();
 
     /** Rejects unknown parameters, because a misspelled key or condition would go unnoticed. */
-    Query(Route route, Map<String, String> variables, String query) {
-        variables.forEach((name, value) -> values.put(name, List.of(decode(value))));
-        for (String pair : query.replace('+', ' ').split("&", -1)) {
-            if (pair.isEmpty()) {
-                continue;
+    Query(Route route, RequestUri uri) {
+        uri.match(route.template)
+                .orElse(Map.of())
+                .forEach((name, value) -> values.put(name, List.of(Bytes.of(value.bytes()))));
+        for (var parameter : uri.parameters().entrySet()) {
+            if (!route.parameters().contains(parameter.getKey())) {
+                throw unknown(parameter.getKey(), route);
             }
-            String[] parts = pair.split("=", 2);
-            String name = decode(parts[0]).utf8();
-            if (!route.parameters().contains(name)) {
-                throw unknown(name, route);
-            }
-            values.computeIfAbsent(name, _ -> new ArrayList<>())
-                    .add(decode(parts.length == 2 ? parts[1] : ""));
+            values.put(
+                    parameter.getKey(),
+                    parameter.getValue().stream().map(value -> Bytes.of(value.bytes())).toList());
         }
     }
 
@@ -43,29 +39,6 @@ final class Query {
                                         ? "this route has no parameters"
                                         : "the valid parameters are "
                                                 + String.join(", ", route.parameters())));
-    }
-
-    /**
-     * Decodes to bytes, so that a key can be binary. Each character of a request line is a byte.
-     */
-    private static Bytes decode(String encoded) {
-        ByteArrayOutputStream bytes = new ByteArrayOutputStream(encoded.length());
-        int at = 0;
-        while (at < encoded.length()) {
-            if (encoded.charAt(at) != '%') {
-                bytes.write(encoded.charAt(at++));
-                continue;
-            }
-            try {
-                bytes.write(HexFormat.fromHexDigits(encoded, at + 1, at + 3));
-            } catch (IllegalArgumentException | IndexOutOfBoundsException e) {
-                throw Problem.invalid(
-                        "'%s' is not percent-encoded: write a percent sign as %%25"
-                                .formatted(encoded));
-            }
-            at += 3;
-        }
-        return Bytes.of(bytes.toByteArray());
     }
 
     List<Bytes> all(String name) {

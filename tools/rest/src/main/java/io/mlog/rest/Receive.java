@@ -8,9 +8,9 @@ import io.mlog.protocol.FetchedRecord;
 import io.mlog.protocol.Refusal;
 import io.mlog.protocol.ShareAcknowledge;
 import io.mlog.protocol.ShareFetch;
+import io.mlog.services.Http.Response;
+import io.mlog.services.HttpSender;
 import io.mlog.services.MemoryQueue;
-import io.mlog.services.RecordApi;
-import io.mlog.services.RecordApi.Response;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collections;
@@ -47,7 +47,7 @@ final class Receive {
     private final Clients clients;
     private final RestMemory memory;
     private final Membership membership;
-    private final RecordApi.Client caller;
+    private final HttpSender caller;
     private final ReceiveOptions options;
     private final String holderId;
     private final long startedNanos = System.nanoTime();
@@ -62,7 +62,7 @@ final class Receive {
             Clients clients,
             RestMemory memory,
             Membership membership,
-            RecordApi.Client caller,
+            HttpSender caller,
             ReceiveOptions options) {
         this.clients = clients;
         this.memory = memory;

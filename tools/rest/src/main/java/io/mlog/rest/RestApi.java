@@ -2,18 +2,26 @@ package io.mlog.rest;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
+import io.mlog.console.clients.ClientPool;
 import io.mlog.model.ErrorCode;
+import io.mlog.model.MlogException;
+import io.mlog.protocol.Bytes;
+import io.mlog.services.Http.Request;
+import io.mlog.services.Http.Response;
+import io.mlog.services.HttpRoutes;
+import io.mlog.services.HttpSender.Permission;
 import io.mlog.services.MemoryBudget;
-import io.mlog.services.Pages;
-import io.mlog.services.RecordApi;
+import io.mlog.services.RequestUri;
+import io.mlog.services.VirtualWorkers;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.UncheckedIOException;
 import java.util.List;
+import java.util.Map;
 import java.util.Objects;
+import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutorService;
-import java.util.concurrent.Executors;
 import java.util.concurrent.RejectedExecutionException;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
@@ -23,9 +31,8 @@ import org.jspecify.annotations.Nullable;
  * Routes the HTTP requests for records. Each request runs on a virtual thread; {@link RestMemory}
  * limits how many run or wait.
  */
-public final class RestApi implements RecordApi {
-    private final ExecutorService threads =
-            Executors.newThreadPerTaskExecutor(Thread.ofVirtual().name("mlog-rest").factory());
+public final class RestApi implements HttpRoutes.Handler, AutoCloseable {
+    private final ExecutorService threads = VirtualWorkers.perTask("mlog-rest");
     private final RestMemory memory;
     private final Clients clients;
     private final EndWatchers watchers;
@@ -37,13 +44,57 @@ public final class RestApi implements RecordApi {
     private @Nullable WorkerRoutes workers;
 
     /** Connects to the brokers when a request needs them. */
-    public RestApi(Pages.Network network, MemoryBudget budget) {
+    public RestApi(ClientPool pool, MemoryBudget budget) {
         memory = new RestMemory(budget);
-        clients = new Clients(network, memory);
+        clients = new Clients(pool, memory);
         watchers = new EndWatchers(clients, memory, threads);
         produce = new ProduceRoutes(clients, memory);
         consume = new ConsumeRoutes(clients, memory, watchers, threads);
         metadata = new MetadataRoutes(clients, memory);
+    }
+
+    /** Only a POST has a body that is parsed. The brokers authorize the other requests. */
+    @Override
+    public Optional<Response> authorize(Request request) {
+        return request.method().equals("POST")
+                ? find(request).flatMap(route -> denial(route, request)).map(Problem::response)
+                : Optional.empty();
+    }
+
+    private static Optional<Problem> denial(Route route, Request request) {
+        Map<String, RequestUri.Part> names = request.uri().match(route.template).orElseThrow();
+        RequestUri.Part group = names.get("group");
+        RequestUri.Part topic = names.get("topic");
+        try {
+            if (group != null) {
+                request.client().require(Permission.READ_GROUP, Bytes.of(group.bytes()).utf8());
+            }
+            if (topic != null) {
+                request.client()
+                        .require(
+                                group == null ? Permission.WRITE_TOPIC : Permission.READ_TOPIC,
+                                topic.text());
+            }
+            return Optional.empty();
+        } catch (MlogException denied) {
+            Problem problem = Problem.of(denied);
+            return Optional.of(
+                    switch (route) {
+                        case PRODUCE -> problem.with("stored", List.of());
+                        case REST_PROXY ->
+                                ProduceRoutes.forRestProxy(problem.with("stored", List.of()));
+                        case ACCEPT, RELEASE, REJECT, RENEW -> problem.with("acknowledged", 0);
+                        case COMMIT, RECEIVE, CONSUME, VALUE, TOPICS, TOPIC, OPENAPI -> problem;
+                    });
+        }
+    }
+
+    private static Optional<Route> find(Request request) {
+        return Stream.of(Route.values())
+                .filter(route ->
+                        route.method.equals(request.method())
+                                && request.uri().match(route.template).isPresent())
+                .findFirst();
     }
 
     @Override
@@ -58,25 +109,21 @@ public final class RestApi implements RecordApi {
     }
 
     private Response route(Request request) {
-        String[] uri = request.uri().split("\\?", 2);
-        List<Route> matching =
-                Stream.of(Route.values()).filter(route -> route.match(uri[0]).isPresent()).toList();
-        for (Route route : matching) {
-            if (route.method.equals(request.method())) {
-                return serve(
-                        route,
-                        request,
-                        new Query(
-                                route,
-                                route.match(uri[0]).orElseThrow(),
-                                uri.length == 2 ? uri[1] : ""));
-            }
+        RequestUri uri = request.uri();
+        Optional<Route> found = find(request);
+        if (found.isPresent()) {
+            return serve(found.get(), request, new Query(found.get(), uri));
         }
+        List<Route> matching =
+                Stream.of(Route.values())
+                        .filter(route -> uri.match(route.template).isPresent())
+                        .toList();
         if (matching.isEmpty()) {
             throw new Problem(
                     404,
                     ErrorCode.RESOURCE_NOT_FOUND,
-                    "there is no route %s; /v1/openapi.json lists the routes".formatted(uri[0]));
+                    "there is no route %s; /v1/openapi.json lists the routes"
+                            .formatted(uri.encodedPath()));
         }
         String methods =
                 matching.stream().map(route -> route.method).collect(Collectors.joining(", "));
@@ -128,7 +175,6 @@ public final class RestApi implements RecordApi {
             }
         }
         watchers.close();
-        clients.close();
         threads.shutdownNow();
     }
 }

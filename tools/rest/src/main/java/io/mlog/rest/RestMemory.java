@@ -1,11 +1,11 @@
 package io.mlog.rest;
 
 import io.mlog.protocol.Frame;
+import io.mlog.services.HttpSender;
 import io.mlog.services.MemoryBudget;
 import io.mlog.services.MemoryKind;
 import io.mlog.services.MemoryQueue;
 import io.mlog.services.MemoryQueue.Lease;
-import io.mlog.services.RecordApi;
 import java.util.function.Function;
 import java.util.function.Supplier;
 
@@ -22,7 +22,6 @@ final class RestMemory {
     private static final long FOLLOWER_BYTES = 2 << 10;
     private static final long FOLLOWED_PARTITION_BYTES = 128;
     private static final long WATCHER_BYTES = 2 << 10;
-    private static final long CLIENT_BYTES = 12 << 10;
 
     /** Bodies that need less are parsed without waiting for large ones. */
     private static final long SMALL_WORK_BYTES = 32 << 10;
@@ -54,12 +53,12 @@ final class RestMemory {
      * Runs the active part of a request, which does not include waiting for new records. Fails at
      * once if too many requests are waiting, in total or of this principal.
      */
-    <T> T forRequest(RecordApi.Client caller, Supplier<T> work) {
+    <T> T forRequest(HttpSender caller, Supplier<T> work) {
         return withLease(caller, requests, REQUEST_BYTES, _ -> work.get());
     }
 
     /** Runs work that holds the parsed records of a body. */
-    <T> T forWrite(RecordApi.Client caller, long bytes, Function<Lease, T> work) {
+    <T> T forWrite(HttpSender caller, long bytes, Function<Lease, T> work) {
         checkFits(bytes);
         return withLease(caller, bytes <= SMALL_WORK_BYTES ? smallWrites : writes, bytes, work);
     }
@@ -77,19 +76,19 @@ final class RestMemory {
      * Runs work that holds fetched records of up to {@link #readFrameBytes}. It resizes the lease
      * when it knows their size.
      */
-    <T> T forRead(RecordApi.Client caller, long maxBatchBytes, Function<Lease, T> work) {
+    <T> T forRead(HttpSender caller, long maxBatchBytes, Function<Lease, T> work) {
         long bytes = Math.max(MIN_READ_BYTES, Math.min(maxBatchBytes, readFrameBytes()) / 2);
         return withLease(caller, reads, bytes, work);
     }
 
     /** Runs work that holds a record of up to {@link #maxFrameBytes}, usually one at a time. */
-    <T> T forLargeRead(RecordApi.Client caller, Supplier<T> work) {
+    <T> T forLargeRead(HttpSender caller, Supplier<T> work) {
         return withLease(caller, largeReads, maxFrameBytes(), _ -> work.get());
     }
 
     /** Waits until other clients have read their responses or were disconnected. */
-    static void awaitRoomForRecords(RecordApi.Client client) {
-        for (long waitedMs = 0; !client.hasRoomForRecords(); waitedMs += POLL_MS) {
+    static void awaitRoomForRecords(HttpSender client) {
+        for (long waitedMs = 0; client.memoryIsScarce().getAsBoolean(); waitedMs += POLL_MS) {
             if (waitedMs >= MAX_WAIT_MS || client.finished().isDone()) {
                 throw Problem.busy("too many clients are not reading their responses; try again");
             }
@@ -134,10 +133,6 @@ final class RestMemory {
                                 "too many HTTP clients are waiting for records on this broker: use another broker, or raise MLOG_HEAP"));
     }
 
-    void countClients(int change) {
-        budget.add(MemoryKind.WAITING_REQUESTS, change * CLIENT_BYTES);
-    }
-
     /** The size of a stream's next part, such that all followers can stall without a shortage. */
     int chunkBytes(int followerCount) {
         long forAll = budget.shareBytes(MemoryKind.RESPONSE_BUFFERS) / 8;
@@ -155,7 +150,7 @@ final class RestMemory {
     }
 
     private static <T> T withLease(
-            RecordApi.Client caller, MemoryQueue queue, long bytes, Function<Lease, T> work) {
+            HttpSender caller, MemoryQueue queue, long bytes, Function<Lease, T> work) {
         try (Lease lease = queue.request(caller.principal(), bytes)) {
             Problem.await(lease.granted(), caller);
             return work.apply(lease);

@@ -1,9 +1,6 @@
 package io.mlog.rest;
 
-import java.util.HashMap;
 import java.util.List;
-import java.util.Map;
-import java.util.Optional;
 
 /** The routes, with the query parameters that each accepts. {@code openapi.json} describes them. */
 enum Route {
@@ -41,24 +38,5 @@ enum Route {
 
     List<String> parameters() {
         return parameters.isEmpty() ? List.of() : List.of(parameters.split(" "));
-    }
-
-    /** The still encoded values of the template's variables; empty if the path does not match. */
-    Optional<Map<String, String>> match(String path) {
-        List<String> wanted = List.of(template.split("/"));
-        List<String> given = List.of(path.split("/"));
-        if (wanted.size() != given.size()) {
-            return Optional.empty();
-        }
-        Map<String, String> variables = new HashMap<>();
-        for (int i = 0; i < wanted.size(); i++) {
-            String segment = wanted.get(i);
-            if (segment.startsWith("{") && !given.get(i).isEmpty()) {
-                variables.put(segment.substring(1, segment.length() - 1), given.get(i));
-            } else if (!segment.equals(given.get(i))) {
-                return Optional.empty();
-            }
-        }
-        return Optional.of(variables);
     }
 }

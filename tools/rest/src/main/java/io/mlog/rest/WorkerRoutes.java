@@ -1,7 +1,8 @@
 package io.mlog.rest;
 
-import io.mlog.services.RecordApi;
-import io.mlog.services.RecordApi.Response;
+import io.mlog.services.Http;
+import io.mlog.services.Http.Response;
+import io.mlog.services.HttpSender;
 import java.util.HashMap;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
@@ -27,9 +28,9 @@ final class WorkerRoutes implements AutoCloseable {
         this.threads = threads;
     }
 
-    Response receive(RecordApi.Request request, Query query) {
+    Response receive(Http.Request request, Query query) {
         ReceiveOptions options = ReceiveOptions.of(query);
-        RecordApi.Client caller = request.client();
+        HttpSender caller = request.client();
         Membership membership = enter(caller, options);
         try {
             return new Receive(clients, memory, membership, caller, options).respond();
@@ -38,7 +39,7 @@ final class WorkerRoutes implements AutoCloseable {
         }
     }
 
-    Response acknowledge(Route route, RecordApi.Request request, Query query) {
+    Response acknowledge(Route route, Http.Request request, Query query) {
         return clients.forRequest(
                 request.client(),
                 session ->
@@ -50,7 +51,7 @@ final class WorkerRoutes implements AutoCloseable {
                                 .respond(route, request, query));
     }
 
-    private synchronized Membership enter(RecordApi.Client caller, ReceiveOptions options) {
+    private synchronized Membership enter(HttpSender caller, ReceiveOptions options) {
         Membership.Key key =
                 new Membership.Key(caller.principal(), options.group(), options.topic());
         Membership present = memberships.get(key);

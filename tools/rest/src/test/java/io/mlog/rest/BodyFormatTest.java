@@ -6,8 +6,8 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import io.mlog.protocol.Bytes;
 import io.mlog.protocol.NewRecord;
 import io.mlog.protocol.RecordHeader;
+import io.mlog.services.RequestUri;
 import java.util.List;
-import java.util.Map;
 import java.util.OptionalInt;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -72,7 +72,6 @@ class BodyFormatTest {
                     key=a&key-field=b    | 1                 | cannot be combined
                     key=a&key=b          | 1                 | more than once
                     kye=a                | 1                 | unknown parameter 'kye'
-                    key=100%             | 1                 | %25
                     header=a             | 1                 | NAME=VALUE
                     partition=-1         | 1                 | whole number
                     """)
@@ -127,7 +126,7 @@ class BodyFormatTest {
     }
 
     private static PostedBody posted(String query, String mediaType) {
-        return new PostedBody(new Query(Route.PRODUCE, Map.of(), query), mediaType);
+        return new PostedBody(new Query(Route.PRODUCE, new RequestUri("?" + query)), mediaType);
     }
 
     private static List<NewRecord> records(BodyFormat format, String body) {

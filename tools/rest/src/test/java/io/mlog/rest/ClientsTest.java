@@ -4,15 +4,21 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.mlog.client.AdminClient;
+import io.mlog.console.clients.ClientPool;
+import io.mlog.fixtures.Await;
+import io.mlog.fixtures.FakeCaller;
+import io.mlog.fixtures.ManualTimer;
+import io.mlog.fixtures.Unused;
 import io.mlog.model.Acks;
 import io.mlog.model.HostPort;
 import io.mlog.model.TopicId;
 import io.mlog.protocol.Bytes;
 import io.mlog.protocol.NewRecord;
+import io.mlog.services.Frontends;
+import io.mlog.services.HttpSender;
 import io.mlog.services.MemoryBudget;
 import io.mlog.services.MemoryKind;
 import io.mlog.services.Pages;
-import io.mlog.services.RecordApi;
 import java.util.List;
 import java.util.Optional;
 import java.util.OptionalInt;
@@ -27,31 +33,23 @@ import org.junit.jupiter.api.Timeout;
 class ClientsTest {
     private final MemoryBudget budget = new MemoryBudget(100 << 20);
     private final RestMemory memory = new RestMemory(budget);
-    private final Clients clients =
-            new Clients(
-                    new Pages.Network(
-                            new HostPort("127.0.0.1", 1),
-                            UnaryOperator.identity(),
-                            Optional.empty(),
-                            List.of("a-key-of-22-characters-or-more")),
-                    memory);
-
-    private record Caller(
-            String principal, String host, boolean isKnownByHost, CompletableFuture<Void> finished)
-            implements RecordApi.Client {
-        Caller(String principal, String host) {
-            this(principal, host, true, new CompletableFuture<>());
-        }
-
-        @Override
-        public boolean hasRoomForRecords() {
-            return true;
-        }
-    }
+    private final ManualTimer timer = new ManualTimer();
+    private final ClientPool pool =
+            new ClientPool(
+                    new Frontends.Context(
+                            new Pages.Network(
+                                    new HostPort("127.0.0.1", 1),
+                                    UnaryOperator.identity(),
+                                    Optional.empty(),
+                                    List.of("a-key-of-22-characters-or-more")),
+                            budget,
+                            Unused.workers(),
+                            timer));
+    private final Clients clients = new Clients(pool, memory);
 
     @AfterEach
     void closingReleasesTheMemory() {
-        clients.close();
+        pool.close();
         assertThat(budget.usedBytes(MemoryKind.WAITING_REQUESTS)).isZero();
     }
 
@@ -67,31 +65,50 @@ class ClientsTest {
     void atTheLimitAnUnusedClientIsClosedAndOneInUseIsKept() {
         AdminClient busy =
                 clients.with(
-                        new Caller("User:busy", "127.0.0.1"),
+                        sender("User:busy", "127.0.0.1"),
                         inUse -> {
+                            AdminClient kept = inUse.admin();
                             long bytesOfOne = budget.usedBytes(MemoryKind.WAITING_REQUESTS);
-                            for (int i = 0; i < Clients.MAX_OPEN + 2; i++) {
+                            for (int i = 0; i < ClientPool.Lane.RECORDS.maxEntries + 2; i++) {
                                 var _ = session("user" + i, "127.0.0.1");
                             }
                             assertThat(budget.usedBytes(MemoryKind.WAITING_REQUESTS))
                                     .isPositive()
-                                    .isEqualTo(Clients.MAX_OPEN * bytesOfOne);
-                            return inUse.admin();
+                                    .isEqualTo(ClientPool.Lane.RECORDS.maxEntries * bytesOfOne);
+                            return kept;
                         });
 
         assertThat(session("busy", "127.0.0.1")).isSameAs(busy);
     }
 
     @Test
+    void theRecordRoutesDoNotEvictTheConsolesClients() {
+        HttpSender ann = sender("User:ann", "127.0.0.1");
+        ClientPool.Entry console = pool.with(ClientPool.Lane.CONSOLE, ann, entry -> entry);
+
+        for (int i = 0; i <= ClientPool.Lane.RECORDS.maxEntries; i++) {
+            var _ = clients.with(sender("User:user" + i, "127.0.0.1"), session -> session);
+        }
+
+        ClientPool.Entry later = pool.with(ClientPool.Lane.CONSOLE, ann, entry -> entry);
+        assertThat(later).isSameAs(console);
+    }
+
+    @Test
+    void anIdleClientIsClosedAfterAMinute() throws Exception {
+        var _ = session("ann", "127.0.0.1");
+        assertThat(budget.usedBytes(MemoryKind.WAITING_REQUESTS)).isPositive();
+
+        timer.pass(60_000);
+
+        Await.eventually(() -> budget.usedBytes(MemoryKind.WAITING_REQUESTS) == 0);
+    }
+
+    @Test
     void withoutAuthenticationAllAddressesShareAClient() {
         assertThat(
                         Stream.of("127.0.0.1", "127.0.0.2")
-                                .map(host ->
-                                        new Caller(
-                                                "User:ANONYMOUS",
-                                                host,
-                                                false,
-                                                new CompletableFuture<>()))
+                                .map(host -> sender("User:ANONYMOUS", host, false))
                                 .map(caller -> clients.with(caller, Clients.Session::admin))
                                 .distinct())
                 .hasSize(1);
@@ -101,18 +118,17 @@ class ClientsTest {
     @Timeout(20)
     void aUsersWritesLeaveRoomForOthersAndStopWaitingAfterADisconnect() {
         long bytes = budget.shareBytes(MemoryKind.WORK) / 10;
-        Caller gone = new Caller("User:ann", "127.0.0.2");
+        HttpSender gone = sender("User:ann", "127.0.0.2");
 
         memory.forWrite(
-                new Caller("User:ann", "127.0.0.1"),
+                sender("User:ann", "127.0.0.1"),
                 bytes,
                 _ -> {
                     CompletableFuture<String> waiting =
                             CompletableFuture.supplyAsync(
                                     () -> memory.forWrite(gone, bytes, _ -> "written"));
                     String other =
-                            memory.forWrite(
-                                    new Caller("User:bob", "127.0.0.1"), bytes, _ -> "written");
+                            memory.forWrite(sender("User:bob", "127.0.0.1"), bytes, _ -> "written");
                     gone.finished().complete(null);
                     assertThatThrownBy(waiting::join).hasMessageContaining("disconnected");
                     return other;
@@ -123,7 +139,7 @@ class ClientsTest {
 
     @Test
     void nothingIsDeliveredForAClientThatHasGone() {
-        Caller gone = new Caller("User:ann", "127.0.0.1");
+        HttpSender gone = sender("User:ann", "127.0.0.1");
         gone.finished().complete(null);
         Delivery delivery =
                 new Delivery(
@@ -138,7 +154,22 @@ class ClientsTest {
                 .hasMessageContaining("disconnected");
     }
 
+    private static HttpSender sender(String principal, String host) {
+        return sender(principal, host, true);
+    }
+
+    private static HttpSender sender(String principal, String host, boolean isKnownByHost) {
+        return new HttpSender(
+                new FakeCaller(principal, (_, _, _) -> true, List.of()),
+                host,
+                isKnownByHost,
+                true,
+                false,
+                new CompletableFuture<>(),
+                () -> false);
+    }
+
     private AdminClient session(String user, String host) {
-        return clients.with(new Caller("User:" + user, host), Clients.Session::admin);
+        return clients.with(sender("User:" + user, host), Clients.Session::admin);
     }
 }

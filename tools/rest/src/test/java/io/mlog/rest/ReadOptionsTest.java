@@ -3,8 +3,8 @@ package io.mlog.rest;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.mlog.services.RequestUri;
 import java.time.Instant;
-import java.util.Map;
 import java.util.Optional;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -54,6 +54,8 @@ class ReadOptionsTest {
 
     private static ReadOptions options(String query) {
         return ReadOptions.of(
-                new Query(Route.CONSUME, Map.of("topic", "orders"), query), Optional.empty(), NOW);
+                new Query(Route.CONSUME, new RequestUri("/v1/topics/orders/records?" + query)),
+                Optional.empty(),
+                NOW);
     }
 }

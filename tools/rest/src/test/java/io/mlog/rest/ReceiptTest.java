@@ -5,9 +5,9 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.mlog.model.TopicId;
+import io.mlog.services.RequestUri;
 import java.nio.ByteBuffer;
 import java.util.List;
-import java.util.Map;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -84,7 +84,7 @@ class ReceiptTest {
     private static List<Receipt> posted(String query, String body) {
         return PostedReceipts.of(
                 ByteBuffer.wrap(body.getBytes(UTF_8)),
-                new Query(Route.ACCEPT, Map.of(), query),
+                new Query(Route.ACCEPT, new RequestUri("?" + query)),
                 "g");
     }
 }

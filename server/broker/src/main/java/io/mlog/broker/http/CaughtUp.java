@@ -2,6 +2,7 @@ package io.mlog.broker.http;
 
 import io.mlog.core.metadata.image.MetadataImage;
 import io.mlog.core.metadata.image.PartitionImage;
+import io.mlog.services.Http.Response;
 
 /**
  * The page {@code /caught-up}, a readiness check for rolling updates: 503 until this broker's
@@ -11,15 +12,15 @@ import io.mlog.core.metadata.image.PartitionImage;
 final class CaughtUp {
     private volatile boolean reached;
 
-    HttpAnswer page(HttpSite.Services services) {
+    Response page(HttpSite.Services services) {
         if (!services.broker().health().serves()) {
-            return HttpAnswer.text(503, "no: this broker cannot serve reads or writes");
+            return Response.text(503, "no: this broker cannot serve reads or writes");
         }
         if (!reached && !isInSync(services.topics().metadata(), services.broker().brokerId())) {
-            return HttpAnswer.text(503, "no: some replicas of this broker are not in the ISR yet");
+            return Response.text(503, "no: some replicas of this broker are not in the ISR yet");
         }
         reached = true;
-        return HttpAnswer.text(200, "yes");
+        return Response.text(200, "yes");
     }
 
     private static boolean isInSync(MetadataImage image, int brokerId) {

@@ -36,7 +36,7 @@ final class HeaderBudget extends ChannelInboundHandlerAdapter {
         this.largeHeaders = largeHeaders;
     }
 
-    static boolean isLarge(HttpRequest request) {
+    private static boolean isLarge(HttpRequest request) {
         return request.headers().entries().stream()
                         .mapToInt(header -> header.getKey().length() + header.getValue().length())
                         .sum()

@@ -66,24 +66,24 @@ final class HostNames {
      * Decides by headers that no page can forge. Browsers omit Sec-Fetch-Site over plain HTTP
      * beyond loopback, so the Origin header decides there.
      */
-    boolean isFromOwnPage(HttpQuestion question) {
-        String site = question.headers().get("sec-fetch-site");
+    boolean isFromOwnPage(RequestHead head) {
+        String site = head.headers().get("sec-fetch-site");
         if (site != null) {
             return site.equals("same-origin");
         }
-        String origin = PublicUrl.normalizedOrigin(question.headers().get("origin", ""));
-        String scheme = question.usedHttps() ? "https://" : "http://";
+        String origin = PublicUrl.normalizedOrigin(head.headers().get("origin", ""));
+        String scheme = head.usedHttps() ? "https://" : "http://";
         return Stream.concat(
-                                Stream.of(question.host()),
-                                question.forwarded("host").filter(this::isOwn).stream())
+                                Stream.of(head.host()),
+                                head.forwarded("host").filter(this::isOwn).stream())
                         .anyMatch(host -> origin.equals(PublicUrl.normalizedOrigin(scheme + host)))
                 || urls.stream().anyMatch(url -> url.origin().equals(origin));
     }
 
-    boolean isFromForeignPage(HttpQuestion question) {
-        return !isFromOwnPage(question)
-                && (question.headers().contains("origin")
-                        || !question.headers().get("sec-fetch-site", "none").equals("none"));
+    boolean isFromForeignPage(RequestHead head) {
+        return !isFromOwnPage(head)
+                && (head.headers().contains("origin")
+                        || !head.headers().get("sec-fetch-site", "none").equals("none"));
     }
 
     /** The path prefix of {@code http-urls} that a proxy has left in the path, if any. */

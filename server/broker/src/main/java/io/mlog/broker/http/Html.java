@@ -3,8 +3,8 @@ package io.mlog.broker.http;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
 import io.mlog.model.ScramMechanism;
+import io.mlog.services.Http.Response;
 import java.util.Base64;
-import java.util.Map;
 
 /** The frame of the pages that need no script, and the policy under which all pages run. */
 final class Html {
@@ -55,12 +55,8 @@ final class Html {
 
     private Html() {}
 
-    static HttpAnswer page(int status, String markup) {
-        return new HttpAnswer(
-                status,
-                "text/html; charset=utf-8",
-                UTF_8.encode(FRAME.formatted(STYLE, markup)),
-                Map.of());
+    static Response page(int status, String markup) {
+        return Response.of(status, "text/html; charset=utf-8", FRAME.formatted(STYLE, markup));
     }
 
     /** Text that is safe between tags and in quoted attributes. */

@@ -1,12 +1,14 @@
 package io.mlog.broker.http;
 
 import io.mlog.model.MlogException;
+import io.mlog.services.Http.Response;
+import io.mlog.services.HttpRoutes;
 import io.netty.handler.codec.http.TooLongHttpContentException;
 import io.netty.handler.codec.http.TooLongHttpHeaderException;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** The status and message for an exception, the same for pages and for programs. */
+/** The status and message of an error that the pipeline itself returns. */
 record HttpFailure(int status, String message) {
     private static final Logger LOG = LoggerFactory.getLogger(HttpFailure.class);
 
@@ -34,8 +36,9 @@ record HttpFailure(int status, String message) {
         return new HttpFailure(500, "internal error; see the broker's log for details");
     }
 
-    HttpAnswer asPage() {
-        HttpAnswer page = HttpAnswer.text(status, message);
-        return status == 503 ? page.with("retry-after", "1") : page;
+    /** This failure in the error format of an API. */
+    Response responseOf(HttpRoutes.Api api) {
+        Response error = api.error(status, message);
+        return status == 503 ? error.with("retry-after", "1") : error;
     }
 }

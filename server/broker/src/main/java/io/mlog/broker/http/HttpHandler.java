@@ -1,52 +1,37 @@
 package io.mlog.broker.http;
 
-import io.mlog.broker.net.Peers;
+import io.mlog.broker.net.HttpActivity;
 import io.mlog.metrics.RequestMetrics;
-import io.mlog.metrics.RequestStats;
-import io.netty.buffer.ByteBufUtil;
-import io.netty.buffer.Unpooled;
 import io.netty.channel.ChannelHandlerContext;
+import io.netty.channel.ChannelInboundHandlerAdapter;
 import io.netty.channel.ChannelPipeline;
-import io.netty.channel.SimpleChannelInboundHandler;
-import io.netty.handler.codec.http.DefaultFullHttpResponse;
-import io.netty.handler.codec.http.FullHttpRequest;
-import io.netty.handler.codec.http.FullHttpResponse;
+import io.netty.handler.codec.http.HttpContent;
 import io.netty.handler.codec.http.HttpDecoderConfig;
-import io.netty.handler.codec.http.HttpHeaderNames;
-import io.netty.handler.codec.http.HttpHeaders;
-import io.netty.handler.codec.http.HttpMethod;
-import io.netty.handler.codec.http.HttpObjectAggregator;
-import io.netty.handler.codec.http.HttpResponseStatus;
+import io.netty.handler.codec.http.HttpRequest;
 import io.netty.handler.codec.http.HttpServerCodec;
-import io.netty.handler.codec.http.HttpUtil;
-import io.netty.handler.codec.http.HttpVersion;
+import io.netty.util.ReferenceCountUtil;
 import java.util.ArrayDeque;
 import java.util.Deque;
-import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.Executor;
+import org.jspecify.annotations.Nullable;
 
 /**
- * Serves a {@link HttpSite} on one connection, a request when the answer to the one before is sent.
- * Owned by the connection's event loop.
+ * Serves HTTP on one connection, with one {@link HttpExchange} at a time, so that responses keep
+ * the order of their requests. Owned by the connection's event loop.
  */
-public final class HttpHandler extends SimpleChannelInboundHandler<FullHttpRequest> {
-    /** A connection that sends more requests ahead of their answers is closed. */
-    private static final int MAX_WAITING = 16;
-
-    /** The same for the bodies of those behind the first. */
-    private static final int MAX_WAITING_BYTES = 4096;
-
-    /** The first is being answered. */
-    private final Deque<FullHttpRequest> waiting = new ArrayDeque<>();
+public final class HttpHandler extends ChannelInboundHandlerAdapter implements HttpActivity {
+    /** A connection that sends more heads and body parts ahead of their turn is closed. */
+    private static final int MAX_PIPELINED = 64;
 
     private final HttpSite site;
-    private final RequestStats stats;
-    private final ProgramHandler programs;
+    private final RequestMetrics metrics;
+    private final Deque<Object> pipelined = new ArrayDeque<>();
+    private @Nullable ChannelHandlerContext context;
+    private @Nullable HttpExchange current;
+    private boolean proceeding;
 
     private HttpHandler(HttpSite site, RequestMetrics metrics) {
         this.site = site;
-        this.stats = metrics.of("http", "page");
-        this.programs = new ProgramHandler(site.programs(), metrics, () -> !waiting.isEmpty());
+        this.metrics = metrics;
     }
 
     /** Makes {@code pipeline} speak HTTP from the next byte on. */
@@ -57,111 +42,86 @@ public final class HttpHandler extends SimpleChannelInboundHandler<FullHttpReque
                 new HttpServerCodec(
                         new HttpDecoderConfig().setMaxHeaderSize(HeaderBudget.MAX_BYTES)));
         pipeline.addLast(headers.afterDecoder());
-        HttpHandler pages = new HttpHandler(site, metrics);
-        pipeline.addLast(pages.programs);
-        pipeline.addLast(new BodyBudget(site.largeBodies()));
-        pipeline.addLast(new HttpObjectAggregator(BodyBudget.MAX_BYTES));
-        pipeline.addLast(pages);
+        pipeline.addLast(new HttpHandler(site, metrics));
     }
 
     @Override
-    protected void channelRead0(ChannelHandlerContext context, FullHttpRequest request) {
-        if (waiting.size() == MAX_WAITING
-                || (!waiting.isEmpty()
-                        && (request.content().readableBytes() > MAX_WAITING_BYTES
-                                || HeaderBudget.isLarge(request)))) {
-            context.close();
+    public void handlerAdded(ChannelHandlerContext added) {
+        context = added;
+        added.channel().attr(HttpActivity.KEY).set(this);
+    }
+
+    @Override
+    public void channelRead(ChannelHandlerContext ctx, Object message) {
+        if (pipelined.size() == MAX_PIPELINED || !ctx.channel().isActive()) {
+            ReferenceCountUtil.release(message);
+            ctx.close();
             return;
         }
-        // A copy on the heap: nothing is left to release when the connection ends.
-        waiting.add(
-                request.replace(Unpooled.wrappedBuffer(ByteBufUtil.getBytes(request.content()))));
-        if (waiting.size() == 1) {
-            serveFirst(context);
+        pipelined.add(message);
+        proceed();
+    }
+
+    /** Takes the messages whose turn has come, and reads from the socket only if more can be. */
+    private void proceed() {
+        ChannelHandlerContext ctx = context;
+        if (proceeding || ctx == null) {
+            return;
         }
-    }
-
-    private void serveFirst(ChannelHandlerContext context) {
-        long begun = System.nanoTime();
-        FullHttpRequest request = waiting.getFirst();
-        answer(context, request)
-                .exceptionally(failure -> HttpFailure.of(failure).asPage())
-                .thenAcceptAsync(
-                        answer -> {
-                            stats.answered(System.nanoTime() - begun, answer.status() >= 400);
-                            send(context, request, answer);
-                        },
-                        loopOf(context));
-    }
-
-    /** Runs tasks on the connection's event loop, at once if that is the calling thread. */
-    static Executor loopOf(ChannelHandlerContext context) {
-        return task -> {
-            if (context.executor().inEventLoop()) {
-                task.run();
-            } else {
-                context.executor().execute(task);
-            }
-        };
-    }
-
-    private CompletableFuture<HttpAnswer> answer(
-            ChannelHandlerContext context, FullHttpRequest request) {
-        if (!request.decoderResult().isSuccess()) {
-            return HttpFailure.ofDecoding(request.decoderResult().cause()).asPage().now();
-        }
+        proceeding = true;
         try {
-            return CompletableFuture.completedFuture(
-                            HttpQuestion.of(request, Peers.of(context.channel())))
-                    .thenCompose(site::answer);
-        } catch (IllegalArgumentException e) {
-            return HttpAnswer.text(400, "the path cannot be decoded: " + e.getMessage()).now();
+            while (!pipelined.isEmpty() && ctx.channel().isActive() && takeFirst(ctx)) {}
+        } finally {
+            proceeding = false;
         }
+        ctx.channel()
+                .config()
+                .setAutoRead(pipelined.isEmpty() && (current == null || !current.pausesReading()));
     }
 
-    private void send(ChannelHandlerContext context, FullHttpRequest request, HttpAnswer answer) {
-        boolean keepAlive = HttpUtil.isKeepAlive(request) && request.decoderResult().isSuccess();
-        FullHttpResponse response = response(answer, request.method().equals(HttpMethod.HEAD));
-        HttpUtil.setKeepAlive(response, keepAlive);
-        context.writeAndFlush(response)
-                .addListener(sent -> {
-                    if (!keepAlive || !sent.isSuccess()) {
-                        context.close();
-                        return;
-                    }
-                    waiting.removeFirst();
-                    if (!waiting.isEmpty()) {
-                        serveFirst(context);
-                    } else {
-                        programs.proceed();
-                    }
-                });
-    }
-
-    private static FullHttpResponse response(HttpAnswer answer, boolean head) {
-        FullHttpResponse response =
-                new DefaultFullHttpResponse(
-                        HttpVersion.HTTP_1_1,
-                        HttpResponseStatus.valueOf(answer.status()),
-                        head ? Unpooled.EMPTY_BUFFER : Unpooled.wrappedBuffer(answer.body()));
-        setCommonHeaders(response.headers(), answer.contentType());
-        HttpUtil.setContentLength(response, answer.body().remaining());
-        answer.headers().forEach(response.headers()::set);
-        return response;
-    }
-
-    /** Sets the headers of every response, which keep browsers from caching or running it. */
-    static void setCommonHeaders(HttpHeaders headers, String contentType) {
-        headers.set(HttpHeaderNames.CONTENT_TYPE, contentType)
-                .set(HttpHeaderNames.CACHE_CONTROL, "no-store")
-                .set(HttpHeaderNames.CONTENT_SECURITY_POLICY, Html.POLICY)
-                .set("X-Content-Type-Options", "nosniff")
-                .set("Referrer-Policy", "same-origin")
-                .set("Cross-Origin-Resource-Policy", "same-origin");
+    private boolean takeFirst(ChannelHandlerContext ctx) {
+        if (current != null && !current.isDone()) {
+            if (current.isReceived()) {
+                return false;
+            }
+            HttpContent content = (HttpContent) pipelined.remove();
+            try {
+                current.receive(content);
+            } finally {
+                content.release();
+            }
+            return true;
+        }
+        HttpRequest request = (HttpRequest) pipelined.remove();
+        // The decoder attaches an empty body to a request whose first line is malformed.
+        ReferenceCountUtil.release(request);
+        current = new HttpExchange(ctx, site, request, metrics, this::proceed);
+        current.start();
+        return true;
     }
 
     @Override
-    public void exceptionCaught(ChannelHandlerContext context, Throwable cause) {
-        context.close(); // the peer disconnected or sent invalid HTTP
+    public boolean isWaiting() {
+        return current != null && current.isWaiting();
+    }
+
+    @Override
+    public boolean readsTooSlowly() {
+        return current != null && current.isResponseOverdue() && site.unread().isScarce();
+    }
+
+    @Override
+    public void channelInactive(ChannelHandlerContext ctx) {
+        pipelined.forEach(ReferenceCountUtil::release);
+        pipelined.clear();
+        if (current != null) {
+            current.disconnected();
+        }
+        ctx.fireChannelInactive();
+    }
+
+    @Override
+    public void exceptionCaught(ChannelHandlerContext ctx, Throwable cause) {
+        ctx.close(); // the peer disconnected or sent invalid HTTP
     }
 }

@@ -8,13 +8,15 @@ import io.mlog.broker.security.Admission;
 import io.mlog.broker.security.Security;
 import io.mlog.model.Principals;
 import io.mlog.services.Caller;
+import io.mlog.services.Http.Response;
+import io.mlog.services.HttpRoutes;
+import io.mlog.services.RequestUri;
 import io.netty.handler.codec.http.cookie.Cookie;
 import io.netty.handler.codec.http.cookie.ServerCookieDecoder;
 import java.net.URLEncoder;
 import java.security.MessageDigest;
 import java.util.Base64;
 import java.util.List;
-import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
@@ -23,7 +25,7 @@ import java.util.regex.Pattern;
 import java.util.stream.Stream;
 
 /**
- * Tells who a request is from: by Basic authentication, a session or a certificate, in this order.
+ * Authenticates requests: by the Authorization header, a session or a certificate, in this order.
  * Serves {@code /login} and {@code /logout}. Any thread.
  */
 final class HttpLogins {
@@ -54,7 +56,7 @@ final class HttpLogins {
     private final String nodeId;
 
     /**
-     * Who asks, and whether by a session.
+     * The sender of a request, and whether a session has authenticated it.
      *
      * @param isValid false once the credentials have changed or expired, which ends a request
      */
@@ -63,9 +65,6 @@ final class HttpLogins {
             return caller.principal().equals(Principals.ANONYMOUS);
         }
     }
-
-    /** The response to a program that has not authenticated, with its WWW-Authenticate header. */
-    record Challenge(int status, String message, Optional<String> header) {}
 
     HttpLogins(Security security, String nodeId) {
         this.nodeId = nodeId;
@@ -79,67 +78,72 @@ final class HttpLogins {
                         () -> TimeUnit.NANOSECONDS.toMillis(System.nanoTime()));
     }
 
-    /** Empty for a wrong password, and for nobody where a login is required. */
-    CompletableFuture<Optional<Identity>> identify(HttpQuestion question) {
-        Optional<String> basic = question.credentials("Basic").filter(_ -> hasLogins(question));
-        if (basic.isPresent()) {
-            return byPassword(question, basic.get());
+    /**
+     * Empty for invalid credentials, and without credentials where authentication is required. Only
+     * pages accept sessions, and only APIs accept bearer tokens.
+     */
+    CompletableFuture<Optional<Identity>> authenticate(HttpRoutes.Api api, RequestHead head) {
+        if (!usesAuthorization(api, head)) {
+            Optional<Identity> session = api instanceof Page ? bySession(head) : Optional.empty();
+            return CompletableFuture.completedFuture(session.or(() -> byConnection(head)));
         }
-        return CompletableFuture.completedFuture(
-                token(question)
-                        .filter(_ -> hasLogins(question) && takesSecrets(question))
-                        .flatMap(sessions::user)
-                        .map(user -> identity(question, Principals.ofUser(user), true))
-                        .or(() -> byConnection(question)));
+        Optional<String> token = head.credentials("Bearer").filter(_ -> takesSecrets(head));
+        if (token.isEmpty()) {
+            return byPassword(head, head.credentials("Basic").orElse(""));
+        }
+        return security.verifyToken(token.get(), head.peer().host())
+                .thenApply(user ->
+                        user.map(valid ->
+                                expiring(head, valid.name(), valid.lifetimeMs(), () -> true)));
     }
 
     /**
-     * The same for the routes for programs, which take bearer tokens and ignore cookies. A request
-     * with an invalid Authorization header is never treated as anonymous.
+     * Whether the Authorization header decides. Pages ignore schemes other than Basic, such as the
+     * metrics token or the token of a proxy.
      */
-    CompletableFuture<Optional<Identity>> identifyProgram(HttpQuestion question) {
-        if (!usesAuthorization(question)) {
-            return CompletableFuture.completedFuture(byConnection(question));
-        }
-        Optional<String> token = question.credentials("Bearer").filter(_ -> takesSecrets(question));
-        if (token.isEmpty()) {
-            return byPassword(question, question.credentials("Basic").orElse(""));
-        }
-        return security.verifyToken(token.get(), question.peer().host())
-                .thenApply(user ->
-                        user.map(valid ->
-                                expiring(question, valid.name(), valid.lifetimeMs(), () -> true)));
+    boolean usesAuthorization(HttpRoutes.Api api, RequestHead head) {
+        return hasLogins(head)
+                && (api instanceof Page
+                        ? head.credentials("Basic").isPresent()
+                        : !head.headers().get("authorization", "").isBlank());
     }
 
-    /** Whether {@link #identifyProgram} decides by the Authorization header. */
-    boolean usesAuthorization(HttpQuestion question) {
-        return hasLogins(question) && !question.headers().get("authorization", "").isBlank();
+    private Optional<Identity> bySession(RequestHead head) {
+        String token = token(head).orElse(null);
+        if (token == null || !hasLogins(head) || !takesSecrets(head)) {
+            return Optional.empty();
+        }
+        return sessions.user(token)
+                .map(user ->
+                        new Identity(
+                                security.caller(Principals.ofUser(user), head.peer().host()),
+                                true,
+                                () -> sessions.user(token).isPresent()));
     }
 
     /** The user of the client certificate, or the anonymous user where that is allowed. */
-    private Optional<Identity> byConnection(HttpQuestion question) {
-        Admission admission = security.admission(question.peer());
+    private Optional<Identity> byConnection(RequestHead head) {
+        Admission admission = security.admission(head.peer());
         return admission
                 .user()
-                .map(user -> expiring(question, user, Long.MAX_VALUE, () -> true))
+                .map(user -> expiring(head, user, Long.MAX_VALUE, () -> true))
                 .or(() ->
-                        Optional.of(identity(question, Principals.ANONYMOUS, false))
+                        Optional.of(anonymous(head))
                                 .filter(_ -> admission.login() != Demand.REQUIRED));
     }
 
-    private CompletableFuture<Optional<Identity>> byPassword(HttpQuestion question, String base64) {
+    private CompletableFuture<Optional<Identity>> byPassword(RequestHead head, String base64) {
         String[] parts = decoded(base64).split(":", 2);
-        if (parts.length < 2 || !takesSecrets(question)) {
+        if (parts.length < 2 || !takesSecrets(head)) {
             return CompletableFuture.completedFuture(Optional.empty());
         }
         var credentials = security.access().credentials(parts[0]);
         BooleanSupplier unchanged =
                 () -> security.access().credentials(parts[0]).equals(credentials);
-        return security.verifyPassword(parts[0], parts[1], question.peer().host())
+        return security.verifyPassword(parts[0], parts[1], head.peer().host())
                 .thenApply(right ->
                         right
-                                ? Optional.of(
-                                        expiring(question, parts[0], Long.MAX_VALUE, unchanged))
+                                ? Optional.of(expiring(head, parts[0], Long.MAX_VALUE, unchanged))
                                 : Optional.empty());
     }
 
@@ -151,158 +155,160 @@ final class HttpLogins {
         }
     }
 
-    boolean hasMetricsToken(HttpQuestion question) {
-        byte[] given = question.credentials("Bearer").orElse("").getBytes(UTF_8);
+    boolean hasMetricsToken(RequestHead head) {
+        byte[] given = head.credentials("Bearer").orElse("").getBytes(UTF_8);
         return config.metricsToken()
                 .filter(token -> MessageDigest.isEqual(given, token.text().getBytes(UTF_8)))
                 .isPresent();
     }
 
-    /** Sends a browser to the form, and tells a script what it lacks. */
-    HttpAnswer demand(HttpQuestion question) {
-        Admission admission = security.admission(question.peer());
-        if (admission.onlyBrokers()) {
-            return HttpAnswer.text(403, admission.certificateProblem().orElseThrow());
+    /**
+     * The response to a request without valid credentials. It redirects a browser to the login
+     * form.
+     */
+    Response challenge(HttpRoutes.Api api, RequestHead head) {
+        if (security.admission(head.peer()).onlyBrokers()) {
+            return api.error(403, requirement(api, head));
         }
-        if (!hasLogins(question)) {
-            return HttpAnswer.text(401, "send the metrics-token: Authorization: Bearer TOKEN")
+        if (api instanceof Page && !hasLogins(head)) {
+            return api.error(401, "send the metrics-token: Authorization: Bearer TOKEN")
                     .with("www-authenticate", "Bearer");
         }
-        if (question.wantsHtml() && !question.isPost()) {
-            return HttpAnswer.redirect(
-                    question.relative("/login?next=" + URLEncoder.encode(question.uri(), UTF_8)));
+        if (api instanceof Page && head.wantsHtml() && !head.isPost()) {
+            return Response.redirect(
+                    head.relative("/login?next=" + URLEncoder.encode(head.uri().encoded(), UTF_8)));
         }
-        if (!takesSecrets(question)) {
-            return HttpAnswer.text(401, "authentication required. " + NEEDS_TLS);
-        }
-        HttpAnswer refusal =
-                HttpAnswer.text(
-                        401,
-                        "authentication required: use a valid user name and password, or a client certificate; /metrics also accepts the metrics-token");
-        return isFromPage(question) ? refusal : refusal.with("www-authenticate", BASIC);
+        Response denial = api.error(401, requirement(api, head));
+        return takesSecrets(head) && !isFromPage(head)
+                ? denial.with("www-authenticate", BASIC)
+                : denial;
     }
 
-    /** Tells a program what it lacks. */
-    Challenge challengeProgram(HttpQuestion question) {
-        Admission admission = security.admission(question.peer());
+    /** Says which credentials the request needs. */
+    String requirement(HttpRoutes.Api api, RequestHead head) {
+        Admission admission = security.admission(head.peer());
         if (admission.onlyBrokers()) {
-            return new Challenge(
-                    403, admission.certificateProblem().orElseThrow(), Optional.empty());
+            return admission.certificateProblem().orElseThrow();
         }
-        if (!takesSecrets(question)) {
-            return new Challenge(401, "authentication required. " + NEEDS_TLS, Optional.empty());
+        if (!takesSecrets(head)) {
+            return "authentication required. " + NEEDS_TLS;
         }
-        return new Challenge(
-                401,
-                "authentication required: use a valid user name and password%s, or a client certificate"
-                        .formatted(config.oauth().isPresent() ? ", a valid bearer token" : ""),
-                Optional.of(BASIC).filter(_ -> !isFromPage(question)));
+        boolean page = api instanceof Page;
+        return "authentication required: use a valid user name and password%s, or a client certificate%s"
+                .formatted(
+                        !page && config.oauth().isPresent() ? ", a valid bearer token" : "",
+                        page ? "; /metrics also accepts the metrics-token" : "");
     }
 
     /** A challenge to a page's request makes the browser ask for a password that no logout ends. */
-    private static boolean isFromPage(HttpQuestion question) {
-        return question.headers().contains("referer")
-                || question.headers().contains("sec-fetch-site");
+    private static boolean isFromPage(RequestHead head) {
+        return head.headers().contains("referer") || head.headers().contains("sec-fetch-site");
     }
 
-    CompletableFuture<HttpAnswer> logIn(HttpQuestion question) {
-        if (!hasLogins(question)) {
-            return HttpAnswer.redirect(question.relative("/")).now();
+    CompletableFuture<Response> logIn(RequestHead head, String body) {
+        if (!hasLogins(head)) {
+            return Response.redirect(head.relative("/")).now();
         }
-        if (!takesSecrets(question)) {
-            return HttpAnswer.text(403, NEEDS_TLS).now();
+        if (!takesSecrets(head)) {
+            return Response.text(403, NEEDS_TLS).now();
         }
-        Map<String, String> fields = question.isPost() ? question.form() : question.query();
-        String next =
-                Optional.ofNullable(fields.get("next"))
-                        .filter(OWN_PATH.asMatchPredicate())
-                        .orElse("/");
-        if (!question.isPost()) {
+        RequestUri fields = head.isPost() ? fieldsOf(body) : head.uri();
+        String next = fields.parameter("next").filter(OWN_PATH.asMatchPredicate()).orElse("/");
+        if (!head.isPost()) {
             return form(200, next, "").now();
         }
-        String user = fields.getOrDefault("user", "");
+        String user = fields.parameter("user").orElse("");
         var credentials = security.access().credentials(user);
         BooleanSupplier holds = () -> security.access().credentials(user).equals(credentials);
         return security.verifyPassword(
-                        user, fields.getOrDefault("password", ""), question.peer().host())
+                        user, fields.parameter("password").orElse(""), head.peer().host())
                 .thenApply(right ->
                         right && !credentials.isEmpty()
                                 ? withSession(
-                                        question,
-                                        HttpAnswer.redirect(question.relative(next)),
+                                        head,
+                                        Response.redirect(head.relative(next)),
                                         sessions.begin(user, holds))
                                 : form(403, next, "Incorrect user name or password."));
     }
 
-    HttpAnswer logOut(HttpQuestion question) {
-        return withSession(question, HttpAnswer.redirect(question.relative("/")), "");
+    /** A form that cannot be decoded has no fields. */
+    private static RequestUri fieldsOf(String form) {
+        try {
+            return new RequestUri("?" + form);
+        } catch (IllegalArgumentException malformed) {
+            return new RequestUri("");
+        }
+    }
+
+    Response logOut(RequestHead head) {
+        return withSession(head, Response.redirect(head.relative("/")), "");
     }
 
     /** Ends the browser's session and gives it this one; none for the empty token. */
-    private HttpAnswer withSession(HttpQuestion question, HttpAnswer answer, String token) {
-        token(question).ifPresent(sessions::end);
+    private Response withSession(RequestHead head, Response answer, String token) {
+        token(head).ifPresent(sessions::end);
         // The Origin header tells of a proxy that terminates TLS and adds no header of its own.
         boolean secure =
-                question.usedHttps() || question.headers().get("origin", "").startsWith("https://");
+                head.usedHttps() || head.headers().get("origin", "").startsWith("https://");
         return answer.with(
                 "set-cookie",
                 "%s=%s; Path=/; HttpOnly; SameSite=Lax%s%s"
                         .formatted(
-                                cookieName(question, secure),
+                                cookieName(head, secure),
                                 token,
                                 secure ? "; Secure" : "",
                                 token.isEmpty() ? "; Max-Age=0" : ""));
     }
 
     /** A cookie that a page over plain HTTP could have set counts only without a secure one. */
-    private Optional<String> token(HttpQuestion question) {
+    private Optional<String> token(RequestHead head) {
         List<Cookie> cookies =
                 ServerCookieDecoder.LAX.decodeAll(
-                        String.join("; ", question.headers().getAll("cookie")));
-        return (question.usedHttps() ? Stream.of(true) : Stream.of(true, false))
-                .map(secure -> cookieName(question, secure))
+                        String.join("; ", head.headers().getAll("cookie")));
+        return (head.usedHttps() ? Stream.of(true) : Stream.of(true, false))
+                .map(secure -> cookieName(head, secure))
                 .flatMap(name -> cookies.stream().filter(cookie -> cookie.name().equals(name)))
                 .map(Cookie::value)
                 .findFirst();
     }
 
     /** Cookies know no ports, and one machine or proxy may have several brokers. */
-    private String cookieName(HttpQuestion question, boolean secure) {
+    private String cookieName(RequestHead head, boolean secure) {
         return (secure ? "__Host-mlog-" : "mlog-")
-                + Integer.toHexString((question.host() + " " + nodeId).hashCode());
+                + Integer.toHexString((head.host() + " " + nodeId).hashCode());
     }
 
-    private static HttpAnswer form(int status, String next, String complaint) {
+    private static Response form(int status, String next, String complaint) {
         return Html.page(status, FORM.formatted(Html.escaped(next), complaint));
     }
 
-    private Identity identity(HttpQuestion question, String principal, boolean session) {
+    Identity anonymous(RequestHead head) {
         return new Identity(
-                security.caller(principal, question.peer().host()), session, () -> true);
+                security.caller(Principals.ANONYMOUS, head.peer().host()), false, () -> true);
     }
 
     /** An identity that ends with its credentials, and after {@code login-lifetime-ms}. */
     private Identity expiring(
-            HttpQuestion question, String user, long lifetimeMs, BooleanSupplier unchanged) {
+            RequestHead head, String user, long lifetimeMs, BooleanSupplier unchanged) {
         long limitMs =
                 config.loginLifetimeMs() > 0
                         ? Math.min(lifetimeMs, config.loginLifetimeMs())
                         : lifetimeMs;
         long begunNanos = System.nanoTime();
         return new Identity(
-                security.caller(Principals.ofUser(user), question.peer().host()),
+                security.caller(Principals.ofUser(user), head.peer().host()),
                 false,
                 () ->
                         TimeUnit.NANOSECONDS.toMillis(System.nanoTime() - begunNanos) < limitMs
                                 && unchanged.getAsBoolean());
     }
 
-    private boolean hasLogins(HttpQuestion question) {
-        Admission admission = security.admission(question.peer());
+    private boolean hasLogins(RequestHead head) {
+        Admission admission = security.admission(head.peer());
         return admission.login() != Demand.OFF && !admission.onlyBrokers();
     }
 
-    private boolean takesSecrets(HttpQuestion question) {
-        return question.peer().tls() || config.plainWithoutTls();
+    private boolean takesSecrets(RequestHead head) {
+        return head.peer().tls() || config.plainWithoutTls();
     }
 }

@@ -4,69 +4,61 @@ import io.mlog.broker.config.BrokerConfig;
 import io.mlog.broker.config.ConsoleMode;
 import io.mlog.broker.security.Security;
 import io.mlog.metrics.Metrics;
-import io.mlog.model.Operation;
-import io.mlog.model.Principals;
-import io.mlog.model.ResourceType;
 import io.mlog.services.BrokerService;
+import io.mlog.services.Frontends;
 import io.mlog.services.Health;
+import io.mlog.services.Http;
+import io.mlog.services.Http.Response;
+import io.mlog.services.HttpRoutes;
 import io.mlog.services.MemoryBudget;
-import io.mlog.services.Pages;
+import io.mlog.services.MemoryKind;
+import io.mlog.services.MemoryQueue;
 import io.mlog.services.RecordApi;
 import io.mlog.services.RecordService;
-import io.mlog.services.RegistryApi;
 import io.mlog.services.TopicService;
 import java.nio.ByteBuffer;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.Semaphore;
-import java.util.function.Function;
 import java.util.function.Supplier;
 
 /**
- * The pages of the port, and who gets them. Anybody learns whether the broker is up and ready; for
- * all else the connection, the host's name, the origin, the login and the ACLs are checked, in this
- * order. Knows no sockets; any thread.
+ * What the HTTP connections of a broker share: the routes with their handlers, the access checks
+ * and the memory. Knows no sockets; any thread.
  */
 public final class HttpSite {
-    /** The services behind the pages about topics, available once the broker is ready. */
-    public record Services(
-            TopicService topics,
-            RecordService records,
-            BrokerService broker,
-            RegistryApi registry) {}
+    /** The parts of a broker that are available once it is ready. */
+    public record Services(TopicService topics, RecordService records, BrokerService broker) {}
 
-    /**
-     * What the program around the broker adds to the port. The suppliers are called for each
-     * request.
-     */
-    public record Frontends(
-            Optional<Supplier<Pages>> console, Optional<Supplier<RecordApi>> records) {
-        /** For a broker without the console and the record routes. */
-        public static final Frontends NONE = new Frontends(Optional.empty(), Optional.empty());
-    }
-
-    private static final String PAGES =
-            "/, /status, /health, /ready, /caught-up, /safe-to-stop and /metrics";
-
-    private final Readiness readiness;
     private final Metrics metrics;
+    private final MemoryBudget memory;
     private final Supplier<Services> services;
-    private final Security security;
+    private final Optional<Supplier<Frontends>> console;
     private final HostNames hosts;
     private final HttpLogins logins;
-    private final ConsoleMode mode;
-    private final Optional<Supplier<Pages>> console;
-    private final ProgramSite programs;
+    private final HttpAccess access;
+    private final Router router;
+    private final MemoryQueue bodies;
+    private final MemoryQueue unauthenticatedBodies;
+    private final UnreadResponses unread;
+    private final List<HttpRoutes.Api> apis = new CopyOnWriteArrayList<>();
+    private final Map<String, HttpRoutes> routesByLabel = new ConcurrentHashMap<>();
+
+    /** Each API has its own queue, so that a slow handler does not delay the others. */
+    private final Map<HttpRoutes.Api, MemoryQueue> heaps = new ConcurrentHashMap<>();
+
     private final CaughtUp caughtUp = new CaughtUp();
-    private final Semaphore largeBodies = new Semaphore(BodyBudget.MAX_LARGE);
     private final Semaphore largeHeaders = new Semaphore(HeaderBudget.MAX_LARGE);
 
     /**
-     * A site about this broker.
+     * A site with the pages and the record routes.
      *
-     * @param services called only while {@code readiness} is ready, and so are the frontends
+     * @param services called only once {@code readiness} is ready, and so are the frontends
      */
     public HttpSite(
             BrokerConfig config,
@@ -75,243 +67,147 @@ public final class HttpSite {
             Metrics metrics,
             MemoryBudget memory,
             Supplier<Services> services,
-            Frontends frontends) {
-        this.readiness = readiness;
+            Optional<Supplier<Frontends>> frontends) {
+        ConsoleMode mode = config.network().console();
         this.metrics = metrics;
+        this.memory = memory;
         this.services = services;
-        this.security = security;
+        this.console = mode == ConsoleMode.OFF ? Optional.empty() : frontends;
         this.hosts = new HostNames(config);
         this.logins = new HttpLogins(security, config.node().nodeId());
-        this.mode = config.network().console();
-        this.console = mode == ConsoleMode.OFF ? Optional.empty() : frontends.console();
-        this.programs =
-                new ProgramSite(
-                        new ProgramAccess(security, hosts, logins, readiness, mode),
-                        hosts,
-                        () -> services.get().registry(),
-                        frontends.records(),
-                        memory);
+        this.access = new HttpAccess(security, hosts, logins, readiness, mode);
+        this.router = new Router(hosts, apis);
+        this.bodies = new MemoryQueue(memory, MemoryKind.REQUEST_BUFFERS, 50);
+        this.unauthenticatedBodies = new MemoryQueue(memory, MemoryKind.REQUEST_BUFFERS, 5);
+        this.unread = new UnreadResponses(memory);
+        RecordApi records = new RecordApi();
+        add(
+                new HttpRoutes(
+                        records,
+                        () ->
+                                frontends.isPresent()
+                                        ? frontends.get().get().records()
+                                        : _ ->
+                                                records.error(
+                                                                404,
+                                                                "an embedded broker does not serve records over HTTP")
+                                                        .now()));
     }
 
-    ProgramSite programs() {
-        return programs;
+    /**
+     * Makes an API known before its feature exists, so that a starting broker returns status 503 in
+     * that API's error format. Other paths get it as text.
+     */
+    public void announce(HttpRoutes.Api api) {
+        for (HttpRoutes.Api known : apis) {
+            if (known.label().equals(api.label())) {
+                return;
+            }
+        }
+        apis.add(api);
     }
 
-    Semaphore largeBodies() {
-        return largeBodies;
+    /** Adds routes. Call it before the broker is ready. */
+    public void add(HttpRoutes routes) {
+        if (routesByLabel.putIfAbsent(routes.api().label(), routes) != null) {
+            throw new IllegalStateException("two HTTP APIs have the label " + routes.api().label());
+        }
+        announce(routes.api());
+    }
+
+    Router.Route route(String method, String uri) {
+        return router.route(method, uri);
+    }
+
+    /** The handler of an admitted request. */
+    HttpRoutes.Handler handler(HttpRoutes.Api api, RequestHead head) {
+        if (!(api instanceof Page page)) {
+            return Objects.requireNonNull(routesByLabel.get(api.label())).handler().get();
+        }
+        return switch (page) {
+            case HEALTH -> _ -> Response.text(200, "up").now();
+            case READY -> _ -> access.mayMonitor(head).thenApply(this::ready);
+            case CAUGHT_UP -> _ -> caughtUp.page(services.get()).now();
+            case METRICS ->
+                    _ ->
+                            Response.of(
+                                            200,
+                                            Metrics.CONTENT_TYPE,
+                                            ByteBuffer.wrap(metrics.scrape()))
+                                    .now();
+            case SAFE_TO_STOP -> _ -> SafeToStop.of(services.get()).now();
+            case LOGIN -> request -> logins.logIn(head, request.text());
+            case LOGOUT -> _ -> logins.logOut(head).now();
+            case STATUS ->
+                    request ->
+                            Html.page(
+                                            200,
+                                            HomePage.of(
+                                                    services.get(),
+                                                    head.host(),
+                                                    request.client().caller()))
+                                    .now();
+            case CONSOLE, CONSOLE_API -> console(head);
+            case UNKNOWN -> _ -> unknown(head.uri().path()).now();
+        };
+    }
+
+    private HttpRoutes.Handler console(RequestHead head) {
+        if (head.uri().path().equals("/") && (console.isEmpty() || !head.wantsHtml())) {
+            return handler(Page.STATUS, head);
+        }
+        return console.isEmpty() ? handler(Page.UNKNOWN, head) : console.get().get().console();
+    }
+
+    private Response ready(boolean withProblems) {
+        Health health = services.get().broker().health();
+        return ReadyPage.of(withProblems ? health : new Health(health.serves(), List.of()));
+    }
+
+    private Response unknown(String path) {
+        if (hosts.prefixOf(path).filter(path::equals).isPresent()) {
+            return Response.redirect(path + "/");
+        }
+        return Response.text(
+                404,
+                "there is no page "
+                        + path
+                        + "; available pages: /, /status, /health, /ready, /caught-up, /safe-to-stop and /metrics"
+                        + ". If a reverse proxy passes a path prefix on, add the console's URL to the setting http-urls");
+    }
+
+    /** Calls the handler when the heap for parsing the body is free. */
+    CompletableFuture<Response> call(
+            HttpRoutes.Api api, HttpRoutes.Handler handler, Http.Request request) {
+        long bodyBytes = request.body().remaining();
+        if (bodyBytes <= RequestBody.SMALL_BYTES || api.heapFactor() == 0) {
+            return handler.call(request);
+        }
+        MemoryQueue.Lease heap =
+                heaps.computeIfAbsent(api, _ -> new MemoryQueue(memory, MemoryKind.WORK, 20))
+                        .request(api.heapFactor() * bodyBytes);
+        return heap.granted()
+                .thenCompose(_ ->
+                        request.client().finished().isDone()
+                                ? api.error(503, "the client has disconnected").now()
+                                : handler.call(request))
+                .whenComplete((_, _) -> heap.close());
+    }
+
+    /** Senders without credentials cannot take the memory that other bodies need. */
+    MemoryQueue bodies(HttpRoutes.Api api) {
+        return api instanceof Page page && page.isPublic() ? unauthenticatedBodies : bodies;
+    }
+
+    HttpAccess access() {
+        return access;
+    }
+
+    UnreadResponses unread() {
+        return unread;
     }
 
     Semaphore largeHeaders() {
         return largeHeaders;
-    }
-
-    CompletableFuture<HttpAnswer> answer(HttpQuestion question) {
-        // A proxy that has removed the prefix can leave a path that begins with the same word.
-        Optional<String> prefix =
-                hosts.prefixOf(question.path())
-                        .filter(_ -> HttpRoute.of(question.path()).isEmpty());
-        if (prefix.filter(question.path()::equals).isPresent()) {
-            return HttpAnswer.redirect(prefix.get() + "/").now();
-        }
-        return route(prefix.map(question::without).orElse(question));
-    }
-
-    private CompletableFuture<HttpAnswer> route(HttpQuestion question) {
-        HttpRoute route = HttpRoute.of(question.path()).orElse(null);
-        if (route == null) {
-            return noPage(question).now();
-        }
-        if (!route.takes(question.method())) {
-            return HttpAnswer.text(
-                            405,
-                            "%s is not allowed for this path; use %s"
-                                    .formatted(question.method(), route.methods))
-                    .with("allow", route.methods)
-                    .now();
-        }
-        Optional<HttpAnswer> refusal =
-                route.isProbe() ? Optional.empty() : refusal(route, question);
-        if (refusal.isPresent()) {
-            return refusal.get().now();
-        }
-        return switch (route) {
-            case HEALTH -> HttpAnswer.text(200, "up").now();
-            case READY -> whenReady(() -> ready(question));
-            case CAUGHT_UP -> whenReady(() -> caughtUp.page(services.get()).now());
-            case METRICS ->
-                    forWatcher(
-                            question,
-                            security.config().metricsToken().isEmpty(),
-                            () ->
-                                    new HttpAnswer(
-                                            200,
-                                            Metrics.CONTENT_TYPE,
-                                            ByteBuffer.wrap(metrics.scrape()),
-                                            Map.of()));
-            case SAFE_TO_STOP ->
-                    whenReady(
-                            () -> forWatcher(question, true, () -> SafeToStop.of(services.get())));
-            case LOGIN -> whenReady(() -> logins.logIn(question));
-            case LOGOUT -> logins.logOut(question).now();
-            case STATUS, PAGE, API ->
-                    whenReady(() -> identified(question, who -> page(route, question, who)));
-        };
-    }
-
-    private Optional<HttpAnswer> refusal(HttpRoute route, HttpQuestion question) {
-        if (lacksTls(question)) {
-            return refuse(
-                    question,
-                    403,
-                    "this broker requires HTTPS (tls=required), except for /health, /ready and /caught-up");
-        }
-        if (hasForeignHost(question, route.isWatched())) {
-            return refuse(question, 421, HostNames.unknown(question.host()));
-        }
-        if (question.isPost()
-                ? !hosts.isFromOwnPage(question)
-                : route == HttpRoute.API && hosts.isFromForeignPage(question)) {
-            return refuse(
-                    question,
-                    403,
-                    "this request is accepted only from the console's own pages, but "
-                            + foreignHeader(question));
-        }
-        return Optional.empty();
-    }
-
-    private static String foreignHeader(HttpQuestion question) {
-        String site = question.headers().get("sec-fetch-site");
-        String origin = question.headers().get("origin");
-        if (site != null) {
-            return "its Sec-Fetch-Site header is '" + site + "'";
-        }
-        return origin == null
-                ? "it has no Origin header; in scripts, use the mlog commands or the JSON RPC"
-                : "its Origin header '%s' does not match its Host header '%s'; behind a reverse proxy, add the console's URL to the setting http-urls"
-                        .formatted(origin, question.host());
-    }
-
-    private boolean lacksTls(HttpQuestion question) {
-        return security.admission(question.peer()).lacksTls();
-    }
-
-    private boolean hasForeignHost(HttpQuestion question, boolean watched) {
-        return (!watched || hosts.listensOnLoopback()) && !hosts.isOwn(question.host());
-    }
-
-    private Optional<HttpAnswer> refuse(HttpQuestion question, int status, String why) {
-        audit(question, why);
-        return Optional.of(HttpAnswer.text(status, why));
-    }
-
-    private CompletableFuture<HttpAnswer> demandLogin(HttpQuestion question) {
-        audit(question, "authentication is required");
-        return logins.demand(question).now();
-    }
-
-    private void audit(HttpQuestion question, String why) {
-        security.audit()
-                .refused(Principals.ANONYMOUS, question.peer().host(), question.toString(), why);
-    }
-
-    private CompletableFuture<HttpAnswer> whenReady(Supplier<CompletableFuture<HttpAnswer>> page) {
-        return readiness.ready()
-                ? page.get()
-                : HttpAnswer.text(503, "not ready: " + readiness.state().detail()).now();
-    }
-
-    private CompletableFuture<HttpAnswer> identified(
-            HttpQuestion question,
-            Function<HttpLogins.Identity, CompletableFuture<HttpAnswer>> page) {
-        return logins.identify(question)
-                .thenCompose(who -> who.map(page).orElseGet(() -> demandLogin(question)));
-    }
-
-    /** For the metrics-token, and for whoever may describe the cluster. */
-    private CompletableFuture<HttpAnswer> forWatcher(
-            HttpQuestion question, boolean anonymousToo, Supplier<HttpAnswer> page) {
-        if (logins.hasMetricsToken(question)) {
-            return page.get().now();
-        }
-        return identified(
-                question,
-                who -> {
-                    if (who.isAnonymous() && !anonymousToo) {
-                        return demandLogin(question);
-                    }
-                    return who.caller().checkCluster(Operation.DESCRIBE)
-                            ? page.get().now()
-                            : HttpAnswer.text(
-                                            403,
-                                            who.caller()
-                                                    .refusal(
-                                                            Operation.DESCRIBE,
-                                                            ResourceType.CLUSTER,
-                                                            ResourceType.CLUSTER_NAME)
-                                                    .reason())
-                                    .now();
-                });
-    }
-
-    /** The problems name topics and directories: others than watchers get the verdict alone. */
-    private CompletableFuture<HttpAnswer> ready(HttpQuestion question) {
-        Health health = services.get().broker().health();
-        Health verdict = new Health(health.serves(), List.of());
-        if (lacksTls(question) || hasForeignHost(question, true)) {
-            return ReadyPage.of(verdict).now();
-        }
-        return logins.identify(question)
-                .thenApply(who ->
-                        logins.hasMetricsToken(question)
-                                || who.filter(known ->
-                                                known.caller()
-                                                        .may(
-                                                                Operation.DESCRIBE,
-                                                                ResourceType.CLUSTER,
-                                                                ResourceType.CLUSTER_NAME))
-                                        .isPresent())
-                .thenApply(watcher -> ReadyPage.of(watcher ? health : verdict));
-    }
-
-    /** The console asks the brokers as the visitor, so that their ACLs decide what it shows. */
-    private CompletableFuture<HttpAnswer> page(
-            HttpRoute route, HttpQuestion question, HttpLogins.Identity who) {
-        if (route == HttpRoute.STATUS
-                || (question.path().equals("/") && (console.isEmpty() || !question.wantsHtml()))) {
-            return Html.page(200, HomePage.of(services.get(), question.host(), who.caller())).now();
-        }
-        if (console.isEmpty()) {
-            return noPage(question).now();
-        }
-        boolean mayChange =
-                mode == ConsoleMode.FULL
-                        || (mode == ConsoleMode.AUTO
-                                && (hosts.listensOnLoopback() || !who.isAnonymous()));
-        Pages.Visitor visitor =
-                new Pages.Visitor(
-                        who.caller().principal(), question.peer().host(), mayChange, who.session());
-        return console.get()
-                .get()
-                .answer(
-                        new Pages.Request(
-                                question.isPost(),
-                                question.path(),
-                                question.query(),
-                                question.body(),
-                                visitor))
-                .thenApply(answer ->
-                        new HttpAnswer(
-                                answer.status(), answer.contentType(), answer.body(), Map.of()));
-    }
-
-    private static HttpAnswer noPage(HttpQuestion question) {
-        return HttpAnswer.text(
-                404,
-                "there is no page "
-                        + question.path()
-                        + "; available pages: "
-                        + PAGES
-                        + ". If a reverse proxy passes a path prefix on, add the console's URL to the setting http-urls");
     }
 }

@@ -1,6 +1,7 @@
 package io.mlog.broker.http;
 
 import io.mlog.services.Health;
+import io.mlog.services.Http.Response;
 import java.util.ArrayList;
 import java.util.List;
 
@@ -12,7 +13,7 @@ import java.util.List;
 final class ReadyPage {
     private ReadyPage() {}
 
-    static HttpAnswer of(Health health) {
+    static Response of(Health health) {
         List<String> lines = new ArrayList<>();
         boolean otherCluster =
                 health.problems().stream()
@@ -23,6 +24,6 @@ final class ReadyPage {
                         : "this broker cannot serve reads or writes";
         lines.add(health.serves() ? "ready" : "not ready: " + reason);
         lines.addAll(health.sentences());
-        return HttpAnswer.text(health.serves() ? 200 : 503, String.join("\n", lines));
+        return Response.text(health.serves() ? 200 : 503, String.join("\n", lines));
     }
 }

@@ -10,9 +10,8 @@ import java.util.concurrent.CompletableFuture;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The body of a program's request, outside the heap. A large body reserves its whole length at
- * once, so that partly received bodies never wait for each other. Owned by the connection's event
- * loop.
+ * The body of a request, outside the heap. A large body reserves its whole length at once, so that
+ * partly received bodies never wait for each other. Owned by the connection's event loop.
  */
 final class RequestBody {
     /**
@@ -52,6 +51,10 @@ final class RequestBody {
 
     boolean isTooLarge() {
         return Math.max(declaredBytes, receivedBytes) > maxBytes;
+    }
+
+    boolean isDeclaredEmpty() {
+        return !chunked && declaredBytes == 0;
     }
 
     /** Whether the headers promise that the body is small. */

@@ -1,7 +1,9 @@
 package io.mlog.broker.http;
 
-import io.mlog.services.RecordApi;
-import io.mlog.services.RecordApi.Response;
+import static java.nio.charset.StandardCharsets.UTF_8;
+
+import io.mlog.services.Http;
+import io.mlog.services.Http.Response;
 import io.netty.buffer.ByteBuf;
 import io.netty.buffer.Unpooled;
 import io.netty.channel.ChannelFuture;
@@ -12,6 +14,8 @@ import io.netty.handler.codec.http.DefaultHttpContent;
 import io.netty.handler.codec.http.DefaultHttpResponse;
 import io.netty.handler.codec.http.DefaultLastHttpContent;
 import io.netty.handler.codec.http.HttpContent;
+import io.netty.handler.codec.http.HttpHeaderNames;
+import io.netty.handler.codec.http.HttpHeaders;
 import io.netty.handler.codec.http.HttpMethod;
 import io.netty.handler.codec.http.HttpRequest;
 import io.netty.handler.codec.http.HttpResponse;
@@ -19,13 +23,14 @@ import io.netty.handler.codec.http.HttpResponseStatus;
 import io.netty.handler.codec.http.HttpUtil;
 import io.netty.handler.codec.http.HttpVersion;
 import io.netty.handler.codec.http.LastHttpContent;
+import java.util.Locale;
 import java.util.concurrent.Future;
 import java.util.concurrent.TimeUnit;
 import java.util.function.BooleanSupplier;
 
 /**
- * Writes the response to a program's request. It asks a stream for more only when the socket has
- * taken the previous bytes. Owned by the connection's event loop.
+ * Writes the response to a request. It asks a stream for more only when the socket has taken the
+ * previous bytes. Owned by the connection's event loop.
  */
 final class ResponseWriter {
     /** By default the kernel buffers megabytes for each stalled follower. */
@@ -35,14 +40,17 @@ final class ResponseWriter {
     private static final long READ_GRACE_MS = 5000;
 
     private final ChannelHandlerContext context;
-    private final ProgramSite site;
+    private final HttpSite site;
+    private final Router.Route route;
     private final HttpRequest request;
     private boolean unsent;
     private boolean overdue;
 
-    ResponseWriter(ChannelHandlerContext context, ProgramSite site, HttpRequest request) {
+    ResponseWriter(
+            ChannelHandlerContext context, HttpSite site, Router.Route route, HttpRequest request) {
         this.context = context;
         this.site = site;
+        this.route = route;
         this.request = request;
     }
 
@@ -68,19 +76,47 @@ final class ResponseWriter {
      * @param authenticated a stream ends as soon as this is false
      * @param sent called after the last byte; if a write fails, the connection is closed instead
      */
-    void send(Response response, boolean keepAlive, BooleanSupplier authenticated, Runnable sent) {
+    void send(Response given, boolean keepAlive, BooleanSupplier authenticated, Runnable sent) {
+        Response response = route.isPage() ? given : forEventSource(request, given);
         context.write(head(response, keepAlive));
         ByteBuf body = isHead() ? Unpooled.EMPTY_BUFFER : Unpooled.wrappedBuffer(response.body());
         if (response.stream().isEmpty() || isHead()) {
             write(new DefaultLastHttpContent(body), sent);
         } else {
-            RecordApi.BodyStream stream = response.stream().get();
+            Http.BodyStream stream = response.stream().get();
             context.channel().config().setOption(ChannelOption.SO_SNDBUF, STREAM_SEND_BUFFER_BYTES);
             write(new DefaultHttpContent(body), () -> pull(stream, authenticated, sent));
         }
     }
 
-    private void pull(RecordApi.BodyStream stream, BooleanSupplier authenticated, Runnable sent) {
+    /**
+     * An EventSource gives up after any error status, but reconnects when a stream ends. One that
+     * is resuming therefore gets a temporary error as the only event of a stream.
+     */
+    private static Response forEventSource(HttpRequest request, Response response) {
+        if (response.status() != 503 || !resumesStream(request)) {
+            return response;
+        }
+        // The ID is repeated because some clients forget it after a stream that has none.
+        return Response.of(
+                200,
+                "text/event-stream",
+                "retry: 1000\nid: %s\nevent: problem\ndata: %s\n\n"
+                        .formatted(
+                                request.headers().get("last-event-id"),
+                                UTF_8.decode(response.body()).toString().strip()));
+    }
+
+    private static boolean resumesStream(HttpRequest request) {
+        return request.method().name().equals("GET")
+                && request.headers().contains("last-event-id")
+                && request.headers()
+                        .get("accept", "")
+                        .toLowerCase(Locale.ROOT)
+                        .contains("text/event-stream");
+    }
+
+    private void pull(Http.BodyStream stream, BooleanSupplier authenticated, Runnable sent) {
         var _ =
                 stream.next()
                         .whenCompleteAsync(
@@ -131,7 +167,7 @@ final class ResponseWriter {
         HttpResponse head =
                 new DefaultHttpResponse(
                         HttpVersion.HTTP_1_1, HttpResponseStatus.valueOf(response.status()));
-        HttpHandler.setCommonHeaders(head.headers(), response.contentType());
+        setCommonHeaders(head.headers(), response.contentType());
         response.headers().forEach(head.headers()::set);
         if (response.stream().isEmpty()) {
             HttpUtil.setContentLength(head, response.body().remaining());
@@ -140,6 +176,7 @@ final class ResponseWriter {
         }
         site.access()
                 .listedOrigin(request.headers().get("origin", ""))
+                .filter(_ -> !route.isPage())
                 .ifPresent(origin ->
                         head.headers()
                                 .set("access-control-allow-origin", origin)
@@ -151,5 +188,15 @@ final class ResponseWriter {
             head.headers().set("connection", keepAlive ? "keep-alive" : "close");
         }
         return head;
+    }
+
+    /** Sets the headers of every response, which keep browsers from caching or running it. */
+    private static void setCommonHeaders(HttpHeaders headers, String contentType) {
+        headers.set(HttpHeaderNames.CONTENT_TYPE, contentType)
+                .set(HttpHeaderNames.CACHE_CONTROL, "no-store")
+                .set(HttpHeaderNames.CONTENT_SECURITY_POLICY, Html.POLICY)
+                .set("X-Content-Type-Options", "nosniff")
+                .set("Referrer-Policy", "same-origin")
+                .set("Cross-Origin-Resource-Policy", "same-origin");
     }
 }

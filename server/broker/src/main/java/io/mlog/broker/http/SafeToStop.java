@@ -1,6 +1,7 @@
 package io.mlog.broker.http;
 
 import io.mlog.inspection.StopRisks;
+import io.mlog.services.Http.Response;
 import java.util.List;
 
 /**
@@ -11,10 +12,10 @@ final class SafeToStop {
 
     private SafeToStop() {}
 
-    static HttpAnswer of(HttpSite.Services services) {
+    static Response of(HttpSite.Services services) {
         List<String> missing = StopRisks.of(services.topics().metadata(), services.broker());
         return missing.isEmpty()
-                ? HttpAnswer.text(200, "yes")
-                : HttpAnswer.text(503, "no: " + String.join("\nno: ", missing));
+                ? Response.text(200, "yes")
+                : Response.text(503, "no: " + String.join("\nno: ", missing));
     }
 }

@@ -5,9 +5,9 @@ import io.mlog.services.MemoryKind;
 import java.util.concurrent.atomic.AtomicLong;
 
 /**
- * The bytes of responses to programs that are not yet written to their sockets. The limits leave a
- * part of {@link MemoryKind#RESPONSE_BUFFERS} to the other protocols, on which the record routes
- * themselves depend. Any thread.
+ * The bytes of HTTP responses that are not yet written to their sockets. The limits leave a part of
+ * {@link MemoryKind#RESPONSE_BUFFERS} to the other protocols, on which the record routes themselves
+ * depend. Any thread.
  */
 final class UnreadResponses {
     /** A response of this size fits into the socket's buffer. */

@@ -1,4 +1,4 @@
-/** The pages for browsers, load balancers and Prometheus. May import Netty's HTTP codec. */
+/** The HTTP pipeline, and the pages for browsers and monitoring. May import Netty's HTTP codec. */
 @NullMarked
 package io.mlog.broker.http;
 

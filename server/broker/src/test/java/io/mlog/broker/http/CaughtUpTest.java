@@ -53,14 +53,6 @@ final class CaughtUpTest {
     }
 
     private int status() {
-        return page.page(
-                        new HttpSite.Services(
-                                topics,
-                                new FakeRecords(topics),
-                                broker,
-                                _ -> {
-                                    throw new AssertionError("the page does not use the registry");
-                                }))
-                .status();
+        return page.page(new HttpSite.Services(topics, new FakeRecords(topics), broker)).status();
     }
 }

@@ -4,6 +4,7 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.mlog.broker.config.BrokerConfig;
+import io.mlog.broker.schemas.RegistryRoutes;
 import io.mlog.broker.security.Security;
 import io.mlog.fixtures.Unused;
 import io.mlog.metrics.Metrics;
@@ -12,6 +13,7 @@ import io.mlog.services.MemoryBudget;
 import io.netty.buffer.ByteBuf;
 import io.netty.buffer.Unpooled;
 import io.netty.channel.embedded.EmbeddedChannel;
+import java.util.Optional;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 
@@ -32,8 +34,9 @@ class HttpHandlerTest {
                         () -> {
                             throw new AssertionError("not asked before the broker is ready");
                         },
-                        HttpSite.Frontends.NONE);
+                        Optional.empty());
         HttpHandler.install(channel.pipeline(), site, requests);
+        site.announce(new RegistryRoutes());
     }
 
     @AfterEach
@@ -69,6 +72,11 @@ class HttpHandlerTest {
     }
 
     @Test
+    void anAnnouncedApiHasItsErrorFormatBeforeItsFeatureExists() {
+        assertThat(get("/subjects")).startsWith("HTTP/1.1 503").contains("retry-after", "50301");
+    }
+
+    @Test
     void metricsArePrometheusText() {
         metrics.add(samples -> samples.gauge("mlog_answer", "The answer.", 42));
 
@@ -78,7 +86,11 @@ class HttpHandlerTest {
     }
 
     @Test
-    void anUnknownPageNamesThoseThereAre() {
+    void anUnknownPageNamesThoseThereAreOnceAllFeaturesHaveStarted() {
+        assertThat(get("/nope")).startsWith("HTTP/1.1 503");
+
+        readiness.become(Readiness.Phase.READY, "");
+
         assertThat(get("/nope")).startsWith("HTTP/1.1 404").contains("/metrics");
     }
 

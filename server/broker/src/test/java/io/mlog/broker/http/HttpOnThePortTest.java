@@ -45,7 +45,7 @@ class HttpOnThePortTest {
                         () -> {
                             throw new AssertionError("not asked before the broker is ready");
                         },
-                        HttpSite.Frontends.NONE);
+                        Optional.empty());
         listener =
                 Listener.bind(
                         List.of(new ListenAddress(new HostPort("127.0.0.1", 0))),
@@ -104,6 +104,7 @@ class HttpOnThePortTest {
                 Peer endless = Peer.connect(listener.port())) {
             head.send("HEAD /health HTTP/1.1\r\nConnection: close\r\n\r\n");
             large.send("POST / HTTP/1.1\r\nConnection: close\r\nContent-Length: 99999999\r\n\r\n");
+            large.finishSending();
             endless.send("GET /" + "x".repeat(10_000) + " HTTP/1.1\r\n\r\n");
 
             assertThat(head.readTextToEnd())

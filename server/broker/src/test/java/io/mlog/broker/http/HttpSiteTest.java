@@ -17,15 +17,17 @@ import io.mlog.metrics.Metrics;
 import io.mlog.metrics.RequestMetrics;
 import io.mlog.model.ScramMechanism;
 import io.mlog.services.AdvertisedAddresses;
+import io.mlog.services.Frontends;
 import io.mlog.services.Health;
+import io.mlog.services.Http;
+import io.mlog.services.Http.Response;
+import io.mlog.services.HttpRoutes;
+import io.mlog.services.HttpSender;
 import io.mlog.services.MemoryBudget;
 import io.mlog.services.Pages;
 import io.netty.buffer.ByteBuf;
 import io.netty.buffer.Unpooled;
 import io.netty.channel.embedded.EmbeddedChannel;
-import io.netty.handler.codec.http.DefaultFullHttpRequest;
-import io.netty.handler.codec.http.HttpMethod;
-import io.netty.handler.codec.http.HttpVersion;
 import java.util.Base64;
 import java.util.List;
 import java.util.Optional;
@@ -40,14 +42,14 @@ import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.EnumSource;
 
 /** Who gets which page. The console is a stand-in that says whom it serves. */
-class HttpSiteTest implements Pages {
+class HttpSiteTest implements Frontends, Pages {
     private static final String TOKEN = "a-token-for-prometheus";
     private static final String OWN_PAGE = "sec-fetch-site: same-origin";
     private static final String LOGINS =
             "--login=required --acls=on --super-users=User:admin --cluster-key=a-key-of-22-characters-or-more --metrics-token="
                     + TOKEN;
 
-    private final CompletableFuture<Pages.Answer> slowAnswer = new CompletableFuture<>();
+    private final CompletableFuture<Response> slowAnswer = new CompletableFuture<>();
     private volatile AccessImage access =
             AccessImage.EMPTY.with(List.of(user("admin", "secret"), user("alice", "secret")));
     private Peer peer =
@@ -69,14 +71,15 @@ class HttpSiteTest implements Pages {
     /** The statuses for nobody, the token, a user without ACLs, and a super user. */
     @ParameterizedTest
     @EnumSource
-    void everyRouteChecksWhoAsks(HttpRoute route) {
+    void everyRouteChecksWhoAsks(Page route) {
         List<Integer> expected =
                 switch (route) {
                     case HEALTH, READY, CAUGHT_UP, LOGIN -> List.of(200, 200, 200, 200);
                     case LOGOUT -> List.of(303, 303, 303, 303);
                     case METRICS -> List.of(401, 200, 403, 200);
                     case SAFE_TO_STOP -> List.of(401, 503, 403, 503);
-                    case STATUS, PAGE, API -> List.of(401, 401, 200, 200);
+                    case UNKNOWN -> List.of(404, 404, 404, 404);
+                    case STATUS, CONSOLE, CONSOLE_API -> List.of(401, 401, 200, 200);
                 };
         assertThat(
                         Stream.of(
@@ -89,10 +92,9 @@ class HttpSiteTest implements Pages {
     }
 
     @ParameterizedTest
-    @EnumSource
-    void onlyHealthAndReadinessTakeAForeignNameOrLackTls(HttpRoute route) {
-        boolean open =
-                List.of(HttpRoute.HEALTH, HttpRoute.READY, HttpRoute.CAUGHT_UP).contains(route);
+    @EnumSource(mode = EnumSource.Mode.EXCLUDE, names = "UNKNOWN")
+    void onlyHealthAndReadinessTakeAForeignNameOrLackTls(Page route) {
+        boolean open = List.of(Page.HEALTH, Page.READY, Page.CAUGHT_UP).contains(route);
         start("--tls-certificate=unread.pem --tls-key=unread.pem");
         assertThat(status(route, "host: foreign.test:9094")).isEqualTo(open ? 200 : 421);
         withoutTls();
@@ -112,8 +114,8 @@ class HttpSiteTest implements Pages {
     })
     void offLoopbackPagesNeedAnOwnNameAndMetricsNone(String host, int status) {
         start("--bind-addr=0.0.0.0:9092 --advertise-addr=told.test --http-hosts=proxy.test");
-        assertThat(status(HttpRoute.STATUS, "host: " + host)).isEqualTo(status);
-        assertThat(status(HttpRoute.METRICS, "host: " + host)).isEqualTo(200);
+        assertThat(status(Page.STATUS, "host: " + host)).isEqualTo(status);
+        assertThat(status(Page.METRICS, "host: " + host)).isEqualTo(200);
     }
 
     @ParameterizedTest
@@ -314,27 +316,60 @@ class HttpSiteTest implements Pages {
         start("--console=full");
         EmbeddedChannel channel =
                 send("GET /api/slow HTTP/1.1\r\n\r\nGET /health HTTP/1.1\r\n\r\n");
-        slowAnswer.complete(new Pages.Answer(200, "text/plain", UTF_8.encode("at last")));
+        slowAnswer.complete(Response.of(200, "text/plain", UTF_8.encode("at last")));
         assertThat(end(channel)).contains("default-src 'none'", "at last").endsWith("up\n");
     }
 
     @Test
-    void onlyAFewLargeBodiesAreTakenAtATime() {
-        String head = "POST /api/x HTTP/1.1\r\nContent-Length: 100000\r\n\r\n";
-        List<EmbeddedChannel> taken =
-                Stream.generate(() -> send(head)).limit(BodyBudget.MAX_LARGE).toList();
-        assertThat(end(send(head))).startsWith("HTTP/1.1 503");
-        taken.forEach(EmbeddedChannel::close);
-        assertThat(end(send(head + "x".repeat(100_000)))).startsWith("HTTP/1.1 403");
+    void theConsoleAuthenticatesBeforeItAcceptsABody() {
+        assertThat(
+                        end(
+                                send(
+                                        "POST /api/x HTTP/1.1\r\n"
+                                                + OWN_PAGE
+                                                + "\r\nExpect: 100-continue\r\nContent-Length: 100000\r\n\r\n")))
+                .startsWith("HTTP/1.1 401");
+    }
+
+    @Test
+    void aSessionThatEndsWhileItsBodyArrivesIsRejected() {
+        start(LOGINS + " --plain-without-tls=true");
+        String cookie = cookie();
+        EmbeddedChannel channel =
+                send(
+                        String.join(
+                                "\r\n",
+                                "POST /api/x HTTP/1.1",
+                                OWN_PAGE,
+                                cookie,
+                                "Content-Length: 1",
+                                "",
+                                ""));
+        assertThat(channel.outboundMessages()).isEmpty();
+
+        ask("POST", "/logout", "", OWN_PAGE, cookie);
+        channel.writeInbound(Unpooled.copiedBuffer("x", UTF_8));
+
+        assertThat(end(channel)).startsWith("HTTP/1.1 401");
     }
 
     @Override
-    public CompletableFuture<Pages.Answer> answer(Pages.Request request) {
-        Pages.Visitor visitor = request.visitor();
-        return request.path().equals("/api/slow")
+    public Pages console() {
+        return this;
+    }
+
+    @Override
+    public HttpRoutes.Handler records() {
+        return this;
+    }
+
+    @Override
+    public CompletableFuture<Response> call(Http.Request request) {
+        HttpSender visitor = request.client();
+        return request.uri().path().equals("/api/slow")
                 ? slowAnswer
                 : CompletableFuture.completedFuture(
-                        new Pages.Answer(
+                        Response.of(
                                 200,
                                 "text/plain",
                                 UTF_8.encode(
@@ -365,20 +400,15 @@ class HttpSiteTest implements Pages {
                         readiness,
                         new Metrics(),
                         MemoryBudget.ofWholeHeap(),
-                        () ->
-                                new HttpSite.Services(
-                                        topics,
-                                        new FakeRecords(topics),
-                                        broker,
-                                        _ -> new CompletableFuture<>()),
-                        new HttpSite.Frontends(Optional.of(() -> this), Optional.empty()));
+                        () -> new HttpSite.Services(topics, new FakeRecords(topics), broker),
+                        Optional.of(() -> this));
     }
 
     private void withoutTls() {
         peer = new Peer("127.0.0.1", AdvertisedAddresses.CLIENT_PORT, false, Optional.empty());
     }
 
-    private HttpAnswer logIn(String next) {
+    private Response logIn(String next) {
         return ask("POST", "/login", "user=alice&password=secret&next=" + next, OWN_PAGE);
     }
 
@@ -388,25 +418,22 @@ class HttpSiteTest implements Pages {
         return "cookie: " + set.substring(0, set.indexOf(';'));
     }
 
-    private int status(HttpRoute route, String header) {
-        return ask(route.takes("GET") ? "GET" : "POST", route.path, "", OWN_PAGE, header).status();
+    private int status(Page route, String header) {
+        return ask(
+                        route.methods().contains("GET") ? "GET" : "POST",
+                        route.path,
+                        "",
+                        OWN_PAGE,
+                        header)
+                .status();
     }
 
-    private HttpAnswer get(String path, String... headers) {
+    private Response get(String path, String... headers) {
         return ask("GET", path, "", headers);
     }
 
-    private HttpAnswer ask(String method, String path, String body, String... headers) {
-        var request =
-                new DefaultFullHttpRequest(
-                        HttpVersion.HTTP_1_1,
-                        HttpMethod.valueOf(method),
-                        path,
-                        Unpooled.wrappedBuffer(body.getBytes(UTF_8)));
-        Stream.of(headers)
-                .map(header -> header.split(": ", 2))
-                .forEach(parts -> request.headers().set(parts[0], parts[1]));
-        return site.answer(HttpQuestion.of(request, peer)).join();
+    private Response ask(String method, String path, String body, String... headers) {
+        return ApiFixture.serve(site, ApiFixture.head(method, path, peer, headers), body);
     }
 
     private EmbeddedChannel send(String bytes) {
@@ -425,7 +452,7 @@ class HttpSiteTest implements Pages {
         return sent;
     }
 
-    private static String text(HttpAnswer answer) {
+    private static String text(Response answer) {
         return UTF_8.decode(answer.body()).toString();
     }
 

@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.mlog.services.Health;
 import io.mlog.services.Health.Kind;
 import io.mlog.services.Health.Problem;
+import io.mlog.services.Http.Response;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 
@@ -15,7 +16,7 @@ class ReadyPageTest {
                     new Problem(Kind.DISK_FULL, "the disk is full"),
                     new Problem(Kind.OFFLINE_REPLICAS, "orders-0 cannot be used"));
 
-    private static String text(HttpAnswer answer) {
+    private static String text(Response answer) {
         return answer.status() + " " + UTF_8.decode(answer.body());
     }
 

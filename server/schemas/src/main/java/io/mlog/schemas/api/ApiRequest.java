@@ -8,10 +8,8 @@ import io.mlog.formats.JsonTrees;
 import io.mlog.schemas.state.RegistryException;
 import io.mlog.schemas.state.RegistryException.Code;
 import io.mlog.schemas.state.Subject;
-import java.net.URLDecoder;
-import java.util.HashMap;
+import io.mlog.services.RequestUri;
 import java.util.List;
-import java.util.Map;
 import java.util.Optional;
 import java.util.stream.Stream;
 
@@ -27,7 +25,7 @@ final class ApiRequest {
     static final int LATEST = -1;
 
     private final String body;
-    private final Map<String, String> query = new HashMap<>();
+    private final RequestUri uri;
     private final List<String> path;
     private final String context;
 
@@ -37,31 +35,18 @@ final class ApiRequest {
                     Code.BAD_REQUEST, "the URI exceeds " + MAX_URI_CHARS + " characters");
         }
         this.body = body;
-        String[] parts = uri.split("\\?", 2);
-        List<String> segments =
-                Stream.of(parts[0].split("/"))
-                        .filter(each -> !each.isEmpty())
-                        .map(each -> decode(each.replace("+", "%2B")))
-                        .toList();
+        try {
+            this.uri = new RequestUri(uri);
+        } catch (IllegalArgumentException malformed) {
+            throw new RegistryException(Code.BAD_REQUEST, String.valueOf(malformed.getMessage()));
+        }
+        List<String> segments = this.uri.segments().stream().map(RequestUri.Part::text).toList();
         boolean inContext = segments.size() > 2 && segments.getFirst().equals("contexts");
         path = inContext ? segments.subList(2, segments.size()) : segments;
         context =
                 inContext
                         ? "." + segments.get(1).replaceAll("^:?\\.?|:$", "")
                         : Subject.DEFAULT_CONTEXT;
-        for (String parameter : parts.length == 2 ? parts[1].split("&") : new String[0]) {
-            String[] pair = parameter.split("=", 2);
-            query.putIfAbsent(decode(pair[0]), pair.length == 2 ? decode(pair[1]) : "");
-        }
-    }
-
-    private static String decode(String text) {
-        try {
-            return URLDecoder.decode(text, UTF_8);
-        } catch (IllegalArgumentException malformed) {
-            throw new RegistryException(
-                    Code.BAD_REQUEST, "the URI has an invalid escape: write a percent sign as %25");
-        }
     }
 
     /** The decoded segments, after a leading {@code /contexts/NAME}. */
@@ -74,9 +59,8 @@ final class ApiRequest {
         return context;
     }
 
-    /** An empty parameter counts as missing, because some clients send one. */
     Optional<String> parameter(String name) {
-        return Optional.ofNullable(query.get(name)).filter(value -> !value.isEmpty());
+        return uri.parameter(name);
     }
 
     boolean flag(String name) {

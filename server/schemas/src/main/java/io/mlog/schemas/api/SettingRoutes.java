@@ -72,6 +72,13 @@ final class SettingRoutes {
     }
 
     Outcome putConfig() {
+        boolean onlyWrites =
+                !subject.isWholeContext()
+                        && !scope.permissions().may(Operation.ALTER_CONFIGS, subject)
+                        && scope.permissions().may(Operation.WRITE, subject);
+        if (!onlyWrites) {
+            scope.permissions().require(Operation.ALTER_CONFIGS, subject);
+        }
         ObjectNode body = scope.request().body();
         ObjectNode changes = JsonNodeFactory.instance.objectNode();
         CONFIG_FIELDS.stream()
@@ -80,15 +87,13 @@ final class SettingRoutes {
         Optional<CompatibilityLevel> level = level(body, changes.isEmpty());
         ObjectNode response = changes.deepCopy();
         level.ifPresent(each -> response.put("compatibility", each.name()));
-        // The kafkajs client sets the default level after its first registration.
-        if (changes.isEmpty()
-                && level.equals(Optional.of(settings.level()))
-                && !subject.isWholeContext()
-                && !scope.permissions().may(Operation.ALTER_CONFIGS, subject)
-                && scope.permissions().may(Operation.WRITE, subject)) {
-            return Outcome.of(response);
+        if (onlyWrites) {
+            // The kafkajs client sets the default level after its first registration.
+            if (changes.isEmpty() && level.equals(Optional.of(settings.level()))) {
+                return Outcome.of(response);
+            }
+            scope.permissions().require(Operation.ALTER_CONFIGS, subject);
         }
-        scope.permissions().require(Operation.ALTER_CONFIGS, subject);
         settings.requireWritable();
         ApiRequest.checked(Subject.parse(changes.path("alias").asText("")));
         level.ifPresent(each -> changes.put(EffectiveSettings.LEVEL, each.name()));

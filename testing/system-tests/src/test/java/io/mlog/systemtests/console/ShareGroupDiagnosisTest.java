@@ -4,12 +4,17 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.mlog.client.AdminClient;
 import io.mlog.console.Console;
+import io.mlog.console.clients.ClientPool;
 import io.mlog.fixtures.Await;
+import io.mlog.fixtures.ManualTimer;
+import io.mlog.fixtures.Unused;
 import io.mlog.model.HostPort;
 import io.mlog.model.TopicPartition;
 import io.mlog.protocol.AlterConfigs;
 import io.mlog.protocol.ListGroups;
 import io.mlog.protocol.NewRecord;
+import io.mlog.services.Frontends;
+import io.mlog.services.MemoryBudget;
 import io.mlog.services.Pages;
 import io.mlog.systemtests.harness.BrokerProcess;
 import io.mlog.systemtests.harness.Checkout;
@@ -111,7 +116,11 @@ class ShareGroupDiagnosisTest {
                         same -> same,
                         Optional.empty(),
                         List.of());
-        try (Console console = new Console(network)) {
+        var context =
+                new Frontends.Context(
+                        network, MemoryBudget.ofWholeHeap(), Unused.workers(), new ManualTimer());
+        try (ClientPool pool = new ClientPool(context);
+                Console console = new Console(pool, context.workers())) {
             assertThat(console.countGroupFindings().get())
                     .containsEntry(new Pages.FindingKind("DEAD_LETTER_TOPIC", "warning"), 1);
         }

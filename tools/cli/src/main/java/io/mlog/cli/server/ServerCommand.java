@@ -9,8 +9,7 @@ import io.mlog.cli.terminal.Failure;
 import io.mlog.cli.terminal.FileOwner;
 import io.mlog.cli.terminal.ProcessAge;
 import io.mlog.cli.terminal.ProcessEnd;
-import io.mlog.console.Console;
-import io.mlog.rest.RestApi;
+import io.mlog.services.Frontends;
 import java.nio.file.Path;
 import java.security.Security;
 import java.time.Duration;
@@ -155,9 +154,8 @@ public final class ServerCommand implements Callable<Integer> {
         return OptionalInt.empty();
     }
 
-    /** Lambdas, because a constructor reference would load the class before its first use. */
-    private static BrokerServer.Frontends frontends() {
-        return new BrokerServer.Frontends(
-                network -> new Console(network), (network, memory) -> new RestApi(network, memory));
+    /** A lambda, because a constructor reference would load the class before its first use. */
+    private static Frontends.Factory frontends() {
+        return broker -> new HttpFrontends(broker);
     }
 }

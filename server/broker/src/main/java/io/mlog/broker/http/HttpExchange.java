@@ -4,17 +4,23 @@ import io.mlog.broker.net.Peers;
 import io.mlog.broker.security.Peer;
 import io.mlog.metrics.RequestMetrics;
 import io.mlog.metrics.RequestStats;
-import io.mlog.services.RecordApi;
-import io.mlog.services.RecordApi.Response;
+import io.mlog.services.Http;
+import io.mlog.services.Http.Response;
+import io.mlog.services.HttpRoutes;
+import io.mlog.services.HttpSender;
+import io.mlog.services.RequestUri;
 import io.netty.channel.ChannelHandlerContext;
 import io.netty.handler.codec.http.HttpContent;
 import io.netty.handler.codec.http.HttpRequest;
 import io.netty.handler.codec.http.HttpUtil;
 import io.netty.handler.codec.http.LastHttpContent;
+import java.nio.ByteBuffer;
 import java.util.HashMap;
 import java.util.List;
+import java.util.Locale;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Future;
 import java.util.concurrent.TimeUnit;
@@ -22,8 +28,7 @@ import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * One request of a program, from its headers to the end of its response. Owned by the connection's
- * event loop.
+ * One request, from its headers to the end of its response. Owned by the connection's event loop.
  *
  * <pre>
  * CHECKING ─► READING ─► CALLING ─► RESPONDING ─► RESPONDED
@@ -34,7 +39,7 @@ import org.jspecify.annotations.Nullable;
  * The socket is not read in CHECKING and RESERVING. After an early error the rest of the body is
  * discarded, because closing a socket with unread bytes can destroy the response.
  */
-final class ProgramExchange {
+final class HttpExchange {
     /** A body must make progress within this time, and so must one that is being discarded. */
     static final long STALL_SECONDS = 10;
 
@@ -56,8 +61,8 @@ final class ProgramExchange {
     }
 
     private final ChannelHandlerContext context;
-    private final ProgramSite site;
-    private final ProgramSite.Route route;
+    private final HttpSite site;
+    private final Router.Route route;
     private final HttpRequest request;
     private final Peer peer;
     private final RequestStats stats;
@@ -67,8 +72,9 @@ final class ProgramExchange {
     private final CompletableFuture<Void> finished = new CompletableFuture<>();
     private final long begunNanos = System.nanoTime();
     private State state = State.CHECKING;
-    private HttpLogins.@Nullable Identity who;
-    private @Nullable HttpQuestion question;
+    private HttpAccess.@Nullable Admitted admitted;
+    private HttpRoutes.@Nullable Handler handler;
+    private @Nullable RequestHead head;
     private @Nullable Future<?> timer;
     private boolean received;
     private boolean awaitsContinue;
@@ -77,22 +83,21 @@ final class ProgramExchange {
     /**
      * @param changed called when {@link #pausesReading} or {@link #isDone} may have changed
      */
-    ProgramExchange(
+    HttpExchange(
             ChannelHandlerContext context,
-            ProgramSite site,
-            ProgramSite.Route route,
+            HttpSite site,
             HttpRequest request,
             RequestMetrics metrics,
             Runnable changed) {
         this.context = context;
         this.site = site;
-        this.route = route;
+        this.route = site.route(request.method().name(), request.uri());
         this.request = request;
         this.changed = changed;
         this.peer = Peers.of(context.channel());
-        this.stats = metrics.of("http", route.api().label);
-        this.body = new RequestBody(request, route.api().maxBodyBytes, context.alloc());
-        this.writer = new ResponseWriter(context, site, request);
+        this.stats = metrics.of("http", route.api().label());
+        this.body = new RequestBody(request, route.api().maxBodyBytes(), context.alloc());
+        this.writer = new ResponseWriter(context, site, route, request);
         this.awaitsContinue = HttpUtil.is100ContinueExpected(request);
         this.keepAlive = HttpUtil.isKeepAlive(request);
     }
@@ -103,23 +108,62 @@ final class ProgramExchange {
             return;
         }
         try {
-            question = HttpQuestion.of(request, "", peer);
+            head =
+                    new RequestHead(
+                            request.method().name(),
+                            new RequestUri(route.uri()),
+                            request.headers(),
+                            peer);
         } catch (IllegalArgumentException e) {
             reject(400, "the URL cannot be decoded: " + e.getMessage());
             return;
         }
-        await(site.access().check(route, question), this::checked);
+        if (route.isPage() && body.isTooLarge()) {
+            rejectTooLarge();
+            return;
+        }
+        await(
+                CompletableFuture.completedFuture(head)
+                        .thenCompose(it -> site.access().check(route.api(), it)),
+                this::checked);
     }
 
-    private void checked(ProgramAccess.Verdict verdict) {
+    private void checked(HttpAccess.Verdict verdict) {
         switch (verdict) {
-            case ProgramAccess.Answered(Response response) -> respond(response);
-            case ProgramAccess.Admitted(HttpLogins.Identity identity) -> {
-                who = identity;
-                ProgramSite.unsupportedBody(route.api(), request)
+            case HttpAccess.Answered(Response response) -> respond(response);
+            case HttpAccess.Admitted sender -> {
+                admitted = sender;
+                handler = site.handler(route.api(), Objects.requireNonNull(head));
+                handler.authorize(requestWith(ByteBuffer.allocate(0)))
+                        .or(this::unsupportedBody)
                         .ifPresentOrElse(this::respond, this::read);
             }
         }
+    }
+
+    /** The error for a body that the handler cannot read, judged by the headers. */
+    private Optional<Response> unsupportedBody() {
+        HttpRoutes.Api api = route.api();
+        String encoding = request.headers().get("content-encoding", "identity");
+        if (!route.isPage() && !encoding.equalsIgnoreCase("identity")) {
+            return Optional.of(
+                    api.error(
+                            415,
+                            "the Content-Encoding '%s' is not supported: send the body uncompressed"
+                                    .formatted(encoding)));
+        }
+        String type = request.headers().get("content-type", "").split(";", 2)[0].strip();
+        if (api.bodyTypes().isEmpty()
+                || body.isDeclaredEmpty()
+                || type.isEmpty()
+                || api.bodyTypes().contains(type.toLowerCase(Locale.ROOT))) {
+            return Optional.empty();
+        }
+        return Optional.of(
+                api.error(
+                        415,
+                        "the Content-Type '%s' is not supported: use %s (with curl, use --json instead of -d)"
+                                .formatted(type, String.join(", ", api.bodyTypes()))));
     }
 
     /** Takes the next part of the body. The caller releases it. */
@@ -146,14 +190,11 @@ final class ProgramExchange {
 
     private void read() {
         if (body.isTooLarge()) {
-            reject(
-                    413,
-                    "the request body exceeds the limit of %d bytes: send less data per request"
-                            .formatted(route.api().maxBodyBytes));
+            rejectTooLarge();
         } else if (body.needsReservation()) {
             enter(State.RESERVING);
             await(
-                    body.reserve(site.bodies(), peer.host(), received),
+                    body.reserve(site.bodies(route.api()), peer.host(), received),
                     _ -> {
                         body.reserved();
                         read();
@@ -170,11 +211,20 @@ final class ProgramExchange {
         }
     }
 
+    private void rejectTooLarge() {
+        reject(
+                413,
+                "the request body exceeds the limit of %d bytes: send less data per request"
+                        .formatted(route.api().maxBodyBytes()));
+    }
+
     private void watchProgress(long elapsedSeconds) {
         long before = body.receivedBytes();
         afterStallTime(() -> {
             long minBytes =
-                    body.isReserved() && site.bodies().hasWaiting() ? MIN_CONTENDED_BYTES : 1;
+                    body.isReserved() && site.bodies(route.api()).hasWaiting()
+                            ? MIN_CONTENDED_BYTES
+                            : 1;
             if (body.receivedBytes() - before >= minBytes
                     && elapsedSeconds + STALL_SECONDS < MAX_BODY_SECONDS) {
                 watchProgress(elapsedSeconds + STALL_SECONDS);
@@ -195,50 +245,47 @@ final class ProgramExchange {
             return;
         }
         enter(State.CALLING);
-        HttpLogins.Identity identity = Objects.requireNonNull(who);
+        await(
+                CompletableFuture.completedFuture(requestWith(body.complete()))
+                        .thenCompose(call ->
+                                site.call(route.api(), Objects.requireNonNull(handler), call)),
+                this::called);
+    }
+
+    private Http.Request requestWith(ByteBuffer bytes) {
+        HttpAccess.Admitted sender = Objects.requireNonNull(admitted);
         Map<String, String> headers = new HashMap<>();
         for (String name : PASSED_HEADERS) {
             if (request.headers().contains(name)) {
                 headers.put(name, request.headers().get(name));
             }
         }
-        RecordApi.Request call =
-                new RecordApi.Request(
-                        writer.isHead() ? "GET" : request.method().name(),
-                        route.uri(),
-                        headers,
-                        body.complete(),
-                        new Sender(
-                                identity.caller().principal(),
-                                peer.host(),
-                                site.access().hasLogins(),
-                                finished,
-                                site.unread()));
-        await(
-                CompletableFuture.completedFuture(call)
-                        .thenCompose(_ -> site.call(route.api(), call, identity.caller())),
-                this::called);
+        return new Http.Request(
+                writer.isHead() ? "GET" : request.method().name(),
+                Objects.requireNonNull(head).uri(),
+                headers,
+                bytes,
+                new HttpSender(
+                        sender.who().caller(),
+                        peer.host(),
+                        site.access().hasLogins(),
+                        sender.mayChange(),
+                        sender.who().session(),
+                        finished,
+                        site.unread()::isScarce));
     }
 
-    private record Sender(
-            String principal,
-            String host,
-            boolean isKnownByHost,
-            CompletableFuture<Void> finished,
-            UnreadResponses unread)
-            implements RecordApi.Client {
-        @Override
-        public boolean hasRoomForRecords() {
-            return !unread.isScarce();
-        }
-    }
-
-    /** The response to a change is always sent, because the client must learn the outcome. */
+    /**
+     * The response to a change is always sent, because the client must learn the outcome. So is a
+     * page for monitoring, which must be able to report the shortage.
+     */
     private void called(Response response) {
         boolean reads = request.method().name().equals("GET");
+        boolean monitors =
+                route.api() instanceof Page page && (page.isProbe() || page.isMonitoring());
         if (reads && !isAuthenticated()) {
             challenge();
-        } else if (reads && !site.unread().admits(response.body().remaining())) {
+        } else if (reads && !monitors && !site.unread().admits(response.body().remaining())) {
             reject(503, "too many clients are not reading their responses; try again");
         } else {
             respond(response);
@@ -247,15 +294,15 @@ final class ProgramExchange {
 
     /** Credentials can change or expire while a body arrives or a request waits for records. */
     private boolean isAuthenticated() {
-        return who != null && who.isValid().getAsBoolean();
+        return admitted != null && admitted.who().isValid().getAsBoolean();
     }
 
     private void challenge() {
-        respond(site.access().challenge(route.api(), Objects.requireNonNull(question)));
+        respond(site.access().challenge(route.api(), Objects.requireNonNull(head)));
     }
 
     private void reject(int status, String message) {
-        respond(route.api().error(status, message));
+        respond(new HttpFailure(status, message).responseOf(route.api()));
     }
 
     private void respond(Response response) {
@@ -265,11 +312,7 @@ final class ProgramExchange {
         keepAlive &=
                 response.stream().isEmpty()
                         && (received || (body.isDeclaredSmall() && !awaitsContinue));
-        writer.send(
-                ProgramSite.forEventSource(request, response),
-                keepAlive,
-                this::isAuthenticated,
-                this::responded);
+        writer.send(response, keepAlive, this::isAuthenticated, this::responded);
         changed.run();
     }
 
@@ -292,7 +335,7 @@ final class ProgramExchange {
         }
     }
 
-    /** The API may still be reading the body, in which case its response releases it. */
+    /** The handler may still be reading the body, in which case its response releases it. */
     void disconnected() {
         finished.complete(null);
         if (state != State.CALLING) {
@@ -322,7 +365,15 @@ final class ProgramExchange {
                             }
                             changed.run();
                         },
-                        HttpHandler.loopOf(context));
+                        this::runOnLoop);
+    }
+
+    private void runOnLoop(Runnable task) {
+        if (context.executor().inEventLoop()) {
+            task.run();
+        } else {
+            context.executor().execute(task);
+        }
     }
 
     private void fail(Throwable failure) {

@@ -6,6 +6,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.mlog.broker.net.HttpActivity;
 import io.mlog.broker.net.Peers;
 import io.mlog.metrics.RequestMetrics;
+import io.mlog.services.Http;
+import io.mlog.services.HttpRoutes;
 import io.mlog.services.MemoryKind;
 import io.mlog.services.RecordApi;
 import io.mlog.services.RegistryApi;
@@ -28,12 +30,13 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
-/** The routes for programs, byte by byte. */
-class ProgramHandlerTest {
+/** The pipeline, byte by byte. */
+class HttpExchangeTest {
+    private static final String OWN_PAGE = "sec-fetch-site: same-origin";
     private static final String EVENTS = "accept: text/event-stream";
 
-    private ProgramFixture fixture =
-            new ProgramFixture(
+    private ApiFixture fixture =
+            new ApiFixture(
                     "--http-origins=https://App.test:443/", "--http-urls=https://ops.test/schemas");
     private final List<EmbeddedChannel> channels = new ArrayList<>();
     private EmbeddedChannel channel = connect();
@@ -203,7 +206,7 @@ class ProgramHandlerTest {
     @Test
     void aTricklingSenderHasAMinute() {
         ask(head("PUT /config", "content-length: 100000"));
-        for (int i = 1; i < ProgramExchange.MAX_BODY_SECONDS / ProgramExchange.STALL_SECONDS; i++) {
+        for (int i = 1; i < HttpExchange.MAX_BODY_SECONDS / HttpExchange.STALL_SECONDS; i++) {
             assertThat(afterStallTime("x")).isEmpty();
         }
 
@@ -215,7 +218,7 @@ class ProgramHandlerTest {
         assertThat(ask(head("GET /v1/topics") + head("GET /health") + head("GET /subjects")))
                 .isEmpty();
 
-        fixture.recordResponse.complete(RecordApi.Response.of(200, "text/plain", "first"));
+        fixture.recordResponse.complete(Http.Response.of(200, "text/plain", "first"));
 
         assertThat(ask("")).containsSubsequence("first", "up\n", "GET /subjects");
     }
@@ -224,7 +227,7 @@ class ProgramHandlerTest {
     void aStreamIsSentInChunksAndLearnsOfADisconnect() {
         List<CompletableFuture<Optional<ByteBuffer>>> pulls = new ArrayList<>();
         fixture.recordResponse.complete(
-                new RecordApi.Response(
+                new Http.Response(
                         200,
                         "text/event-stream",
                         Map.of(),
@@ -262,7 +265,7 @@ class ProgramHandlerTest {
     })
     void theModeDecidesWhatAnonymousCallersMayDo(String flags, String line, int status) {
         restart(flags.split(" "));
-        fixture.recordResponse.complete(RecordApi.Response.of(200, "text/plain", ""));
+        fixture.recordResponse.complete(Http.Response.of(200, "text/plain", ""));
 
         assertThat(ask(head(line)))
                 .startsWith("HTTP/1.1 " + status)
@@ -290,7 +293,7 @@ class ProgramHandlerTest {
         ask(head("POST /v1/topics/a/records", basic, "content-length: 2") + "{");
 
         fixture.setPassword("alice", "another");
-        fixture.recordResponse.complete(RecordApi.Response.of(200, "text/plain", "a record"));
+        fixture.recordResponse.complete(Http.Response.of(200, "text/plain", "a record"));
 
         assertThat(ask("}")).startsWith("HTTP/1.1 401");
         assertThat(ask(polling, "")).startsWith("HTTP/1.1 401");
@@ -333,17 +336,17 @@ class ProgramHandlerTest {
         assertThat(fixture.memory.usedBytes(MemoryKind.REQUEST_BUFFERS)).isZero();
     }
 
-    @Test
-    void aResponseThatHoldsScarceMemoryMustBeReadInTime() {
+    @ParameterizedTest
+    @CsvSource({"/v1/topics/a/records", "/api/value"})
+    void aResponseThatHoldsScarceMemoryMustBeReadInTime(String path) {
         channel.pipeline()
                 .addFirst(
                         new ChannelOutboundHandlerAdapter() {
                             @Override
                             public void flush(ChannelHandlerContext context) {}
                         });
-        fixture.recordResponse.complete(
-                RecordApi.Response.of(200, "text/plain", "x".repeat(3 << 20)));
-        ask(head("GET /v1/topics/a/records"));
+        fixture.recordResponse.complete(Http.Response.of(200, "text/plain", "x".repeat(3 << 20)));
+        ask(head("GET " + path));
         HttpActivity activity = channel.attr(HttpActivity.KEY).get();
         assertThat(activity.readsTooSlowly()).isFalse();
 
@@ -352,15 +355,87 @@ class ProgramHandlerTest {
         assertThat(activity.readsTooSlowly()).isTrue();
     }
 
+    @Test
+    void aBodyForTheConsoleIsCountedUntilItsResponse() {
+        ask(head("POST /api/write", OWN_PAGE, "content-length: 100000") + "x".repeat(100_000));
+
+        assertThat(fixture.memory.usedBytes(MemoryKind.REQUEST_BUFFERS)).isEqualTo(100_000);
+        assertThat(fixture.memory.usedBytes(MemoryKind.WORK)).isGreaterThan(100_000);
+        fixture.recordResponse.complete(Http.Response.text(200, "written"));
+        assertThat(ask("")).contains("written");
+    }
+
+    @Test
+    void stalledLoginFormsDelayOnlyLargeFormsAndLoseTheirMemory() {
+        String form =
+                head("POST /login", OWN_PAGE, "expect: 100-continue", "content-length: 2000000");
+        assertThat(ask(form)).startsWith("HTTP/1.1 100");
+        EmbeddedChannel second = connect();
+
+        assertThat(ask(second, form)).isEmpty();
+        assertThat(ask(connect(), head("POST /login", OWN_PAGE, "content-length: 1") + "x"))
+                .startsWith("HTTP/1.1 303");
+        assertThat(
+                        ask(
+                                connect(),
+                                head("PUT /config", "content-length: 100000")
+                                        + "x".repeat(100_000)))
+                .endsWith("[100000]");
+        assertThat(afterStallTime("")).startsWith("HTTP/1.1 408");
+        assertThat(ask(second, "")).startsWith("HTTP/1.1 100");
+    }
+
+    @Test
+    void declaredRoutesGetAllChecksAndAuthorizeBeforeTheBodyIsRead() {
+        fixture.site.add(new HttpRoutes(new Links(), Links::new));
+
+        assertThat(ask(head("POST /links?name=a+b", "content-length: 2") + "{}"))
+                .endsWith("a b {}\n");
+        assertThat(ask(head("GET /links?name=a", "host: foreign.test"))).startsWith("HTTP/1.1 421");
+        assertThat(ask(head("GET /links?name=a", "origin: https://foreign.test")))
+                .startsWith("HTTP/1.1 403");
+        assertThat(ask(head("POST /links", "expect: 100-continue", "content-length: 100000")))
+                .startsWith("HTTP/1.1 403")
+                .endsWith("denied\n");
+        assertThat(fixture.memory.usedBytes(MemoryKind.REQUEST_BUFFERS)).isZero();
+    }
+
+    /** The routes of a feature that the pipeline does not know. */
+    private static final class Links implements HttpRoutes.Api, HttpRoutes.Handler {
+        @Override
+        public String label() {
+            return "links";
+        }
+
+        @Override
+        public boolean owns(String method, String path) {
+            return path.equals("/links");
+        }
+
+        @Override
+        public Optional<Http.Response> authorize(Http.Request request) {
+            return Optional.of(error(403, "denied"))
+                    .filter(_ -> request.uri().parameter("name").isEmpty());
+        }
+
+        @Override
+        public CompletableFuture<Http.Response> call(Http.Request request) {
+            return Http.Response.text(
+                            200,
+                            request.uri().parameter("name").orElseThrow() + " " + request.text())
+                    .now();
+        }
+    }
+
     private void restart(String... flags) {
         fixture.close();
-        fixture = new ProgramFixture(flags);
+        fixture = new ApiFixture(flags);
         channel = connect();
     }
 
     private String afterStallTime(String bytes) {
         ask(bytes);
-        channel.advanceTimeBy(ProgramExchange.STALL_SECONDS, TimeUnit.SECONDS);
+        channel.advanceTimeBy(HttpExchange.STALL_SECONDS, TimeUnit.SECONDS);
         return ask("");
     }
 

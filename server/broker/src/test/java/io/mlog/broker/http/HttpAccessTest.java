@@ -3,13 +3,10 @@ package io.mlog.broker.http;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.mlog.broker.schemas.RegistryRoutes;
 import io.mlog.broker.security.Peer;
 import io.mlog.fixtures.Await;
 import io.mlog.services.AdvertisedAddresses;
-import io.netty.handler.codec.http.DefaultHttpRequest;
-import io.netty.handler.codec.http.HttpMethod;
-import io.netty.handler.codec.http.HttpRequest;
-import io.netty.handler.codec.http.HttpVersion;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Base64;
@@ -27,10 +24,10 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Authentication on the routes for programs. */
-class ProgramAccessTest {
+class HttpAccessTest {
     private static final String FOREIGN_HOST = "host: schema-registry:8081";
 
-    private ProgramFixture fixture = with("--login=required");
+    private ApiFixture fixture = with("--login=required");
     private boolean tls = true;
     private Optional<Peer.Certificate> certificate = Optional.empty();
 
@@ -72,7 +69,7 @@ class ProgramAccessTest {
 
     @Test
     void anOldPasswordFailsAtOnceAndEndsItsStreams() {
-        ProgramAccess.Admitted before = (ProgramAccess.Admitted) check(basic("secret"));
+        HttpAccess.Admitted before = (HttpAccess.Admitted) check(basic("secret"));
         assertThat(before.who().isValid().getAsBoolean()).isTrue();
 
         fixture.setPassword("alice", "another");
@@ -84,9 +81,11 @@ class ProgramAccessTest {
 
     @Test
     void theConsolesCookieIsIgnored() {
-        HttpQuestion login =
-                question("/login", "user=alice&password=secret", "sec-fetch-site: same-origin");
-        String cookie = fixture.site.answer(login).join().headers().getOrDefault("set-cookie", "");
+        RequestHead login = head("/login", "sec-fetch-site: same-origin");
+        String cookie =
+                ApiFixture.serve(fixture.site, login, "user=alice&password=secret")
+                        .headers()
+                        .getOrDefault("set-cookie", "");
 
         assertThat(cookie).contains("HttpOnly");
         assertThat(outcome("cookie: " + cookie.substring(0, cookie.indexOf(';')))).isEqualTo("401");
@@ -142,7 +141,7 @@ class ProgramAccessTest {
                         "--login-lifetime-ms=1");
         certificate = Optional.of(new Peer.Certificate("CN=billing", true));
 
-        HttpLogins.Identity who = ((ProgramAccess.Admitted) check()).who();
+        HttpLogins.Identity who = ((HttpAccess.Admitted) check()).who();
 
         assertThat(who.caller().principal()).isEqualTo("User:CN=billing");
         Await.eventually(() -> !who.isValid().getAsBoolean());
@@ -161,9 +160,9 @@ class ProgramAccessTest {
         return "authorization: Bearer " + token.getCompactSerialization();
     }
 
-    private static ProgramFixture with(String... flags) {
-        ProgramFixture started =
-                new ProgramFixture(
+    private static ApiFixture with(String... flags) {
+        ApiFixture started =
+                new ApiFixture(
                         Stream.concat(
                                         Stream.of("--cluster-key=a-key-of-22-characters-or-more"),
                                         Stream.of(flags))
@@ -174,30 +173,24 @@ class ProgramAccessTest {
 
     private String outcome(String... headers) {
         return switch (check(headers)) {
-            case ProgramAccess.Admitted admitted -> admitted.who().caller().principal();
-            case ProgramAccess.Answered answered -> String.valueOf(answered.response().status());
+            case HttpAccess.Admitted admitted -> admitted.who().caller().principal();
+            case HttpAccess.Answered answered -> String.valueOf(answered.response().status());
         };
     }
 
-    private ProgramAccess.Verdict check(String... headers) {
+    private HttpAccess.Verdict check(String... headers) {
         return fixture.site
-                .programs()
                 .access()
-                .check(
-                        new ProgramSite.Route(ProgramApi.REGISTRY, "/subjects/a"),
-                        question("/subjects/a", "", headers))
+                .check(new RegistryRoutes(), head("/subjects/a", headers))
                 .join();
     }
 
-    private HttpQuestion question(String path, String body, String... headers) {
-        HttpRequest request = new DefaultHttpRequest(HttpVersion.HTTP_1_1, HttpMethod.POST, path);
-        Stream.of(headers)
-                .map(header -> header.split(": ", 2))
-                .forEach(parts -> request.headers().set(parts[0], parts[1]));
-        return HttpQuestion.of(
-                request,
-                body,
-                new Peer("127.0.0.1", AdvertisedAddresses.CLIENT_PORT, tls, certificate));
+    private RequestHead head(String path, String... headers) {
+        return ApiFixture.head(
+                "POST",
+                path,
+                new Peer("127.0.0.1", AdvertisedAddresses.CLIENT_PORT, tls, certificate),
+                headers);
     }
 
     private static String basic(String password) {

@@ -1,0 +1,24 @@
+package io.mlog.services;
+
+/**
+ * The HTTP handlers that the program around a broker adds to its ports. They are clients of the
+ * brokers, and each is created on first use. Any thread; only {@link #close} blocks.
+ */
+public interface Frontends extends AutoCloseable {
+    /** What the frontends get from the broker. */
+    record Context(Pages.Network network, MemoryBudget memory, Workers workers, Timer timer) {}
+
+    /** Creates the frontends for their first request. */
+    interface Factory {
+        Frontends create(Context broker);
+    }
+
+    /** The web console. */
+    Pages console();
+
+    /** The handler of the {@link RecordApi}. */
+    HttpRoutes.Handler records();
+
+    @Override
+    void close();
+}
