@@ -3,8 +3,10 @@ package io.mlog.systemtests;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.mlog.core.metadata.codec.ImageHashes;
 import io.mlog.core.metadata.image.MetadataLevel;
 import io.mlog.fixtures.Await;
+import io.mlog.scale.Scale;
 import io.mlog.systemtests.harness.BrokerProcess;
 import io.mlog.systemtests.harness.ClusterProcesses;
 import io.mlog.systemtests.harness.Commands;
@@ -18,44 +20,78 @@ import io.mlog.systemtests.harness.NumberWriter;
 import io.mlog.systemtests.harness.Ran;
 import io.mlog.systemtests.memory.AbandonedGroups;
 import io.mlog.systemtests.memory.CommitLoad;
+import io.mlog.systemtests.tiering.Repeated;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.Collection;
+import java.util.HashMap;
+import java.util.List;
 import java.util.Map;
+import java.util.stream.Stream;
 import org.apache.kafka.clients.admin.Admin;
+import org.apache.kafka.clients.admin.AlterConfigOp;
+import org.apache.kafka.clients.admin.ConfigEntry;
 import org.apache.kafka.clients.producer.ProducerRecord;
+import org.apache.kafka.common.config.ConfigResource;
+import org.assertj.core.api.ThrowingConsumer;
 import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.MethodSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** A running cluster of a released build is upgraded node by node, under load. */
-@Tag("slow")
 @Timeout(1800)
 class UpgradeTest {
-    private static final Duration LIMIT = Duration.ofSeconds(90);
-    private static final int PER_SECOND = 500;
+    private static final Duration LIMIT = Duration.ofMinutes(3);
+    private static final int PER_SECOND = Scale.of(20, 500);
 
     /** Nodes compare their metadata after each 1,000 commands. */
     private static final int CHANGES_BETWEEN = 600;
 
     @TempDir private Path folder;
 
+    static Stream<Boolean> clusterKeys() {
+        return Stream.of(true, false).limit(Scale.of(1, 2));
+    }
+
+    @ParameterizedTest(name = "with a cluster key: {0}")
+    @MethodSource("clusterKeys")
+    @Tag("scaled")
+    void everyFeatureWorksWhileNodesOfTheLastReleaseAreReplaced(boolean keyed) throws Exception {
+        try (ClusterProcesses cluster = ClusterProcesses.in(folder, 3)) {
+            startRelease(cluster, "3c7437a1", keyed);
+            try (UpgradeApplications applications = new UpgradeApplications(cluster)) {
+                applications.start();
+                replaceNodesUnderLoad(
+                        cluster,
+                        node -> {
+                            try (Repeated _ =
+                                    new Repeated(
+                                            Scale.of(2000, 100), applications::exchangeRecords)) {
+                                upgrade(cluster, node);
+                            }
+                            if (node == 1) {
+                                makeNodesCompareMetadata(cluster);
+                            }
+                            applications.useEveryBroker();
+                        });
+                applications.exchangeRecords();
+            }
+        }
+    }
+
+    // Needs a Maven build of 14a1c4c.
+    @Tag("scaled")
+    @Tag("tools")
     @ParameterizedTest(name = "with a cluster key: {0}")
     @ValueSource(booleans = {false, true})
     void nodesOfTheFirstReleaseAreReplacedOneByOneAndThenTheRulesChange(boolean keyed)
             throws Exception {
-        EarlierBuild released = EarlierBuild.of("14a1c4c");
         try (ClusterProcesses cluster = ClusterProcesses.in(folder, 3)) {
-            for (int node = 1; node <= 3; node++) {
-                cluster.node(node).program(released.bin("server"));
-                if (keyed) {
-                    cluster.node(node).environment("MLOG_CLUSTER_KEY", "kG7sQ2mZ0xT4vB9nL1pR6wY8");
-                }
-            }
-            cluster.start();
-            createTopic(cluster, "by-kafka");
-            createTopic(cluster, "by-mlog");
+            startRelease(cluster, "14a1c4c", keyed);
             try (NumberWriter kafka = kafka(cluster);
                     NumberWriter mlog = mlog(cluster);
                     ConfigChanges changes = new ConfigChanges(cluster.addresses(), "by-kafka")) {
@@ -87,37 +123,19 @@ class UpgradeTest {
         }
     }
 
-    @ParameterizedTest
-    @ValueSource(strings = {"9a7eca6a", "3c7437a1"})
-    void nodesOfTheSecondReleaseAreReplacedOneByOne(String commit) throws Exception {
-        Path released = EarlierBuild.of(commit).bin("server");
+    // Needs a Maven build of 9a7eca6a.
+    @Tag("scaled")
+    @Tag("tools")
+    @Test
+    void nodesOfTheSecondReleaseAreReplacedOneByOne() throws Exception {
         try (ClusterProcesses cluster = ClusterProcesses.in(folder, 3)) {
-            for (int node = 1; node <= 3; node++) {
-                cluster.node(node).program(released);
-            }
-            cluster.start();
-            createTopic(cluster, "by-kafka");
-            createTopic(cluster, "by-mlog");
-            CommitLoad groups = AbandonedGroups.run(cluster.addresses(), 50);
-
-            try (NumberWriter kafka = kafka(cluster);
-                    NumberWriter mlog = mlog(cluster);
-                    ConfigChanges changes = new ConfigChanges(cluster.addresses(), "by-kafka")) {
-                for (int node = 1; node <= 3; node++) {
-                    changes.awaitMore(LIMIT, CHANGES_BETWEEN);
-                    upgrade(cluster, node);
-                }
-                changes.awaitMore(LIMIT, 2 * CHANGES_BETWEEN);
-
-                finish(cluster, kafka, mlog);
-                aTransactionFollowsTheRecordsOfTheRelease(cluster);
-            }
-            try (Admin admin = KafkaClients.admin(cluster.addresses())) {
-                assertThat(admin.listGroups().all().get()).hasSize(groups.accepted());
-            }
+            startRelease(cluster, "9a7eca6a", false);
+            replaceNodesUnderLoad(cluster, node -> upgrade(cluster, node));
         }
     }
 
+    // Needs Maven builds of 14a1c4c and 9a7eca6a.
+    @Tag("tools")
     @ParameterizedTest
     @ValueSource(strings = {"14a1c4c", "9a7eca6a"})
     void aReleaseRejectsADirectoryThatNeedsAReplay(String commit) throws Exception {
@@ -145,6 +163,60 @@ class UpgradeTest {
             broker.ownProgram();
             broker.start();
             assertThat(KafkaClients.readAll(broker.address(), "orders")).isNotEmpty();
+        }
+    }
+
+    private static void startRelease(ClusterProcesses cluster, String commit, boolean keyed)
+            throws Exception {
+        Path released = EarlierBuild.of(commit).bin("server");
+        for (int node = 1; node <= 3; node++) {
+            cluster.node(node).program(released);
+            if (keyed) {
+                cluster.node(node).environment("MLOG_CLUSTER_KEY", "kG7sQ2mZ0xT4vB9nL1pR6wY8");
+            }
+        }
+        cluster.start();
+        createTopic(cluster, "by-kafka");
+        createTopic(cluster, "by-mlog");
+    }
+
+    private static void replaceNodesUnderLoad(
+            ClusterProcesses cluster, ThrowingConsumer<Integer> replace) throws Exception {
+        CommitLoad groups = AbandonedGroups.run(cluster.addresses(), Scale.of(16, 50));
+        try (NumberWriter kafka = kafka(cluster);
+                NumberWriter mlog = mlog(cluster);
+                ConfigChanges changes = new ConfigChanges(cluster.addresses(), "by-kafka")) {
+            for (int node = 1; node <= 3; node++) {
+                changes.awaitMore(LIMIT, Scale.of(5, CHANGES_BETWEEN));
+                replace.accept(node);
+            }
+            awaitLevel(cluster, MetadataLevel.NEWEST);
+            changes.awaitMore(LIMIT, Scale.of(10, 2 * CHANGES_BETWEEN));
+            finish(cluster, kafka, mlog);
+        }
+        aTransactionFollowsTheRecordsOfTheRelease(cluster);
+        try (Admin admin = KafkaClients.admin(cluster.addresses())) {
+            assertThat(admin.listGroups().all().get())
+                    .filteredOn(group -> group.groupId().startsWith("abandoned-"))
+                    .hasSize(groups.accepted());
+        }
+    }
+
+    /** Sends the commands in batches, which is much cheaper than one at a time. */
+    private static void makeNodesCompareMetadata(ClusterProcesses cluster) throws Exception {
+        try (Admin admin = KafkaClients.admin(cluster.addresses())) {
+            for (int sent = 0; sent < ImageHashes.INTERVAL; sent += 100) {
+                ConfigEntry entry =
+                        new ConfigEntry(
+                                "consumer.session.timeout.ms", Integer.toString(30_000 + sent));
+                Map<ConfigResource, Collection<AlterConfigOp>> batch = new HashMap<>();
+                for (int group = 0; group < 100; group++) {
+                    batch.put(
+                            new ConfigResource(ConfigResource.Type.GROUP, "configured-" + group),
+                            List.of(new AlterConfigOp(entry, AlterConfigOp.OpType.SET)));
+                }
+                admin.incrementalAlterConfigs(batch).all().get();
+            }
         }
     }
 

@@ -18,8 +18,11 @@ public final class EarlierBuild {
         this.root = root;
     }
 
-    /** The build of a commit, which must be in the history. */
-    public static EarlierBuild of(String commit) throws IOException, InterruptedException {
+    /**
+     * The build of a commit, which must be in the history. Concurrent callers wait for one build.
+     */
+    public static synchronized EarlierBuild of(String commit)
+            throws IOException, InterruptedException {
         Path root = Checkout.root().resolve("testing/system-tests/target/builds").resolve(commit);
         if (!Files.exists(root.resolve("dist/.built"))) {
             Files.createDirectories(root);

@@ -5,15 +5,15 @@ import java.util.concurrent.FutureTask;
 import java.util.concurrent.atomic.AtomicBoolean;
 
 /** Repeats a step on a thread of its own. Closing waits for the step, and throws its failure. */
-final class Repeated implements AutoCloseable {
+public final class Repeated implements AutoCloseable {
     private final AtomicBoolean closed = new AtomicBoolean();
     private final FutureTask<Void> task;
 
-    interface Step {
+    public interface Step {
         void run() throws Exception;
     }
 
-    Repeated(long pauseMs, Step step) {
+    public Repeated(long pauseMs, Step step) {
         task =
                 new FutureTask<>(() -> {
                     while (!closed.get()) {
