@@ -341,7 +341,9 @@ abstract class BackupMistakes {
                     LIMIT,
                     "a compaction of the held offsets",
                     () -> {
-                        admin.alterConsumerGroupOffsets(GROUP, large).all().get();
+                        for (int i = 0; i < 10; i++) {
+                            admin.alterConsumerGroupOffsets(GROUP, large).all().get();
+                        }
                         return metric(broker, "mlog_cleaner_read_bytes_total") > 100_000;
                     });
         }

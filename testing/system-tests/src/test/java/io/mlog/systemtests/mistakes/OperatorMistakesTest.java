@@ -2,13 +2,16 @@ package io.mlog.systemtests.mistakes;
 
 import org.junit.jupiter.api.Nested;
 import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.parallel.Execution;
+import org.junit.jupiter.api.parallel.ExecutionMode;
 
 /**
  * No ordinary mistake loses a record of which a copy remains. Where an operator must act, a finding
  * names the cause, and the command that it prints fixes or acknowledges it. Each nested class
- * inherits the cases of one subject.
+ * inherits the cases of one subject. The cases share no broker, so they run concurrently.
  */
-@Timeout(240)
+@Timeout(400)
+@Execution(ExecutionMode.CONCURRENT)
 class OperatorMistakesTest {
     @Nested
     class Backups extends BackupMistakes {}

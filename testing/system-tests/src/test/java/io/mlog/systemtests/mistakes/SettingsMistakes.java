@@ -30,7 +30,8 @@ abstract class SettingsMistakes {
     private static final Duration LIMIT = Duration.ofSeconds(60);
 
     @Test
-    void aShortRetentionOnOneBrokerDeletesNothing(@TempDir Path directory) throws Exception {
+    void differingSettingsAreReportedAndAShortRetentionDeletesNothing(@TempDir Path directory)
+            throws Exception {
         try (ClusterProcesses cluster = ClusterProcesses.in(directory, 3);
                 AdminClient admin = AdminClient.connect(cluster.addresses())) {
             for (int node = 1; node <= 3; node++) {
@@ -86,39 +87,34 @@ abstract class SettingsMistakes {
             why.run(overridden, "mlog config").ok();
             why.awaitNo("SETTINGS_DIFFER");
             assertThat(logStarts(admin, "orders")).containsOnly(0L);
+
+            aSingleReplicaAndASharedAddressAreReported(cluster, admin);
         }
     }
 
-    @Test
-    void aSingleReplicaAndASharedAddressAreReported(@TempDir Path directory) throws Exception {
-        try (ClusterProcesses cluster = ClusterProcesses.in(directory, 3);
-                AdminClient admin = AdminClient.connect(cluster.addresses())) {
-            cluster.start();
-            admin.createTopic("fragile", 1, 1, Map.of());
-            Why why = new Why(cluster.node(1).address());
+    private static void aSingleReplicaAndASharedAddressAreReported(
+            ClusterProcesses cluster, AdminClient admin) throws Exception {
+        admin.createTopic("fragile", 1, 1, Map.of());
+        Why why = new Why(cluster.node(1).address());
 
-            Finding advice = why.await("SINGLE_REPLICA");
-            assertThat(advice.level()).isEqualTo(Finding.NOTE);
-            assertThat(cluster.node(1).http("/ready").statusCode()).isEqualTo(200);
-            why.run(advice, "mlog topic reassign");
-            why.awaitNo("SINGLE_REPLICA");
+        Finding advice = why.await("SINGLE_REPLICA");
+        assertThat(advice.level()).isEqualTo(Finding.NOTE);
+        assertThat(cluster.node(1).http("/ready").statusCode()).isEqualTo(200);
+        why.run(advice, "mlog topic reassign");
+        why.awaitNo("SINGLE_REPLICA");
 
-            cluster.node(3).stop();
-            Launch usual = cluster.node(3).launch();
-            List<String> command = new ArrayList<>(usual.command());
-            command.set(command.indexOf("--advertise-client-addr") + 1, cluster.node(2).address());
-            command.add("--election-wait-ms=1234");
-            cluster.node(3)
-                    .start(new Launch(command, usual.environment(), usual.stdin(), usual.stdout()));
-            assertThat(why.await("DUPLICATE_ADDRESS").sentence())
-                    .contains("node-2", "Restart node-3")
-                    .endsWith(
-                            "mlog server --advertise-client-addr="
-                                    + cluster.node(3).address()
-                                    + ".");
-            assertThat(why.await("SETTINGS_DIFFER").sentence())
-                    .contains("Restart node-3", "mlog server --election-wait-ms=");
-        }
+        cluster.node(3).stop();
+        Launch usual = cluster.node(3).launch();
+        List<String> command = new ArrayList<>(usual.command());
+        command.set(command.indexOf("--advertise-client-addr") + 1, cluster.node(2).address());
+        command.add("--election-wait-ms=1234");
+        cluster.node(3)
+                .start(new Launch(command, usual.environment(), usual.stdin(), usual.stdout()));
+        assertThat(why.await("DUPLICATE_ADDRESS").sentence())
+                .contains("node-2", "Restart node-3")
+                .endsWith("mlog server --advertise-client-addr=" + cluster.node(3).address() + ".");
+        assertThat(why.await("SETTINGS_DIFFER").sentence())
+                .contains("Restart node-3", "mlog server --election-wait-ms=");
     }
 
     @Test

@@ -20,7 +20,7 @@ import java.util.regex.Pattern;
 /** The findings of {@code mlog why cluster}, and the commands that they print. */
 record Why(String address) {
     private static final Duration LIMIT = Duration.ofSeconds(60);
-    private static final long POLL_MS = 100;
+    private static final long POLL_MS = 250;
 
     /** The findings at this moment, including notes. */
     List<Finding> findings() {
