@@ -2,7 +2,9 @@ package io.mlog.systemtests.groups;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.mlog.client.AdminClient;
 import io.mlog.fixtures.Await;
+import io.mlog.protocol.AlterConfigs;
 import io.mlog.systemtests.harness.KafkaClients;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -10,6 +12,7 @@ import java.util.Collections;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
 import java.util.TreeSet;
 import java.util.stream.IntStream;
@@ -62,6 +65,19 @@ final class GroupScene implements AutoCloseable {
 
     String group() {
         return group;
+    }
+
+    /** Applies only to KIP-848 members. A classic member requests its own timeout. */
+    void setSessionTimeout(Duration timeout) {
+        try (AdminClient admin = AdminClient.connect(addresses)) {
+            admin.alterConfigs(
+                    new AlterConfigs.Request(
+                            Optional.empty(),
+                            Optional.of(group),
+                            Map.of(
+                                    "consumer.session.timeout.ms",
+                                    Optional.of(Long.toString(timeout.toMillis())))));
+        }
     }
 
     List<Member> members() {

@@ -3,6 +3,7 @@ package io.mlog.systemtests.groups;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.mlog.fixtures.Await;
+import io.mlog.scale.Scale;
 import io.mlog.systemtests.harness.ClusterProcesses;
 import io.mlog.systemtests.harness.KafkaClients;
 import java.nio.file.Path;
@@ -12,8 +13,8 @@ import java.util.Collections;
 import java.util.List;
 import java.util.Random;
 import org.apache.kafka.clients.admin.Admin;
-import org.junit.jupiter.api.AfterEach;
-import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.AfterAll;
+import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
@@ -25,64 +26,54 @@ import org.junit.jupiter.params.provider.EnumSource;
  * Groups of Kafka's Java consumers under load on three brokers, while members die, leave and come,
  * and while their coordinator is killed.
  */
+@Tag("scaled")
 class GroupsUnderFireTest {
     private static final Duration LIMIT = Duration.ofSeconds(60);
 
-    /** Once the coordinator knows who has come or gone; of a killed member it hears by silence. */
-    private static final Duration SETTLES_WITHIN = Duration.ofSeconds(3);
+    /**
+     * Counts from when the coordinator knows of the change. The time limits are strict only at full
+     * scale, which needs an idle machine.
+     */
+    private static final Duration SETTLES_WITHIN = Scale.of(LIMIT, Duration.ofSeconds(3));
+
+    private static final Duration FAILS_OVER_WITHIN = Scale.of(LIMIT, Duration.ofSeconds(5));
+    private static final Duration CHURN = Scale.of(Duration.ZERO, Duration.ofMinutes(5));
 
     private static final int NODES = 3;
-    private static final int PARTITIONS = 24;
-    private static final int MEMBERS = 8;
+    private static final int PARTITIONS = Scale.of(6, 24);
+    private static final int MEMBERS = Scale.of(3, 8);
 
-    @TempDir private Path folder;
-    private ClusterProcesses cluster;
+    private static ClusterProcesses cluster;
 
-    @BeforeEach
-    void startCluster() throws Exception {
+    @BeforeAll
+    static void startCluster(@TempDir Path folder) throws Exception {
         cluster = ClusterProcesses.in(folder, NODES);
         cluster.start();
     }
 
-    @AfterEach
-    void endCluster() {
+    @AfterAll
+    static void endCluster() {
         cluster.close();
-    }
-
-    @Test
-    @Timeout(240)
-    void killedMembersAndACoordinatorKilledLoseNothingAndDoubleNobody() throws Exception {
-        try (GroupScene scene = scene("short", Protocol.KIP_848, 500)) {
-            for (int i = 0; i < 3; i++) {
-                scene.add();
-            }
-            scene.settle(LIMIT);
-            scene.retire(scene.members().getFirst());
-            scene.add();
-            System.out.printf("one left and one came: settled in %s%n", scene.settle(LIMIT));
-            killCoordinator(scene);
-            scene.judge();
-            System.out.println(scene);
-        }
     }
 
     @ParameterizedTest
     @EnumSource(Protocol.class)
-    @Tag("slow")
     @Timeout(900)
-    void eightMembersThatDieAndComeForFiveMinutes(Protocol protocol) throws Exception {
-        Random random = new Random(848);
+    void membersThatDieLeaveAndJoinLoseNoRecordAndShareNoPartition(Protocol protocol)
+            throws Exception {
+        Random random = new Random(Scale.seed(848));
         List<Duration> afterKill = new ArrayList<>();
         List<Duration> afterChange = new ArrayList<>();
-        try (GroupScene scene = scene("long", protocol, 2000)) {
+        try (GroupScene scene = scene("churn-" + protocol, protocol, Scale.of(20, 2000))) {
+            scene.setSessionTimeout(protocol.sessionTimeout());
             for (int i = 0; i < MEMBERS; i++) {
                 scene.add();
             }
             scene.settle(LIMIT);
-            long end = System.nanoTime() + Duration.ofMinutes(5).toNanos();
-            while (System.nanoTime() < end) {
+            long end = System.nanoTime() + CHURN.toNanos();
+            for (int step = 0; step < 2 || System.nanoTime() < end; step++) {
                 Member member = scene.members().get(random.nextInt(MEMBERS));
-                if (random.nextBoolean()) {
+                if (step < 2 ? step == 0 : random.nextBoolean()) {
                     scene.kill(member);
                     afterKill.add(scene.settle(LIMIT.multipliedBy(2)));
                 } else {
@@ -103,16 +94,15 @@ class GroupsUnderFireTest {
     }
 
     @Test
-    @Tag("slow")
     @Timeout(600)
-    void tenKilledCoordinatorsLeaveTheirGroupsAlone() throws Exception {
-        try (GroupScene scene = scene("coordinator", Protocol.KIP_848, 500)) {
+    void killedCoordinatorsLeaveTheirGroupsAlone() throws Exception {
+        try (GroupScene scene = scene("coordinator", Protocol.KIP_848, Scale.of(50, 500))) {
             for (int i = 0; i < 3; i++) {
                 scene.add();
             }
             scene.settle(LIMIT);
-            for (int i = 0; i < 10; i++) {
-                assertThat(killCoordinator(scene)).isLessThan(Duration.ofSeconds(5));
+            for (int i = 0; i < Scale.of(1, 10); i++) {
+                assertThat(killCoordinator(scene)).isLessThan(FAILS_OVER_WITHIN);
             }
             scene.judge();
             System.out.println(scene);

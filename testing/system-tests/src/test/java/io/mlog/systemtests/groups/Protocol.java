@@ -1,5 +1,6 @@
 package io.mlog.systemtests.groups;
 
+import io.mlog.scale.Scale;
 import java.time.Duration;
 import java.util.Map;
 
@@ -8,11 +9,11 @@ enum Protocol {
     CLASSIC,
     KIP_848;
 
-    /** After which a silent member counts as gone: as set below, or the broker's default. */
+    /** The time after which a silent member is removed. For KIP-848, this is a group config. */
     Duration sessionTimeout() {
         return switch (this) {
             case CLASSIC -> Duration.ofSeconds(6);
-            case KIP_848 -> Duration.ofSeconds(45);
+            case KIP_848 -> Duration.ofSeconds(Scale.of(10, 45));
         };
     }
 

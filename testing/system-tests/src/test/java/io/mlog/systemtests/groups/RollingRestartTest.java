@@ -3,6 +3,7 @@ package io.mlog.systemtests.groups;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.mlog.fixtures.Await;
+import io.mlog.scale.Scale;
 import io.mlog.systemtests.harness.BrokerProcess;
 import io.mlog.systemtests.harness.ClusterProcesses;
 import io.mlog.systemtests.harness.KafkaClients;
@@ -18,16 +19,18 @@ import org.apache.kafka.clients.consumer.OffsetAndMetadata;
 import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.errors.RebalanceInProgressException;
 import org.apache.kafka.common.errors.RetriableException;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Brokers are restarted one by one, as for an upgrade, and groups hardly notice. */
+@Tag("scaled")
 class RollingRestartTest {
     private static final Duration LIMIT = Duration.ofSeconds(60);
 
-    /** It takes one or two seconds; with a session or a request that runs out it takes longer. */
-    private static final long MOST_MS = 10_000;
+    /** A handover takes one or two seconds on an idle machine. A request times out after 30 s. */
+    private static final long MOST_MS = Scale.of(25_000, 10_000);
 
     @TempDir private Path folder;
 

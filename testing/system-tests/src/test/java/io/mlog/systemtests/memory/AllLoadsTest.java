@@ -3,6 +3,7 @@ package io.mlog.systemtests.memory;
 import static io.mlog.systemtests.memory.LargeRecords.MB;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.mlog.scale.Scale;
 import io.mlog.systemtests.harness.BrokerProcess;
 import io.mlog.systemtests.harness.JsonRpc;
 import io.mlog.systemtests.harness.KafkaClients;
@@ -18,16 +19,21 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.api.parallel.ResourceLock;
 
 /**
- * Every load that once ended a broker with a heap of 256 MB, together and ten times over, with
- * {@code kill -9} after each half. Prints the longest stall of a well-behaved application. The
- * property {@code mlog.loads.times} sets another even multiple.
+ * Every load that once ended a broker with a heap of 256 MB, together, with {@code kill -9} after
+ * each round. At full scale, the loads are ten times as large as those that ended the broker.
+ * Prints the longest stall of a well-behaved application.
  */
-@Tag("slow")
+@Tag("scaled")
+@ResourceLock(LargeRecords.CLIENT_HEAP)
 class AllLoadsTest {
-    private static final int TIMES = Integer.getInteger("mlog.loads.times", 10);
-    private static final int HALF = TIMES / 2;
+    private static final int ROUNDS = Scale.of(1, 2);
+    private static final int ABANDONED_GROUPS = Scale.of(2_500, 125_000);
+    private static final int LARGE_GROUPS = Scale.of(200, 5_400);
+    private static final int PRODUCERS = Scale.of(1_000, 42_500);
+    private static final int LARGE_RECORD_PASSES = Scale.of(1, 5);
 
     private interface Load {
         void run() throws Exception;
@@ -52,9 +58,9 @@ class AllLoadsTest {
             SteadyWork steady = new SteadyWork(address);
             try {
                 steady.awaitProgress();
-                for (int half = 0; half < 2; half++) {
+                for (int round = 0; round < ROUNDS; round++) {
                     steady.takeLongestStall();
-                    runTogether(loads(broker, half));
+                    runTogether(loads(broker, round));
                     steady.awaitProgress();
                     System.out.println("longest stall under load: " + steady.takeLongestStall());
                     assertThat(broker.http("/ready").body()).contains("MLOG_HEAP");
@@ -69,16 +75,15 @@ class AllLoadsTest {
         }
     }
 
-    private static List<Load> loads(BrokerProcess broker, int half) {
+    private static List<Load> loads(BrokerProcess broker, int round) {
         String address = broker.address();
         String large = "m".repeat(4_000);
         return List.of(
-                () -> rejectsSome(CommitLoad.run(address, "gone" + half, 25_000 * HALF, "")),
-                () -> rejectsSome(CommitLoad.run(address, "large" + half, 1_080 * HALF, large)),
+                () -> rejectsSome(CommitLoad.run(address, "gone" + round, ABANDONED_GROUPS, "")),
+                () -> rejectsSome(CommitLoad.run(address, "large" + round, LARGE_GROUPS, large)),
                 () -> {
-                    int count = 8_500 * HALF;
-                    long first = 1_000_000 + (long) half * count;
-                    var result = ShortLivedProducers.write(address, "busy", 100, first, count);
+                    long first = 1_000_000 + (long) round * PRODUCERS;
+                    var result = ShortLivedProducers.write(address, "busy", 100, first, PRODUCERS);
                     assertThat(result.failed()).as(result.lastError()).isZero();
                 },
                 () -> largeRecords(broker));
@@ -92,13 +97,13 @@ class AllLoadsTest {
         String address = broker.address();
         int port = broker.rpcPort();
         LargeWrite write = LargeWrite.ofKafka("large", 50 * MB);
-        for (int i = 0; i < HALF; i++) {
+        for (int i = 0; i < LARGE_RECORD_PASSES; i++) {
             LargeRecords.writeZeros(address, "keyed", "zstd", 66, MB);
             assertThat(LargeRecords.concurrently(6, () -> write.sendKafka(port)))
                     .containsOnly((short) 0);
             assertThat(
                             LargeRecords.concurrently(
-                                    2, () -> LargeRecords.lookUpByTime(address, "dense")))
+                                    8, () -> LargeRecords.lookUpByTime(address, "dense")))
                     .containsOnly(0L);
             String fetch = "{\"id\":1,\"type\":\"Fetch\",\"topic\":\"large\",\"offset\":0}";
             assertThat(JsonRpc.call(port, fetch).length()).isGreaterThan(50 * MB);

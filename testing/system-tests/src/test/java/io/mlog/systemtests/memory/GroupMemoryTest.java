@@ -3,6 +3,7 @@ package io.mlog.systemtests.memory;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.mlog.fixtures.Await;
+import io.mlog.scale.Scale;
 import io.mlog.systemtests.harness.BrokerProcess;
 import io.mlog.systemtests.harness.ClusterProcesses;
 import io.mlog.systemtests.harness.Commands;
@@ -28,28 +29,23 @@ import org.junit.jupiter.api.io.TempDir;
 class GroupMemoryTest {
     private static final Duration LIMIT = Duration.ofSeconds(60);
 
+    /** The metadata of so many offsets would fill {@link #SMALL_HEAP}. */
+    private static final int LARGE_OFFSETS = Scale.of(13_500, 54_000);
+
+    private static final String SMALL_HEAP = Scale.of(64, 256) + "m";
+
     @TempDir private Path folder;
     @TempDir private Path output;
 
     @Test
-    @Timeout(180)
-    void abandonedGroupsAreRejectedWhileAnExistingGroupContinuesAcrossARestart() throws Exception {
-        survivesAbandonedGroups(2_500);
-    }
-
-    @Test
-    @Tag("slow")
+    @Tag("scaled")
     @Timeout(400)
-    void tenTimesAsManyAbandonedGroupsChangeNothing() throws Exception {
-        survivesAbandonedGroups(25_000);
-    }
-
-    private void survivesAbandonedGroups(int groups) throws Exception {
+    void abandonedGroupsAreRejectedWhileAnExistingGroupContinuesAcrossARestart() throws Exception {
         try (BrokerProcess broker = BrokerProcess.in(folder).environment("MLOG_HEAP", "256m")) {
             broker.start();
             assertThat(AbandonedGroups.run(broker.address(), 1).accepted()).isOne();
 
-            CommitLoad load = AbandonedGroups.run(broker.address(), groups);
+            CommitLoad load = AbandonedGroups.run(broker.address(), Scale.of(2_500, 25_000));
 
             assertThat(load.accepted()).isGreaterThan(1_000);
             assertThat(load.rejected()).isPositive();
@@ -72,11 +68,12 @@ class GroupMemoryTest {
     }
 
     @Test
+    @Tag("scaled")
     @Timeout(180)
     void offsetsBeyondTheLimitAreRejectedAndTheAcceptedOnesRestart() throws Exception {
-        try (BrokerProcess broker = BrokerProcess.in(folder).environment("MLOG_HEAP", "256m")) {
+        try (BrokerProcess broker = BrokerProcess.in(folder).environment("MLOG_HEAP", SMALL_HEAP)) {
             broker.start();
-            CommitLoad load = LargeOffsetMetadata.run(broker.address(), 54_000);
+            CommitLoad load = LargeOffsetMetadata.run(broker.address(), LARGE_OFFSETS);
             assertThat(load.accepted()).isPositive();
             assertThat(load.rejected()).isPositive();
 
@@ -91,19 +88,20 @@ class GroupMemoryTest {
     }
 
     @Test
-    @Tag("slow")
+    @Tag("scaled")
     @Timeout(180)
     void groupsThatExceedTheHeapOpenAndCanBeReadAndDeleted() throws Exception {
         try (BrokerProcess broker = BrokerProcess.in(folder).environment("MLOG_HEAP", "3g")) {
             broker.start();
-            assertThat(LargeOffsetMetadata.run(broker.address(), 54_000).rejected()).isZero();
+            assertThat(LargeOffsetMetadata.run(broker.address(), LARGE_OFFSETS).rejected())
+                    .isZero();
             broker.kill9();
 
-            broker.environment("MLOG_HEAP", "256m").start();
+            broker.environment("MLOG_HEAP", SMALL_HEAP).start();
 
             try (Admin admin = KafkaClients.admin(broker.address())) {
                 List<String> groups = groups(admin);
-                assertThat(groups).hasSize(54_000 / CommitLoad.PARTITIONS);
+                assertThat(groups).hasSize(LARGE_OFFSETS / CommitLoad.PARTITIONS);
                 assertThat(broker.http("/metrics").body())
                         .containsPattern("mlog_groups_unloaded [1-9]");
                 assertThat(

@@ -27,7 +27,8 @@ class ProducerMemoryTest {
     @TempDir private Path folder;
 
     @Test
-    void tenThousandShortLivedProducersFitTheHeapAlsoAfterAKill() throws Exception {
+    void tenThousandShortLivedProducersFitTheHeapAfterAKillAndOpenWithASmallerHeap()
+            throws Exception {
         try (BrokerProcess broker = BrokerProcess.in(folder).environment("MLOG_HEAP", "256m")) {
             startWithTopics(broker);
             assertThat(write(broker, 0, 10_000)).isEqualTo(new Result(1_000_000, 0, 0, ""));
@@ -37,6 +38,9 @@ class ProducerMemoryTest {
 
             assertRetriesAreNotWrittenAgain(broker, 0, 9_990);
             assertThat(write(broker, 10_000, 10)).isEqualTo(new Result(1_000, 0, 0, ""));
+
+            broker.stop();
+            assertOpensBeyondTheBudget(broker);
         }
     }
 
@@ -59,8 +63,9 @@ class ProducerMemoryTest {
         }
     }
 
+    // Needs a Maven build of 9a7eca6a.
     @Test
-    @Tag("slow")
+    @Tag("tools")
     @Timeout(1800)
     void producersOfAnEarlierReleaseBeyondTheBudgetOpenAndTheirTopicCanBeDeleted()
             throws Exception {
@@ -70,19 +75,23 @@ class ProducerMemoryTest {
             broker.stop();
 
             broker.ownProgram();
-            broker.environment("MLOG_HEAP", "64m").start();
-
-            assertRetriesAreNotWrittenAgain(broker, 9_990);
-            Await.until(
-                    Duration.ofSeconds(30),
-                    "advice in the log",
-                    () -> broker.process().output().contains("Topic 'busy' has the most"));
-            try (Admin admin = KafkaClients.admin(broker.address())) {
-                admin.deleteTopics(List.of("busy")).all().get();
-            }
-            assertThat(ShortLivedProducers.write(broker.address(), "quiet", 1, 20_000, 1_000))
-                    .isEqualTo(new Result(1_000, 0, 0, ""));
+            assertOpensBeyondTheBudget(broker);
         }
+    }
+
+    private static void assertOpensBeyondTheBudget(BrokerProcess broker) throws Exception {
+        broker.environment("MLOG_HEAP", "64m").start();
+
+        assertRetriesAreNotWrittenAgain(broker, 9_990);
+        Await.until(
+                Duration.ofSeconds(30),
+                "advice in the log",
+                () -> broker.process().output().contains("Topic 'busy' has the most"));
+        try (Admin admin = KafkaClients.admin(broker.address())) {
+            admin.deleteTopics(List.of("busy")).all().get();
+        }
+        assertThat(ShortLivedProducers.write(broker.address(), "quiet", 1, 20_000, 1_000))
+                .isEqualTo(new Result(1_000, 0, 0, ""));
     }
 
     private static void assertFloodIsRejected(BrokerProcess broker, long firstId) throws Exception {

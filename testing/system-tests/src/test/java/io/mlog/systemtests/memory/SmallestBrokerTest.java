@@ -26,13 +26,11 @@ import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.errors.PolicyViolationException;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
-import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
 /** A cluster admits only what its smallest broker can hold, also after a failover. */
-@Tag("slow")
 @Timeout(300)
 class SmallestBrokerTest {
     private static final Duration LIMIT = Duration.ofSeconds(60);

@@ -17,6 +17,7 @@ import org.jspecify.annotations.Nullable;
 final class SteadyWork {
     private static final String TOPIC = "steady";
     private static final int PATIENCE_MS = 300_000;
+    private static final int PAUSE_MS = 20;
 
     private final Thread thread;
     private volatile boolean stopped;
@@ -71,6 +72,7 @@ final class SteadyWork {
                 }
                 longestRoundNanos = Math.max(longestRoundNanos, System.nanoTime() - begun);
                 rounds = written + 1;
+                Thread.sleep(PAUSE_MS);
             }
         } catch (Exception e) {
             failure = e;

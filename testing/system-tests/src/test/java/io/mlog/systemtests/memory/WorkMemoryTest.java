@@ -26,9 +26,11 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.api.parallel.ResourceLock;
 
 /** Short-lived work on a real broker with a heap of 256 MB streams or waits for its turn. */
 @Timeout(180)
+@ResourceLock(LargeRecords.CLIENT_HEAP)
 class WorkMemoryTest {
     private static final Duration LIMIT = Duration.ofSeconds(60);
 
@@ -63,16 +65,6 @@ class WorkMemoryTest {
         List<Integer> sizes = new ArrayList<>();
         KafkaClients.readAll(broker.address(), "keyed", value -> sizes.add(value.length));
         assertThat(sizes).hasSize(66).endsWith(1).filteredOn(size -> size == MB).hasSize(65);
-    }
-
-    @Test
-    void concurrentTimeLookupsInABatchThatExpandsTo80MegabytesAreAnswered() throws Exception {
-        LargeRecords.writeZeros(broker.address(), "dense", "zstd", 1, 80 * MB);
-
-        assertThat(
-                        LargeRecords.concurrently(
-                                8, () -> LargeRecords.lookUpByTime(broker.address(), "dense")))
-                .containsOnly(0L);
     }
 
     @Test

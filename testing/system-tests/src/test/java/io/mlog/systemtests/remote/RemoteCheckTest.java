@@ -12,10 +12,12 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.api.io.TempDir;
 
 /** {@code mlog remote check} against a real S3 server and a directory. */
+@Timeout(180)
 @ExtendWith(SharedSeaweedFs.class)
 final class RemoteCheckTest {
     private static final Duration LIMIT = Duration.ofSeconds(55);

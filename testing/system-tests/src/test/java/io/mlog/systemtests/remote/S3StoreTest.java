@@ -5,8 +5,10 @@ import io.mlog.systemtests.harness.SeaweedFs;
 import io.mlog.systemtests.harness.SharedSeaweedFs;
 import java.io.IOException;
 import java.util.List;
+import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.extension.ExtendWith;
 
+@Timeout(180)
 @ExtendWith(SharedSeaweedFs.class)
 final class S3StoreTest extends ObjectStoreContract {
     private final SeaweedFs server;

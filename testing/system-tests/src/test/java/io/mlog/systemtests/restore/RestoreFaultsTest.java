@@ -25,13 +25,11 @@ import org.apache.kafka.common.errors.RetriableException;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.BeforeEach;
-import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Restores that are rejected, interrupted or repeated. Each has its own copy of one backup. */
-@Tag("slow")
 @Timeout(value = 5, unit = TimeUnit.MINUTES)
 class RestoreFaultsTest {
     @TempDir static Path shared;

@@ -20,7 +20,6 @@ import org.apache.kafka.clients.admin.NewTopic;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.BeforeEach;
-import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
@@ -29,7 +28,6 @@ import org.junit.jupiter.api.io.TempDir;
  * A broker fails during a restore onto three brokers, and the same command finishes the restore.
  * The controller runs the job. Each test has its own copy of one backup.
  */
-@Tag("slow")
 @Timeout(value = 5, unit = TimeUnit.MINUTES)
 class RestoreKillsTest {
     private static final Duration LIMIT = BackupStore.LIMIT;
@@ -91,39 +89,27 @@ class RestoreKillsTest {
     }
 
     @Test
-    void theControllerIsKilledWhileItCreatesTopics() throws Exception {
+    void theControllerIsKilledWhileItCreatesTopicsAndTheNextWhileLeadersLoad() throws Exception {
         Path manifest = blockOrders();
+        Path prices = setAside(pricesId, ".data");
         try (Child command = startRestore()) {
             awaitFirstTopics();
-            int controller = controller();
+            int first = controller();
             // Only a request of the command starts a job, which must not open the pipe again.
             command.signal("STOP");
-            cluster.node(controller).kill9();
+            cluster.node(first).kill9();
             putBack(manifest);
             command.signal("CONT");
 
-            assertFinishes(command);
-            cluster.startAgain(List.of(controller));
-        }
-        verifyEverythingIsBack();
-    }
-
-    @Test
-    void theControllerIsKilledWhileLeadersLoadTheirLogs() throws Exception {
-        Path prices =
-                store.files(source, pricesId).stream()
-                        .filter(file -> file.toString().endsWith(".data"))
-                        .toList()
-                        .getLast();
-        Files.move(prices, aside());
-        try (Child command = startRestore()) {
             command.err().awaitLine(LIMIT, "the warning", line -> line.contains("prices-0"));
-            int controller = controller();
-            cluster.node(controller).kill9();
+            cluster.startAgain(List.of(first));
+            cluster.awaitAllVote();
+            int second = controller();
+            cluster.node(second).kill9();
             putBack(prices);
 
             assertFinishes(command);
-            cluster.startAgain(List.of(controller));
+            cluster.startAgain(List.of(second));
         }
         verifyEverythingIsBack();
     }
@@ -153,22 +139,24 @@ class RestoreKillsTest {
 
     /** Replaces the manifest of orders-0 with a named pipe, at which the job waits. */
     private Path blockOrders() throws Exception {
-        Path manifest =
-                store.files(source, ordersId + "/0/").stream()
-                        .filter(file -> file.toString().endsWith(".manifest"))
-                        .toList()
-                        .getLast();
-        Files.move(manifest, aside());
+        Path manifest = setAside(ordersId + "/0/", ".manifest");
         Commands.run(LIMIT, Launch.of("mkfifo", manifest.toString())).ok();
         return manifest;
     }
 
-    private Path aside() {
-        return directory.resolve("aside");
+    /** Moves the newest matching object out of the store, and returns the path that it had. */
+    private Path setAside(String prefix, String suffix) throws Exception {
+        Path object =
+                store.files(source, prefix).stream()
+                        .filter(file -> file.toString().endsWith(suffix))
+                        .toList()
+                        .getLast();
+        Files.move(object, directory.resolve(object.getFileName()));
+        return object;
     }
 
     private void putBack(Path object) throws Exception {
-        Files.move(aside(), object, StandardCopyOption.ATOMIC_MOVE);
+        Files.move(directory.resolve(object.getFileName()), object, StandardCopyOption.ATOMIC_MOVE);
     }
 
     private Child startRestore() throws Exception {

@@ -4,6 +4,7 @@ import static io.mlog.systemtests.restore.BackupStore.restore;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.mlog.fixtures.Await;
+import io.mlog.storage.remote.ObjectStore;
 import io.mlog.systemtests.harness.BrokerProcess;
 import io.mlog.systemtests.harness.ClusterProcesses;
 import io.mlog.systemtests.harness.Commands;
@@ -11,6 +12,7 @@ import io.mlog.systemtests.harness.Folders;
 import io.mlog.systemtests.harness.KafkaClients;
 import io.mlog.systemtests.harness.Launch;
 import io.mlog.systemtests.harness.SeaweedFs;
+import io.mlog.systemtests.harness.SharedSeaweedFs;
 import io.mlog.systemtests.harness.Tools;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -23,13 +25,12 @@ import java.util.concurrent.TimeUnit;
 import org.apache.kafka.clients.admin.NewTopic;
 import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.config.ConfigResource;
-import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.api.io.TempDir;
 
 /** All disks are lost, and clients continue on the restored cluster. */
-@Tag("slow")
 @Timeout(value = 8, unit = TimeUnit.MINUTES)
 class RestoredClientsTest {
     @TempDir Path directory;
@@ -150,8 +151,9 @@ class RestoredClientsTest {
     }
 
     @Test
-    void clientsThatOutliveTheSourceContinueAfterTheLostRecords() throws Exception {
-        try (SeaweedFs s3 = SeaweedFs.start(Files.createDirectory(directory.resolve("s3")));
+    @ExtendWith(SharedSeaweedFs.class)
+    void clientsThatOutliveTheSourceContinueAfterTheLostRecords(SeaweedFs s3) throws Exception {
+        try (ObjectStore bucket = s3.open("restore");
                 BrokerProcess broker = BrokerProcess.in(directory.resolve("data"))) {
             s3.configure(broker, "restore");
             broker.flag("--remote-upload-ms", "300", "--auto-create-topics", "false").start();
@@ -163,7 +165,7 @@ class RestoredClientsTest {
                         .all()
                         .get();
                 shop.send("orders", "uploaded", "v");
-                BackupStore.awaitBackup(s3.open("restore"), broker.address(), Shop.UNTIERED);
+                BackupStore.awaitBackup(bucket, broker.address(), Shop.UNTIERED);
                 // From here on, only 64 MiB or an hour would start an upload.
                 ConfigResource orders = new ConfigResource(ConfigResource.Type.TOPIC, "orders");
                 shop.set(orders, "remote.copy.lag.ms", "3600000");

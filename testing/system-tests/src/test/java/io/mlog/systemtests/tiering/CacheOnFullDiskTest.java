@@ -11,13 +11,11 @@ import java.util.List;
 import java.util.Map;
 import java.util.concurrent.TimeUnit;
 import org.apache.kafka.clients.admin.Admin;
-import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
 /** The cache of the remote store shares its disk with the logs, and gives way to producers. */
-@Tag("slow")
 class CacheOnFullDiskTest {
     private static final int DISK_MIB = 160;
     private static final int REMOTE_MIB = 48;

@@ -16,9 +16,11 @@ import org.apache.kafka.clients.consumer.OffsetOutOfRangeException;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
 /** When records enter the remote store, and when their objects leave it. */
+@Timeout(180)
 class RemoteLifecycleTest {
     /** A little more than a segment. */
     private static final int PER_OBJECT = Numbered.PER_MIB + 16;

@@ -32,12 +32,14 @@ import org.apache.kafka.common.config.ConfigResource;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
 /**
  * Every reader gets the same from a tiered topic as from an untiered twin. Each comparison has a
  * tiered topic of its own, so that it starts without cached chunks.
  */
+@Timeout(180)
 class RemoteReadersTest {
     private static final int TIERED_TOPICS = 16;
     private static final int ROUNDS = 5;

@@ -23,13 +23,11 @@ import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.config.ConfigResource;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
-import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Readers that want more at once than the smallest cache has room for. */
-@Tag("slow")
 @Timeout(value = 5, unit = TimeUnit.MINUTES)
 class SmallCacheTest {
     private static final int CACHE_BYTES = 16 << 20;

@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.mlog.client.AdminClient;
 import io.mlog.client.Volume;
+import io.mlog.scale.Scale;
 import io.mlog.systemtests.harness.BrokerProcess;
 import io.mlog.systemtests.harness.Child;
 import io.mlog.systemtests.harness.Commands;
@@ -12,6 +13,7 @@ import io.mlog.systemtests.harness.KafkaClients;
 import io.mlog.systemtests.harness.Launch;
 import io.mlog.systemtests.harness.Ran;
 import io.mlog.systemtests.harness.SeaweedFs;
+import io.mlog.systemtests.harness.SharedSeaweedFs;
 import io.mlog.systemtests.tiering.StoreProxy.Fault;
 import java.io.File;
 import java.net.URI;
@@ -42,28 +44,27 @@ import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 
 /** One broker with its default heap, and an S3 server that is down, slow or wrong. */
-@Tag("slow")
+@ExtendWith(SharedSeaweedFs.class)
 @Timeout(value = 5, unit = TimeUnit.MINUTES)
 class StoreFaultsTest {
-    private static final int OUTAGE_SECONDS =
-            Integer.getInteger("mlog.tiering.outage.seconds", 600);
-    private static final int CACHE_BYTES = 64 << 20;
+    private static final int OUTAGE_SECONDS = Scale.of(8, 600);
+    private static final int CACHE_BYTES = Scale.of(16, 64) << 20;
+    private static final int READERS = Scale.of(25, 100);
     private static final Map<String, Object> WOULD_SKIP =
             Map.of("auto.offset.reset", "latest", "fetch.max.wait.ms", 500);
 
-    private static SeaweedFs server;
     private static StoreProxy proxy;
     private static BrokerProcess broker;
     private static Admin admin;
 
     @BeforeAll
-    static void start(@TempDir Path directory) throws Exception {
-        server = SeaweedFs.start(directory.resolve("s3"));
+    static void start(SeaweedFs server, @TempDir Path directory) throws Exception {
         proxy = new StoreProxy(server.port());
         broker =
                 server.configure(BrokerProcess.in(directory.resolve("data")), "faults")
@@ -89,7 +90,7 @@ class StoreFaultsTest {
         if (admin != null) {
             admin.close();
         }
-        for (AutoCloseable each : Arrays.asList(broker, proxy, server)) {
+        for (AutoCloseable each : Arrays.asList(broker, proxy)) {
             if (each != null) {
                 each.close();
             }
@@ -105,6 +106,7 @@ class StoreFaultsTest {
     /** The store first stalls in an upload, and is stopped after a quarter of the time. */
     @Test
     @Timeout(value = 20, unit = TimeUnit.MINUTES)
+    @Tag("scaled")
     void producingContinuesDuringAnOutageAndTheBacklogDrains() throws Exception {
         TieredTopic topic = onlyRemote("outage", 300);
         try (Numbered records = new Numbered(broker.address(), topic);
@@ -327,16 +329,19 @@ class StoreFaultsTest {
 
     /** The readers are at different places of a log that is six times the size of the cache. */
     @Test
-    void hundredReadersOfASlowStoreStayWithinTheCacheAndTheHeap() throws Exception {
-        int records = 400 * Numbered.PER_MIB;
+    @Tag("scaled")
+    void manyReadersOfASlowStoreStayWithinTheCacheAndTheHeap() throws Exception {
+        int records = 4 * READERS * Numbered.PER_MIB;
         TieredTopic topic = onlyRemote("crowded", records);
         File cache = broker.dataDir().resolve("remote-cache").toFile();
         List<Callable<Void>> readers =
-                IntStream.range(0, 100)
+                IntStream.range(0, READERS)
                         .<Callable<Void>>mapToObj(reader ->
                                 () -> {
                                     long from =
-                                            (long) reader * (records - 6 * Numbered.PER_MIB) / 100;
+                                            (long) reader
+                                                    * (records - 6 * Numbered.PER_MIB)
+                                                    / READERS;
                                     Numbered.verify(
                                             broker.address(),
                                             topic,
@@ -357,8 +362,8 @@ class StoreFaultsTest {
             }
         }
         assertThat(proxy.responseBytes() - before)
-                .as("downloaded bytes, for 600 MiB of records")
-                .isLessThan(2000L << 20);
+                .as("downloaded bytes, for %d MiB of records", 6 * READERS)
+                .isLessThan((20L * READERS) << 20);
         assertThat(broker.process().output()).doesNotContain("OutOfMemoryError");
     }
 

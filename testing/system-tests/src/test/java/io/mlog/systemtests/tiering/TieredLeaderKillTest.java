@@ -3,6 +3,7 @@ package io.mlog.systemtests.tiering;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.mlog.fixtures.Await;
+import io.mlog.scale.Scale;
 import io.mlog.systemtests.harness.BrokerProcess;
 import java.io.File;
 import java.nio.file.Path;
@@ -16,10 +17,10 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Kills the leader when an upload has begun; {@code -Dmlog.tiering.kills} says how often. */
-@Tag("slow")
+/** Kills the leader when an upload has begun. */
+@Tag("scaled")
 class TieredLeaderKillTest {
-    private static final int KILLS = Integer.getInteger("mlog.tiering.kills", 50);
+    private static final int KILLS = Scale.of(2, 50);
 
     @Test
     @Timeout(value = 25, unit = TimeUnit.MINUTES)
@@ -59,7 +60,7 @@ class TieredLeaderKillTest {
     /** An object first appears under a temporary name, which contains its own. */
     private static void awaitNewFile(File directory, String kind) {
         Set<String> known = names(directory);
-        Await.until(
+        Await.untilTransient(
                 TieredTopic.LIMIT,
                 "an upload",
                 () ->

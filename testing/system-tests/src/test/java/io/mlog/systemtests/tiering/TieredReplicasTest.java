@@ -3,6 +3,7 @@ package io.mlog.systemtests.tiering;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.mlog.scale.Scale;
 import io.mlog.systemtests.harness.BrokerProcess;
 import io.mlog.systemtests.harness.JsonRpc;
 import io.mlog.systemtests.harness.KafkaClients;
@@ -24,10 +25,9 @@ import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Replicas that start from the remote store: new ones, and leaders that are behind it. */
-@Tag("slow")
 @Timeout(value = 10, unit = TimeUnit.MINUTES)
 class TieredReplicasTest {
-    private static final int LARGE_MIB = Integer.getInteger("mlog.tiering.mib", 1024);
+    private static final int LARGE_MIB = Scale.of(80, 1024);
     private static final int TAIL_MIB = 8;
     private static final String UNCLEAN = "unclean.leader.election.enable";
 
@@ -44,6 +44,7 @@ class TieredReplicasTest {
     }
 
     @Test
+    @Tag("scaled")
     void newReplicaCopiesOnlyTheTail() throws Exception {
         TieredTopic topic =
                 TieredTopic.create(

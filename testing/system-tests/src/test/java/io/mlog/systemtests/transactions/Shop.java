@@ -84,9 +84,19 @@ final class Shop implements AutoCloseable {
         }
     }
 
-    /** Waits until no transaction has offsets of the group. */
+    void commitOffset(String group, long offset) throws Exception {
+        admin.alterConsumerGroupOffsets(group, Map.of(FIRST, new OffsetAndMetadata(offset)))
+                .all()
+                .get();
+    }
+
     long stableOffset() {
-        try (var consumer = KafkaClients.consumer(addresses, Map.of("group.id", GROUP))) {
+        return stableOffset(GROUP);
+    }
+
+    /** Waits until no transaction has offsets of the group. */
+    long stableOffset(String group) {
+        try (var consumer = KafkaClients.consumer(addresses, Map.of("group.id", group))) {
             return Objects.requireNonNull(consumer.committed(Set.of(FIRST), LIMIT).get(FIRST))
                     .offset();
         }

@@ -18,7 +18,6 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 import org.apache.kafka.common.KafkaException;
-import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
@@ -137,7 +136,6 @@ class TransactionCommandsTest {
     }
 
     @Test
-    @Tag("slow")
     void anyNodeOfAClusterAnswers() throws Exception {
         try (ClusterProcesses cluster = ClusterProcesses.in(folder, 3)) {
             cluster.start();

@@ -104,7 +104,7 @@ class TransactionFaultsTest {
     }
 
     @Test
-    void transactionsOutliveTheBrokerThatTheyBeganWith() throws Exception {
+    void transactionsAndGroupsOutliveTheBrokerThatTheyBeganWith() throws Exception {
         BrokerProcess first = broker();
         BrokerProcess second = broker("--peer", first.gossipAddress());
         BrokerProcess third = broker("--peer", first.gossipAddress());
@@ -115,6 +115,7 @@ class TransactionFaultsTest {
             var till = shop.producer("till");
             begin(till, "aborted").abortTransaction();
             shop.sendOffset(begin(till, "open"), 5);
+            shop.commitOffset("plain", 7);
 
             second.start();
             third.start();
@@ -132,6 +133,9 @@ class TransactionFaultsTest {
             begin(till, "later").commitTransaction();
             shop.assertCommitted("open", "later");
             assertThat(shop.stableOffset()).isEqualTo(5);
+            assertThat(shop.stableOffset("plain")).isEqualTo(7);
+            shop.commitOffset("plain", 8);
+            assertThat(shop.stableOffset("plain")).isEqualTo(8);
         }
     }
 
