@@ -93,6 +93,9 @@ public final class LazyRegistry implements SchemaService, ValueValidation, Featu
             report.notChecked(
                     "Lost schemas were not checked, because " + topic + " cannot be read.");
         }
+        if (running.isDone() && !running.isCompletedExceptionally()) {
+            running.join().registry().report(report);
+        }
         Map<String, Integer> lost = lostIds(topic);
         if (!lost.isEmpty()) {
             String context = Collections.min(lost.keySet());

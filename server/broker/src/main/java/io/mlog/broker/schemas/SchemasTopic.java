@@ -29,17 +29,25 @@ import io.mlog.protocol.Bytes;
 import io.mlog.protocol.CallSchemaRegistry;
 import io.mlog.protocol.DescribeGroup;
 import io.mlog.protocol.FetchBatch;
+import io.mlog.protocol.FetchedRecord;
 import io.mlog.protocol.ListOffsets;
 import io.mlog.protocol.NewRecord;
+import io.mlog.records.LogRecord;
 import io.mlog.records.RecordBatchBuilder;
+import io.mlog.records.RecordsCheck;
+import io.mlog.records.Room;
 import io.mlog.schemas.log.RegistryLog;
+import io.mlog.services.CommittedReader;
 import io.mlog.services.GroupService;
+import io.mlog.services.Isolation;
 import io.mlog.services.NewTopic;
 import io.mlog.services.OffsetFound;
 import io.mlog.services.OffsetWanted;
 import io.mlog.services.RegistryApi;
 import io.mlog.services.TopicService;
+import io.mlog.services.WorkMemory;
 import java.nio.ByteBuffer;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -55,6 +63,9 @@ final class SchemasTopic implements RegistryLog {
     /** The group in which Confluent's registry and Karapace elect their writer, by default. */
     private static final String OTHER_REGISTRY = "schema-registry";
 
+    private static final int PAGE_BYTES = 512 << 10;
+    private static final int PAGE_RECORDS = 2000;
+    private static final long MEMORY_WAIT_MS = 1000;
     private static final int READ_TIMEOUT_MS = 2000;
     private static final int COMMIT_TIMEOUT_MS = 5000;
 
@@ -69,30 +80,28 @@ final class SchemasTopic implements RegistryLog {
     private final GroupService groups;
     private final TopicPartition partition;
     private final Route leader;
-    private final LocalPages local;
+    private final Executor thread;
     private final InternalTopicCreation creation;
 
     /**
-     * @param reader may wait for the disk
+     * @param thread may wait for the disk
      */
-    SchemasTopic(FeatureContext broker, TopicService topics, GroupService groups, Executor reader) {
+    SchemasTopic(FeatureContext broker, TopicService topics, GroupService groups, Executor thread) {
         this.broker = broker;
         this.topics = topics;
         this.groups = groups;
         partition =
                 new TopicPartition(broker.config().settings().of(SchemaSettings.SCHEMAS_TOPIC), 0);
         leader = Route.toLeader(topics::metadata, partition);
-        local = new LocalPages(broker.records(), partition, reader, broker.memory());
+        this.thread = thread;
 
         creation =
                 new InternalTopicCreation(
                         topics,
-                        new NewTopic(
+                        NewTopic.internal(
+                                InternalTopic.SCHEMAS,
                                 topic(),
-                                InternalTopic.SCHEMAS.partitions(),
-                                broker.config().groups().offsetsReplicas(),
-                                List.of(),
-                                InternalTopic.SCHEMAS.configs()));
+                                broker.config().groups().offsetsReplicas()));
     }
 
     @Override
@@ -114,7 +123,7 @@ final class SchemasTopic implements RegistryLog {
             }
             CompletableFuture<FetchBatch.Response> fetched =
                     leads()
-                            ? local.read(offset)
+                            ? readLocally(offset)
                             : broker.client()
                                     .call(
                                             READS,
@@ -123,13 +132,86 @@ final class SchemasTopic implements RegistryLog {
                                                     topic(),
                                                     0,
                                                     offset,
-                                                    LocalPages.PAGE_RECORDS,
-                                                    LocalPages.PAGE_BYTES,
+                                                    PAGE_RECORDS,
+                                                    PAGE_BYTES,
                                                     0,
                                                     false),
                                             READ_TIMEOUT_MS);
             return fetched.thenApply(some -> page(some, offset, topic.id()));
         });
+    }
+
+    private CompletableFuture<FetchBatch.Response> readLocally(long offset) {
+        CommittedReader reader =
+                new CommittedReader(
+                        broker.records(),
+                        new WorkMemory(broker.memory(), MEMORY_WAIT_MS),
+                        RecordsCheck.MAX_DECOMPRESSED_BYTES,
+                        () -> READ_TIMEOUT_MS);
+        return reader.fetchAsync(
+                        partition, TopicId.ZERO, offset, Isolation.READ_COMMITTED, PAGE_BYTES)
+                .thenApplyAsync(
+                        fetched -> {
+                            PageBuilder page = new PageBuilder(offset);
+                            reader.visit(fetched, page);
+                            return new FetchBatch.Response(
+                                    page.records,
+                                    page.nextOffset,
+                                    fetched.highWatermark(),
+                                    fetched.logStartOffset());
+                        },
+                        thread);
+    }
+
+    /** Copies keys and values until a page is full. */
+    private static final class PageBuilder implements CommittedReader.Visitor {
+        private final List<FetchedRecord> records = new ArrayList<>();
+        private long nextOffset;
+        private long bytes;
+
+        PageBuilder(long offset) {
+            nextOffset = offset;
+        }
+
+        @Override
+        public boolean visit(CommittedReader.Batch batch) {
+            while (records.size() < PAGE_RECORDS && bytes < PAGE_BYTES) {
+                LogRecord record = batch.nextFrom(nextOffset);
+                if (record == null) {
+                    nextOffset = Math.max(nextOffset, batch.endOffset());
+                    return true;
+                }
+                records.add(
+                        new FetchedRecord(
+                                record.offset(),
+                                record.timestampMs(),
+                                copy(record.key(), batch.memory()),
+                                copy(record.value(), batch.memory()),
+                                List.of()));
+                nextOffset = record.offset() + 1;
+            }
+            return false;
+        }
+
+        /** The records before a failure are returned. The next page then fails at its start. */
+        @Override
+        public boolean failed(long endOffset, MlogException failure) {
+            if (records.isEmpty()) {
+                throw failure;
+            }
+            return false;
+        }
+
+        private @Nullable Bytes copy(@Nullable ByteBuffer view, Room memory) {
+            if (view == null) {
+                return null;
+            }
+            memory.take(view.remaining());
+            byte[] copy = new byte[view.remaining()];
+            view.get(view.position(), copy);
+            bytes += copy.length;
+            return Bytes.of(copy);
+        }
     }
 
     /**

@@ -4,18 +4,19 @@ import io.mlog.broker.config.BrokerConfig;
 import io.mlog.broker.config.ShareSettings;
 import io.mlog.broker.feature.FeatureContext;
 import io.mlog.broker.topics.InternalTopicCreation;
+import io.mlog.model.InternalTopic;
 import io.mlog.model.InternalTopics;
 import io.mlog.model.TopicPartition;
 import io.mlog.partitions.HostedPartitions;
 import io.mlog.partitions.Partition;
 import io.mlog.services.CoordinatorLog;
+import io.mlog.services.NewTopic;
 import io.mlog.services.RecordService;
 import io.mlog.services.TopicService;
 import io.mlog.shares.Shares;
 import io.mlog.shares.cluster.DeadLetterRules;
 import io.mlog.shares.cluster.ShareContext;
 import io.mlog.shares.cluster.StateLogs;
-import io.mlog.shares.state.StateTopic;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 
@@ -25,7 +26,10 @@ record RunningShares(Shares shares) {
     static RunningShares start(FeatureContext broker, TopicService topics) {
         InternalTopicCreation stateTopic =
                 new InternalTopicCreation(
-                        topics, StateTopic.with(broker.config().groups().offsetsReplicas()));
+                        topics,
+                        NewTopic.internal(
+                                InternalTopic.SHARE_GROUP_STATE,
+                                broker.config().groups().offsetsReplicas()));
         ShareContext context =
                 new ShareContext(
                         broker.self().brokerId(),

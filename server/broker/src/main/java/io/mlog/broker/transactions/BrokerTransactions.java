@@ -8,6 +8,7 @@ import io.mlog.core.metadata.image.MetadataImage;
 import io.mlog.metrics.Samples;
 import io.mlog.partitions.Enlister;
 import io.mlog.services.Feature;
+import io.mlog.services.FindingReport;
 import io.mlog.services.GroupService;
 import io.mlog.services.ScheduledTimer;
 import io.mlog.services.TopicService;
@@ -61,6 +62,11 @@ public final class BrokerTransactions implements Feature {
     @Override
     public void collect(Samples samples) {
         coordinator.metrics().collect(samples);
+    }
+
+    @Override
+    public void report(FindingReport report) {
+        coordinator.report(report);
     }
 
     @Override

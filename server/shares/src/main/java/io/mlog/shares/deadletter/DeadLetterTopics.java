@@ -7,9 +7,14 @@ import io.mlog.model.Acks;
 import io.mlog.model.ErrorCode;
 import io.mlog.model.MlogException;
 import io.mlog.model.TopicPartition;
+import io.mlog.records.RecordsCheck;
+import io.mlog.services.CommittedReader;
+import io.mlog.services.Isolation;
 import io.mlog.services.NewTopic;
+import io.mlog.services.PartitionFetched;
 import io.mlog.services.PartitionProduced;
 import io.mlog.services.ProduceCommand;
+import io.mlog.services.WorkMemory;
 import io.mlog.services.text.ShellWord;
 import io.mlog.shares.cluster.DeadLetterRules;
 import io.mlog.shares.cluster.Leaders;
@@ -42,6 +47,8 @@ public final class DeadLetterTopics implements DeadLetterWriter {
     private static final String ENABLE = "errors.deadletterqueue.group.enable";
     private static final int PRODUCE_TIMEOUT_MS = 5_000;
     private static final long WAIT_MS = 10_000;
+    private static final long MEMORY_WAIT_MS = 5_000;
+    private static final int READ_BYTES = 1 << 20;
 
     /** The last version that names topics. */
     private static final short PRODUCE_VERSION = 12;
@@ -92,7 +99,7 @@ public final class DeadLetterTopics implements DeadLetterWriter {
         DeadLetterBatch batch =
                 new DeadLetterBatch(letters, maxBatchBytes, System.currentTimeMillis());
         if (letters.copy()) {
-            new SourceRecords(broker, letters, batch).copy();
+            copyRecords(letters, batch);
         } else {
             batch.addMissingBefore(Long.MAX_VALUE);
         }
@@ -109,6 +116,42 @@ public final class DeadLetterTopics implements DeadLetterWriter {
         int partition = letters.source().partition() % topic.partitions().size();
         produce(new TopicPartition(topic.name(), partition), batch.build());
         return batch.lastOffset();
+    }
+
+    /**
+     * A record that was deleted or compacted, or is corrupt, gets a dead letter with headers only.
+     */
+    private void copyRecords(DeadLetters letters, DeadLetterBatch batch) {
+        CommittedReader reader =
+                new CommittedReader(
+                        broker.records(),
+                        new WorkMemory(broker.memory(), MEMORY_WAIT_MS),
+                        RecordsCheck.MAX_DECOMPRESSED_BYTES,
+                        () -> WAIT_MS);
+        while (!batch.isComplete()) {
+            long offset = batch.nextOffset();
+            PartitionFetched fetched =
+                    reader.fetch(
+                            letters.source(),
+                            letters.sourceId(),
+                            offset,
+                            Isolation.READ_UNCOMMITTED,
+                            READ_BYTES);
+            if (fetched.error() == ErrorCode.OFFSET_OUT_OF_RANGE
+                    || fetched.error() == ErrorCode.CORRUPT_MESSAGE) {
+                fetched.records().release();
+                batch.addMissingBefore(fetched.logStartOffset());
+            } else {
+                boolean empty = fetched.records().sizeBytes() == 0;
+                reader.visit(fetched, batch);
+                if (empty && offset >= fetched.highWatermark()) {
+                    throw new MlogException(
+                            ErrorCode.OFFSET_NOT_AVAILABLE,
+                            "the new leader of " + letters.source() + " is catching up");
+                }
+            }
+            batch.addMissingBefore(offset + 1);
+        }
     }
 
     private TopicImage usableTopic(DeadLetters letters, DeadLetterRules rules) {
@@ -225,7 +268,7 @@ public final class DeadLetterTopics implements DeadLetterWriter {
     }
 
     /** Blocks for a bounded time; throws {@link MlogException}. */
-    static <T> T await(CompletableFuture<T> future) {
+    private static <T> T await(CompletableFuture<T> future) {
         try {
             return future.get(WAIT_MS, TimeUnit.MILLISECONDS);
         } catch (ExecutionException e) {

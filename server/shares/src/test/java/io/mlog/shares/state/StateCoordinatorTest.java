@@ -119,11 +119,9 @@ class StateCoordinatorTest implements StateLogs {
         assertThat(write).isNotDone();
 
         log.lead(1);
-        CompletableFuture<Void> loading = new CompletableFuture<>();
-        log.duringRead = () -> loading.complete(null);
         coordinator.update();
         assertThat(errorOf(write)).isEqualTo(Errors.NOT_COORDINATOR);
-        loading.join();
+        Await.eventually(() -> errorOf(client.summary(KEY)) == Errors.COORDINATOR_LOAD_IN_PROGRESS);
         log.hold(false);
 
         assertThat(stored(KEY)).isEqualTo("0: 4");
