@@ -601,6 +601,7 @@ final class BrokerStart {
                 closing,
                 config.network(),
                 services,
+                features.routes(),
                 scans,
                 given.memory(),
                 broker.timer(),

@@ -3,7 +3,6 @@ package io.mlog.broker;
 import io.mlog.broker.config.NetworkConfig;
 import io.mlog.broker.http.HttpSite;
 import io.mlog.broker.net.KafkaService;
-import io.mlog.broker.schemas.RegistryRoutes;
 import io.mlog.kafka.KafkaApi;
 import io.mlog.kafka.api.KafkaConnection;
 import io.mlog.kafka.api.KafkaLimits;
@@ -31,6 +30,7 @@ record RunningBroker(
         CloseStack closing,
         NetworkConfig network,
         Services services,
+        List<HttpRoutes> routes,
         Executor workers,
         MemoryBudget memory,
         Timer timer,
@@ -84,10 +84,6 @@ record RunningBroker(
 
     HttpSite.Services siteServices() {
         return new HttpSite.Services(services.topics(), services.records(), services.broker());
-    }
-
-    List<HttpRoutes> routes() {
-        return List.of(RegistryRoutes.of(services.schemas(), services.workers()));
     }
 
     @Override

@@ -15,12 +15,14 @@ import io.mlog.services.Caller;
 import io.mlog.services.Feature;
 import io.mlog.services.FindingReport;
 import io.mlog.services.GroupService;
+import io.mlog.services.HttpRoutes;
 import io.mlog.services.Retry;
 import io.mlog.services.SchemaService;
 import io.mlog.services.TopicService;
 import io.mlog.services.ValueValidation;
 import java.nio.ByteBuffer;
 import java.util.Collections;
+import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.OptionalInt;
@@ -81,6 +83,11 @@ public final class LazyRegistry implements SchemaService, ValueValidation, Featu
                                     && leading.get()
                                     && !running.isCompletedExceptionally();
                         });
+    }
+
+    @Override
+    public List<HttpRoutes> routes() {
+        return List.of(RegistryRoutes.of(this, broker.workers()));
     }
 
     @Override
