@@ -1,5 +1,7 @@
 package io.mlog.client;
 
+import org.jspecify.annotations.Nullable;
+
 /**
  * One attempt at a request that got no reply: not connected, connection lost, or no reply in time.
  * Inside the client only; callers see an {@code MlogException}.
@@ -10,7 +12,11 @@ final class AttemptFailedException extends RuntimeException {
     private final boolean maybeSent;
 
     AttemptFailedException(String message, boolean maybeSent) {
-        super(message, null, false, false);
+        this(message, maybeSent, null);
+    }
+
+    AttemptFailedException(String message, boolean maybeSent, @Nullable Throwable cause) {
+        super(message, cause, false, false);
         this.maybeSent = maybeSent;
     }
 

@@ -200,13 +200,15 @@ final class RetryingCall<R extends RpcResponse> {
         noAnswer(message(attempt));
         maybeDone |= attempt.maybeSent();
         if (attempt.maybeSent() && retryPolicy == RetryPolicy.IF_NOT_SENT) {
-            result.completeExceptionally(
+            MlogException lost =
                     new MlogException(
                             ErrorCode.REQUEST_TIMED_OUT,
                             message(attempt)
                                     + "; "
                                     + request.type()
-                                    + " may or may not have been applied: check the result before you retry"));
+                                    + " may or may not have been applied: check the result before you retry");
+            Optional.ofNullable(attempt.getCause()).ifPresent(lost::addSuppressed);
+            result.completeExceptionally(lost);
             return;
         }
         tryLater();

@@ -16,9 +16,11 @@ import io.netty.buffer.ByteBufUtil;
 import io.netty.channel.Channel;
 import io.netty.channel.ChannelHandlerContext;
 import io.netty.channel.SimpleChannelInboundHandler;
+import io.netty.handler.codec.TooLongFrameException;
 import io.netty.handler.ssl.SslHandler;
 import io.netty.util.concurrent.ScheduledFuture;
 import java.io.IOException;
+import java.nio.BufferOverflowException;
 import java.util.HashMap;
 import java.util.Map;
 import java.util.Objects;
@@ -50,6 +52,7 @@ final class RpcConnection extends SimpleChannelInboundHandler<ByteBuf> {
     private long lastUsedNanos;
     private String end = "the connection was closed";
     private boolean answered;
+    private boolean responseTooLarge;
     private OptionalLong loginDueNanos = OptionalLong.empty();
     private boolean loggedIn;
 
@@ -228,6 +231,7 @@ final class RpcConnection extends SimpleChannelInboundHandler<ByteBuf> {
     @Override
     public void exceptionCaught(ChannelHandlerContext context, Throwable cause) {
         noteRefusal(cause);
+        responseTooLarge |= cause instanceof TooLongFrameException;
         close(String.valueOf(cause.getMessage()));
     }
 
@@ -269,7 +273,9 @@ final class RpcConnection extends SimpleChannelInboundHandler<ByteBuf> {
         return refusal.isPresent()
                 ? refusal.get()
                 : new AttemptFailedException(
-                        "the connection to " + address + " ended: " + why, true);
+                        "the connection to " + address + " ended: " + why,
+                        true,
+                        responseTooLarge ? new BufferOverflowException() : null);
     }
 
     private ByteBuf frame(long id, RpcRequest<?> request) {

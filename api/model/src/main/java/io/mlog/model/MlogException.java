@@ -18,7 +18,7 @@ public final class MlogException extends RuntimeException {
 
     /** Creates an exception with the error code and the message for the client. */
     public MlogException(ErrorCode code, String message) {
-        super(Objects.requireNonNull(message), null, false, false);
+        super(Objects.requireNonNull(message), null, true, false);
         this.code = Objects.requireNonNull(code);
     }
 

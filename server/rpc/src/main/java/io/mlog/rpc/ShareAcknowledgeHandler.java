@@ -1,5 +1,6 @@
 package io.mlog.rpc;
 
+import io.mlog.core.metadata.image.ConfigOwner;
 import io.mlog.model.ErrorCode;
 import io.mlog.model.MlogException;
 import io.mlog.model.TopicPartition;
@@ -15,8 +16,7 @@ import java.util.concurrent.CompletionException;
 
 /** ShareAcknowledge. */
 final class ShareAcknowledgeHandler {
-    /** Kafka's share partition reports this with the error code of a lost lock. */
-    private static final String NO_RENEWALS = "Renewing acquisition locks is not enabled";
+    private static final String RENEWALS_CONFIG = "share.renew.acknowledge.enable";
 
     private final ShareService shares;
     private final TopicService topics;
@@ -45,7 +45,11 @@ final class ShareAcknowledgeHandler {
                                 wanted.topic(),
                                 wanted.partition(),
                                 Optional.ofNullable(failure)
-                                        .map(ShareAcknowledgeHandler::refusal)));
+                                        .map(error ->
+                                                refusal(
+                                                        error,
+                                                        isForbiddenRenewal(
+                                                                request.group(), wanted)))));
     }
 
     /** Ignoring finished offsets, as Kafka does, would confirm a lock that expired long ago. */
@@ -65,6 +69,19 @@ final class ShareAcknowledgeHandler {
                 partition,
                 wanted.offsets().stream().map(ShareAcknowledgeHandler::acknowledgement).toList(),
                 false);
+    }
+
+    /** Kafka's share partition reports this with the error code of a lost lock. */
+    private boolean isForbiddenRenewal(String group, ShareAcknowledge.Partition wanted) {
+        return wanted.offsets().stream()
+                        .anyMatch(each ->
+                                each.action() == ShareAcknowledge.Action.RENEW
+                                        && !each.undelivered())
+                && topics.metadata()
+                        .configs(ConfigOwner.group(group))
+                        .getOrDefault(RENEWALS_CONFIG, "")
+                        .strip()
+                        .equalsIgnoreCase("false");
     }
 
     private boolean isRecreated(ShareAcknowledge.Partition wanted) {
@@ -93,9 +110,9 @@ final class ShareAcknowledgeHandler {
      * The request has checked its ranges, so INVALID_REQUEST means that this leader has never
      * delivered the offsets, as after a leader change.
      */
-    private static Refusal refusal(Throwable failure) {
+    private static Refusal refusal(Throwable failure, boolean forbiddenRenewal) {
         if (MlogException.causeOf(failure) instanceof MlogException error) {
-            if (error.reason().contains(NO_RENEWALS)) {
+            if (forbiddenRenewal && error.code() == ErrorCode.INVALID_RECORD_STATE) {
                 return new Refusal(
                         ErrorCode.INVALID_CONFIG,
                         "locks cannot be renewed, because the group's config share.renew.acknowledge.enable is false; they remain valid until they expire");

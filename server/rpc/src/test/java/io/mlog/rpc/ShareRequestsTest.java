@@ -5,6 +5,7 @@ import static io.mlog.services.Acknowledgement.GAP;
 import static io.mlog.services.Acknowledgement.RELEASE;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.mlog.core.metadata.image.ConfigOwner;
 import io.mlog.fixtures.MemorySlice;
 import io.mlog.model.ErrorCode;
 import io.mlog.model.MlogException;
@@ -26,6 +27,7 @@ import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.util.Arrays;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.OptionalInt;
 import java.util.concurrent.CompletableFuture;
@@ -237,9 +239,12 @@ class ShareRequestsTest {
     void aForbiddenRenewalIsNotALostLock() throws IOException {
         rpc.durable =
                 CompletableFuture.failedFuture(
-                        new MlogException(
-                                ErrorCode.INVALID_RECORD_STATE,
-                                "Renewing acquisition locks is not enabled for the group."));
+                        new MlogException(ErrorCode.INVALID_RECORD_STATE, "any wording"));
+        acknowledge(7, topicId, ShareAcknowledge.Action.RENEW);
+        assertThat(acknowledgeError()).contains(ErrorCode.INVALID_RECORD_STATE);
+
+        rpc.topics.storedConfigs.put(
+                ConfigOwner.group("workers"), Map.of("share.renew.acknowledge.enable", "false"));
         acknowledge(7, topicId, ShareAcknowledge.Action.RENEW);
 
         assertThat(acknowledgeError()).contains(ErrorCode.INVALID_CONFIG);

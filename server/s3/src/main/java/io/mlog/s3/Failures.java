@@ -14,6 +14,7 @@ import java.util.Optional;
 import java.util.concurrent.TimeoutException;
 import java.util.stream.Stream;
 import javax.net.ssl.SSLException;
+import org.jspecify.annotations.Nullable;
 import software.amazon.awssdk.awscore.exception.AwsErrorDetails;
 import software.amazon.awssdk.core.exception.ApiCallTimeoutException;
 import software.amazon.awssdk.profiles.ProfileFile;
@@ -26,7 +27,6 @@ import software.amazon.awssdk.services.s3.model.S3Exception;
 final class Failures {
     private static final int MAX_REASON_CHARS = 1500;
     private static final int MAX_CAUSES = 20;
-    private static final String ACCESS_DENIED = "access denied";
     private static final String NO_CREDENTIALS = "Unable to load credentials from any";
 
     private final Bucket bucket;
@@ -59,7 +59,7 @@ final class Failures {
                 find(failure, S3Exception.class)
                         .map(response -> meaning(response) + withoutKeys(details(response)))
                         .orElseGet(() -> withoutResponse(failure));
-        return reason.startsWith(ACCESS_DENIED)
+        return find(failure, S3Exception.class).filter(this::lacksPermission).isPresent()
                 ? new AccessDeniedException(null, null, message(action, key, reason))
                 : of(action, key, reason);
     }
@@ -87,7 +87,17 @@ final class Failures {
                 .orElse(text);
     }
 
+    private boolean lacksPermission(S3Exception response) {
+        return (response.statusCode() == 401 || response.statusCode() == 403)
+                && meaningOfCode(response) == null;
+    }
+
     private String meaning(S3Exception response) {
+        return Objects.requireNonNullElseGet(
+                meaningOfCode(response), () -> meaningOfStatus(response));
+    }
+
+    private @Nullable String meaningOfCode(S3Exception response) {
         return switch (code(response)) {
             case "NoSuchBucket" -> "the bucket does not exist: create it, or correct remote-store";
             case "InvalidAccessKeyId" -> "the store does not know the access key";
@@ -101,14 +111,14 @@ final class Failures {
                     "IllegalLocationConstraintException",
                     "InvalidRegion" ->
                     wrongRegion(response);
-            default -> meaningOfStatus(response);
+            default -> null;
         };
     }
 
     private String meaningOfStatus(S3Exception response) {
         return switch (response.statusCode()) {
             case 301, 307 -> wrongRegion(response);
-            case 401, 403 -> ACCESS_DENIED;
+            case 401, 403 -> "access denied";
             case 404 -> "the bucket was not found: check remote-store and remote-endpoint";
             case 413 ->
                     "the object is too large: allow requests of 100 MB in the store and in any proxy before it";

@@ -58,7 +58,7 @@ final class Clients {
             try {
                 return work.apply(reader());
             } catch (Problem problem) {
-                if (!exceedsFrame(problem)) {
+                if (!problem.exceedsFrame()) {
                     throw problem;
                 }
             }
@@ -74,18 +74,13 @@ final class Clients {
             try (AdminClient own = clients.newClient(memory.maxFrameBytes())) {
                 return work.apply(own);
             } catch (Problem problem) {
-                throw exceedsFrame(problem)
+                throw problem.exceedsFrame()
                         ? new Problem(
                                 500,
                                 ErrorCode.MESSAGE_TOO_LARGE,
                                 "a record is too large to be read over HTTP with this broker's heap: use a Kafka client, or raise MLOG_HEAP")
                         : problem;
             }
-        }
-
-        /** The client reports such a response only as the end of a connection. */
-        private static boolean exceedsFrame(Problem problem) {
-            return problem.detail().contains("frame length exceeds");
         }
     }
 

@@ -7,6 +7,7 @@ import io.mlog.model.TopicPartition;
 import io.mlog.protocol.Bytes;
 import io.mlog.protocol.ProduceBatch;
 import io.mlog.services.HttpSender;
+import io.mlog.services.text.ReleasedErrors;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Arrays;
@@ -15,8 +16,6 @@ import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
-import java.util.regex.Matcher;
-import java.util.regex.Pattern;
 import java.util.stream.IntStream;
 
 /**
@@ -34,9 +33,6 @@ final class Delivery {
 
     private static final int RECORD_FRAMING_BYTES = 36;
     private static final int HEADER_FRAMING_BYTES = 10;
-
-    /** How the broker names the first invalid record of a batch. */
-    private static final Pattern INVALID_RECORD = Pattern.compile("\\brecord (\\d{1,9}): ");
 
     private static final long NOT_STORED = -1;
 
@@ -143,16 +139,11 @@ final class Delivery {
      * Translates a position in a batch, which the client does not know, into one in the request.
      */
     private static Problem located(Problem problem, List<PostedRecord> batch) {
-        Matcher named = INVALID_RECORD.matcher(problem.detail());
-        if (problem.status() == 422
-                && named.find()
-                && Integer.parseInt(named.group(1)) < batch.size()) {
-            return batch.get(Integer.parseInt(named.group(1)))
-                    .locate(
-                            new Problem(
-                                    problem.status(),
-                                    problem.code(),
-                                    problem.detail().substring(named.end())));
+        ReleasedErrors.InvalidRecord named =
+                ReleasedErrors.invalidRecord(problem.detail()).orElse(null);
+        if (problem.status() == 422 && named != null && named.index() < batch.size()) {
+            return batch.get(named.index())
+                    .locate(new Problem(problem.status(), problem.code(), named.reason()));
         }
         boolean ofRecord =
                 batch.size() == 1 && (problem.status() == 413 || problem.status() == 422);

@@ -5,10 +5,13 @@ import io.mlog.model.MlogException;
 import io.mlog.services.Http;
 import io.mlog.services.HttpSender;
 import io.mlog.services.RecordApi;
+import java.nio.BufferOverflowException;
 import java.util.LinkedHashMap;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutionException;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -23,11 +26,15 @@ final class Problem extends RuntimeException {
     private final Map<String, Object> members = new LinkedHashMap<>();
 
     Problem(int status, ErrorCode code, String detail) {
+        this(status, code, detail, null);
+    }
+
+    private Problem(int status, ErrorCode code, String detail, @Nullable Throwable cause) {
         super(
                 detail.length() <= MAX_DETAIL_CHARS
                         ? detail
                         : detail.substring(0, MAX_DETAIL_CHARS) + "...",
-                null,
+                cause,
                 false,
                 false);
         this.status = status;
@@ -52,7 +59,7 @@ final class Problem extends RuntimeException {
         return switch (MlogException.causeOf(failure)) {
             case Problem problem -> problem;
             case MlogException error ->
-                    new Problem(statusOf(error.code()), error.code(), error.reason());
+                    new Problem(statusOf(error.code()), error.code(), error.reason(), error);
             case InterruptedException _ -> busy("the broker is stopping");
             default -> {
                 LOG.error("an HTTP request for records failed", failure);
@@ -111,6 +118,13 @@ final class Problem extends RuntimeException {
             case BROKER_NOT_AVAILABLE -> 503;
             default -> code.retriable() ? 503 : 400;
         };
+    }
+
+    /** Whether a response above the client's frame limit has ended the request's connection. */
+    boolean exceedsFrame() {
+        return getCause() instanceof MlogException error
+                && Stream.of(error.getSuppressed())
+                        .anyMatch(BufferOverflowException.class::isInstance);
     }
 
     int status() {

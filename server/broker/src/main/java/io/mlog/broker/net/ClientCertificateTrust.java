@@ -24,7 +24,6 @@ import javax.security.auth.x500.X500Principal;
 final class ClientCertificateTrust extends X509ExtendedTrustManager {
     private static final String CLIENT_AUTH = "1.3.6.1.5.5.7.3.2";
     private static final String ANY_USAGE = "2.5.29.37.0";
-    private static final String SUBJECT = "the client certificate ";
     private static final int MAX_CAUSES = 10;
 
     // BoringSSL derives the alert from these X509_V_ERR codes; any other failure is internal_error.
@@ -52,8 +51,8 @@ final class ClientCertificateTrust extends X509ExtendedTrustManager {
     /** Why this class has rejected a certificate, if that has caused the failure. */
     static Optional<String> reasonIn(Throwable failure) {
         return causes(failure)
+                .filter(OpenSslCertificateException.class::isInstance)
                 .map(cause -> String.valueOf(cause.getMessage()))
-                .filter(message -> message.startsWith(SUBJECT))
                 .findFirst();
     }
 
@@ -76,7 +75,7 @@ final class ClientCertificateTrust extends X509ExtendedTrustManager {
     }
 
     private static CertificateException explained(X509Certificate[] chain, CertificateException e) {
-        String subject = SUBJECT + name(chain[0].getSubjectX500Principal());
+        String subject = "the client certificate " + name(chain[0].getSubjectX500Principal());
         Instant now = Instant.now();
         for (X509Certificate each : chain) {
             String who =

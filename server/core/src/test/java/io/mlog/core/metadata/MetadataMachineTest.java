@@ -148,7 +148,8 @@ class MetadataMachineTest {
                         Commands.from(MetadataImage.EMPTY)
                                 .refused(Commands.broker("node-1", 1, null))
                                 .message())
-                .contains("has not been founded");
+                .as("released brokers match this wording")
+                .endsWith("the cluster has not been founded");
     }
 
     @Test

@@ -100,7 +100,8 @@ final class Place {
         int excess = pointer.length() - 300;
         return new InvalidSchemaException(
                 "invalid JSON Schema at %s: %s"
-                        .formatted(excess > 0 ? "…" + pointer.substring(excess) : pointer, reason));
+                        .formatted(excess > 0 ? "…" + pointer.substring(excess) : pointer, reason),
+                true);
     }
 
     private String pointer() {

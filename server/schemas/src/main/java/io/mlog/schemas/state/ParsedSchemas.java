@@ -150,7 +150,7 @@ public final class ParsedSchemas {
         } catch (InvalidSchemaException invalid) {
             throw new RegistryException(
                     RegistryException.Code.INVALID_SCHEMA,
-                    String.valueOf(invalid.getMessage()).startsWith("invalid ")
+                    invalid.namesFormat()
                             ? String.valueOf(invalid.getMessage())
                             : "invalid %s schema: %s"
                                     .formatted(content.type(), invalid.getMessage()));

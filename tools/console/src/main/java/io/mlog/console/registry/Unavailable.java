@@ -3,18 +3,20 @@ package io.mlog.console.registry;
 import io.mlog.model.ErrorCode;
 import io.mlog.model.MlogException;
 import io.mlog.protocol.DecodedRecord;
+import io.mlog.services.text.ReleasedErrors;
 import java.util.Optional;
 
 /** Recognizes the errors of a broker that has no schema registry. */
 public final class Unavailable {
-    /** The setting that a broker names in each error while its registry is off. */
-    private static final String OFF = "schema-registry=off";
 
     private Unavailable() {}
 
-    /** Whether the broker is too old to have a registry, or its registry is turned off. */
+    /**
+     * Whether the broker is too old to have a registry, or its registry is turned off. No other
+     * error of a registry or decoding request has these codes.
+     */
     public static boolean isCauseOf(MlogException error) {
-        return error.code() == ErrorCode.UNKNOWN_TYPE || error.reason().contains(OFF);
+        return error.code() == ErrorCode.UNKNOWN_TYPE || error.code() == ErrorCode.POLICY_VIOLATION;
     }
 
     /** Throws if a broker has not decoded a record because its registry is off. */
@@ -23,7 +25,7 @@ public final class Unavailable {
                 record.value()
                         .filter(part -> part.schemaId().isEmpty())
                         .flatMap(DecodedRecord.Part::problem)
-                        .filter(problem -> problem.contains(OFF));
+                        .filter(ReleasedErrors::isRegistryOff);
         if (off.isPresent()) {
             throw new MlogException(ErrorCode.POLICY_VIOLATION, off.get());
         }
