@@ -52,7 +52,9 @@ const facts = node => [
 
 export function Broker({ node }) {
   const brokers = useAnswer('brokers', { plain: 'true' }, { everyMs: 5000 });
-  const { data: plan } = useAnswer('balance', {}, { everyMs: 5000 });
+  const { data: plan, problem } = useAnswer('balance', {}, { everyMs: 5000 });
+  // A user who may not describe the cluster may not alter it either.
+  const denied = problem?.status === 403;
   const present = brokers.data?.find(each => each.node.id === node)?.node;
   // The dialog outlives the broker that it removes.
   const known = useRef();
@@ -61,7 +63,7 @@ export function Broker({ node }) {
   return html`
     <${Title} text=${node}>
       ${leaving && html`<${Action} label="Keep broker…" dialog=${KeepBroker} node=${node} />`}
-      ${known.current && html`
+      ${known.current && !denied && html`
         <${Action} key="leave" label=${leaving ? 'Finish decommissioning…' : 'Decommission…'} dialog=${Decommission} broker=${known.current} />`}
     <//>
     <${Answered} answer=${brokers}>${() => html`<p class="quiet">${present ? facts(present) : 'This broker is not a member of the cluster.'}</p>`}<//>
