@@ -11,29 +11,35 @@ const browser = await chromium.launch({
   args: ['--disable-gpu', '--disable-quic', '--no-proxy-server',
     '--host-resolver-rules=MAP foreign.test 127.0.0.1, MAP * ~NOTFOUND, EXCLUDE 127.0.0.1'],
 });
-let page;
+// One page serves all visits, because a new context opens a window, which takes almost two CPU seconds.
+const viewport = { width: 1200, height: 760 };
+const context = await browser.newContext({ viewport, timezoneId: 'Europe/Zurich', ignoreHTTPSErrors: true });
+context.setDefaultTimeout(60_000);
+const page = await context.newPage();
+const devTools = await context.newCDPSession(page);
 let faults = [];
+page.on('pageerror', error => faults.push(error.stack));
+page.on('console', message => /Content Security Policy/.test(message.text()) && faults.push(message.text()));
 
-async function newPage(baseURL) {
-  await page?.context().close();
-  const context = await browser.newContext({
-    baseURL, viewport: { width: 1200, height: 760 }, timezoneId: 'Europe/Zurich', ignoreHTTPSErrors: true,
-  });
-  context.setDefaultTimeout(60_000);
-  page = await context.newPage();
+/** Opens an address without the cookies, stored preferences and window settings of earlier visits. */
+async function visit(address) {
+  await page.goto('about:blank');
+  await context.clearCookies();
+  await devTools.send('Storage.clearDataForOrigin', { origin: new URL(address).origin, storageTypes: 'local_storage' });
+  await page.setViewportSize(viewport);
+  await page.emulateMedia({ colorScheme: 'light' });
   faults = [];
-  page.on('pageerror', error => faults.push(error.stack));
-  page.on('console', message => /Content Security Policy/.test(message.text()) && faults.push(message.text()));
+  await page.goto(address);
 }
 
 for await (const line of createInterface({ input: process.stdin })) {
   const [scene, ...words] = line.split('\t');
   try {
-    await (scene === 'newPage' ? newPage(...words) : scenes[scene](page, ...words));
+    await (scene === 'visit' ? visit(...words) : scenes[scene](page, ...words));
     assert.deepEqual(faults, []);
     console.error('outcome: ok');
   } catch (failure) {
-    const shown = await page?.evaluate(() => document.body.innerText.slice(0, 1500)).catch(() => '');
+    const shown = await page.evaluate(() => document.body.innerText.slice(0, 1500)).catch(() => '');
     console.error(`outcome: ${failure.stack}\n${faults}\nThe page: ${shown}`.replaceAll('\n', '\t'));
   }
 }

@@ -8,7 +8,7 @@ import axe from 'axe-core';
 const rows = page => page.locator('.records summary.row');
 const top = async page => (await page.locator('dialog[open]').count() ? page.locator('dialog[open]') : page);
 
-export const open = (page, path) => page.goto(path);
+export const open = (page, path) => page.goto(new URL(path, page.url()).href);
 export const see = (page, text) => page.getByText(text).filter({ visible: true }).first().waitFor();
 export const miss = (page, text) => page.getByText(text).first().waitFor({ state: 'detached' });
 export const press = (page, name) => page.getByRole('button', { name, exact: true }).click();
@@ -97,6 +97,7 @@ export async function chartHad(page, title, pattern) {
   for (let step = 0; step < 1000; step++) {
     await slider.press(step % 20 ? 'ArrowLeft' : 'End');
     if (new RegExp(pattern).test(await slider.getAttribute('aria-valuetext'))) return;
+    if (step % 20 === 19) await page.waitForTimeout(2000); // The chart refreshes no more often.
   }
   assert.fail(`${title} never had ${pattern}`);
 }

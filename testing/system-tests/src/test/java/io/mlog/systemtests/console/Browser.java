@@ -44,7 +44,7 @@ final class Browser implements AutoCloseable {
 
     /** A fresh page without cookies, at this address. */
     Browser visit(String address) throws Exception {
-        return play("newPage", address).open(address);
+        return play("visit", address);
     }
 
     Browser open(String path) throws Exception {

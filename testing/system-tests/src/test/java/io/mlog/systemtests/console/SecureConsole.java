@@ -88,8 +88,7 @@ final class SecureConsole implements AutoCloseable {
     }
 
     Browser as(String user, String password, String path) throws Exception {
-        return browser.visit("https://" + cluster.node(1).address())
-                .open(path)
+        return browser.visit("https://" + cluster.node(1).address() + path)
                 .fill("User", user)
                 .fill("Password", password)
                 .press("Log in")
