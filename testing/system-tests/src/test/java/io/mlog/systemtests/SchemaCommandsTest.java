@@ -4,19 +4,17 @@ import static java.nio.charset.StandardCharsets.UTF_16LE;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.mlog.cli.Mlog;
 import io.mlog.client.AdminClient;
 import io.mlog.model.TopicPartition;
 import io.mlog.protocol.Bytes;
 import io.mlog.protocol.FetchedRecord;
 import io.mlog.protocol.NewRecord;
+import io.mlog.scale.Scale;
 import io.mlog.systemtests.harness.BrokerProcess;
 import io.mlog.systemtests.harness.Child;
 import io.mlog.systemtests.harness.Commands;
 import io.mlog.systemtests.harness.Launch;
 import io.mlog.systemtests.harness.Ran;
-import java.io.PrintWriter;
-import java.io.StringWriter;
 import java.nio.ByteBuffer;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -90,21 +88,11 @@ class SchemaCommandsTest {
                 Arguments.of("json", JSON_SCHEMA));
     }
 
+    @Tag("scaled")
     @ParameterizedTest
     @MethodSource("formats")
     void aSearchFindsADecodedField(String extension, String text) throws Exception {
-        searchAmong(2500, extension, text);
-    }
-
-    @Tag("slow")
-    @ParameterizedTest
-    @MethodSource("formats")
-    void aSearchFindsADecodedFieldAmongAHundredThousandRecords(String extension, String text)
-            throws Exception {
-        searchAmong(100_000, extension, text);
-    }
-
-    private void searchAmong(int count, String extension, String text) throws Exception {
+        int count = Scale.of(2500, 100_000);
         String topic = extension + "-" + count;
         register(topic + "-value", file("order." + extension, text));
         Path orders =
@@ -200,7 +188,9 @@ class SchemaCommandsTest {
                                 NOTE.formatted(", \"doc\": \"" + "x".repeat(500_000) + "\"")));
         List<String> subjects =
                 IntStream.range(10, 22).mapToObj(number -> "page-" + number).toList();
-        subjects.forEach(subject -> register(subject, large));
+        for (String subject : subjects) {
+            register(subject, large);
+        }
 
         assertThat(schema("list", "--prefix", "page-").ok().out().lines().skip(1))
                 .map(line -> line.substring(0, line.indexOf(' ')))
@@ -339,33 +329,19 @@ class SchemaCommandsTest {
         return Files.writeString(folder.resolve(name), text).toString();
     }
 
-    private int register(String... arguments) {
+    private int register(String... arguments) throws Exception {
         String out = schema("register", arguments).ok().out().strip();
         return Integer.parseInt(out.substring(out.lastIndexOf(' ') + 1));
     }
 
-    private Ran failure(String command, String... arguments) {
+    private Ran failure(String command, String... arguments) throws Exception {
         Ran ran = schema(command, arguments);
         assertThat(ran.exit()).as("%s", ran).isEqualTo(1);
         return ran;
     }
 
-    /** Runs in this process, which saves the start of a JVM. */
-    private Ran schema(String command, String... arguments) {
-        String[] words =
-                Stream.concat(
-                                Stream.of("schema", command, "-b", broker.address()),
-                                Stream.of(arguments))
-                        .toArray(String[]::new);
-        StringWriter out = new StringWriter();
-        StringWriter err = new StringWriter();
-        int exit =
-                Mlog.commandLine()
-                        .setOut(new PrintWriter(out))
-                        .setErr(new PrintWriter(err))
-                        .execute(words);
-        return new Ran(
-                String.join(" ", words), exit, out.toString(), err.toString(), Duration.ZERO);
+    private Ran schema(String command, String... arguments) throws Exception {
+        return run(mlog("schema", command).with(arguments));
     }
 
     private Launch mlog(String... words) {

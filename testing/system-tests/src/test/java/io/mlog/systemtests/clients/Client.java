@@ -4,6 +4,8 @@ import io.mlog.systemtests.harness.Commands;
 import io.mlog.systemtests.harness.Launch;
 import io.mlog.systemtests.harness.Tools;
 import java.time.Duration;
+import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import org.apache.kafka.common.utils.internals.AppInfoParser;
@@ -152,6 +154,7 @@ enum Client {
 
     private static final Duration LIMIT = Duration.ofSeconds(30);
     private static final String PYTHON = "/usr/bin/python3";
+    private static final Set<String> FOUND_PYTHON_MODULES = ConcurrentHashMap.newKeySet();
 
     private final String title;
     private final Source source;
@@ -193,9 +196,13 @@ enum Client {
     }
 
     private static void requirePython(String module) throws Exception {
+        if (FOUND_PYTHON_MODULES.contains(module)) {
+            return;
+        }
         Tools.requireOrSkip(PYTHON);
         Tools.requireOrSkip(
                 Commands.run(LIMIT, python("import " + module)).exit() == 0,
                 PYTHON + " has no module " + module);
+        FOUND_PYTHON_MODULES.add(module);
     }
 }

@@ -11,18 +11,20 @@ import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.DynamicTest;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestFactory;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
 /**
- * Every ordinary row of the client matrix on one broker, and that docs/reference/tested-clients.md
- * says what was run. {@code -Dmlog.clients.write=true} writes the page's list anew.
+ * Every row of the client matrix on one broker, and that docs/reference/tested-clients.md says what
+ * was run. {@code -Dmlog.clients.write=true} writes the page's list anew.
  */
+@Tag("scaled")
 @Timeout(300)
 class ClientMatrixTest {
-    private static final Duration ROW_LIMIT = Duration.ofSeconds(150);
+    private static final Duration ROW_LIMIT = Duration.ofMinutes(10);
 
     @TempDir static Path folder;
     private static BrokerProcess broker;
@@ -34,11 +36,7 @@ class ClientMatrixTest {
         broker = BrokerProcess.in(folder.resolve("data"));
         broker.start();
         scene = new Scene(broker.address(), 1, folder.resolve("rows"));
-        run =
-                MatrixRun.start(
-                        scene,
-                        Matrix.chosen().stream().filter(row -> !row.isSlow()).toList(),
-                        ROW_LIMIT);
+        run = MatrixRun.start(scene, Matrix.chosen(), ROW_LIMIT);
     }
 
     @AfterAll

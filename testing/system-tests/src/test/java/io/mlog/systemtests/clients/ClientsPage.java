@@ -67,10 +67,7 @@ final class ClientsPage {
     }
 
     private static String line(Row row) {
-        return "- "
-                + row.what()
-                + (row.isSlow() ? " (slow)" : "")
-                + (row.works() ? "" : ": " + row.result());
+        return "- " + row.what() + (row.works() ? "" : ": " + row.result());
     }
 
     private static Optional<String> version(Client client, boolean ofThisMachine) throws Exception {

@@ -3,6 +3,7 @@ package io.mlog.systemtests.clients;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.mlog.fixtures.Await;
+import io.mlog.scale.Scale;
 import io.mlog.systemtests.harness.Checkout;
 import io.mlog.systemtests.harness.ClusterProcesses;
 import io.mlog.systemtests.harness.ClusterView;
@@ -25,12 +26,12 @@ import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
 /** The rows of the client matrix on three brokers: at rest, and while they are restarted. */
-@Tag("slow")
-@Timeout(900)
+@Tag("scaled")
+@Timeout(1_800)
 class ClusterMatrixTest {
     private static final Duration LIMIT = Duration.ofSeconds(90);
     private static final Duration ROW_LIMIT = Duration.ofMinutes(10);
-    private static final Duration EVERY = Duration.ofMillis(5);
+    private static final Duration EVERY = Duration.ofMillis(Scale.of(50, 5));
     private static final String LOAD = "load";
     private static final int NODES = 3;
 
@@ -63,7 +64,9 @@ class ClusterMatrixTest {
     @Test
     void everyClientDoesTheSameOnThreeBrokers() throws Exception {
         try (Scene scene = new Scene(cluster.addresses(), NODES, folder.resolve("rows"));
-                MatrixRun run = MatrixRun.start(scene, Matrix.chosen(), ROW_LIMIT)) {
+                MatrixRun run =
+                        MatrixRun.start(
+                                scene, Matrix.chosenFor(Matrix.Cluster.STABLE), ROW_LIMIT)) {
             assertThat(run.failures()).isEmpty();
         }
     }
@@ -75,7 +78,9 @@ class ClusterMatrixTest {
             SteadyWriter writer = load.write(new KafkaSink(cluster.addresses(), LOAD), EVERY);
             writer.awaitProgress(LIMIT);
             int restarts = 0;
-            try (MatrixRun run = MatrixRun.start(scene, Matrix.chosen(), ROW_LIMIT)) {
+            try (MatrixRun run =
+                    MatrixRun.start(
+                            scene, Matrix.chosenFor(Matrix.Cluster.RESTARTING), ROW_LIMIT)) {
                 while (!run.isOver() || restarts < NODES) {
                     run.awaitEnds(ROWS_BETWEEN_RESTARTS);
                     int node = restarts++ % NODES + 1;

@@ -32,10 +32,9 @@ final class ConnectRows {
                         "distributed mode, file source and file sink, resumed by a new worker",
                         ConnectRows::distributed),
                 Row.works(
-                                Client.CONNECT,
-                                "exactly.once.source.support=enabled, killed with SIGKILL after a commit and during a transaction",
-                                ConnectRows::exactlyOnce)
-                        .slow());
+                        Client.CONNECT,
+                        "exactly.once.source.support=enabled, killed with SIGKILL after a commit and during a transaction",
+                        ConnectRows::exactlyOnce));
     }
 
     private static void standalone(Stage stage) throws Exception {

@@ -21,7 +21,10 @@ final class KafkaPrograms {
 
     private KafkaPrograms() {}
 
-    /** A process that runs this class, with few compilations and a small heap. */
+    /**
+     * A process that runs this class, with few compilations, no bytecode verification and a small
+     * heap.
+     */
     static Launch java(String mainClass, String... arguments) throws IOException {
         List<String> command = new ArrayList<>();
         command.add(Path.of(System.getProperty("java.home"), "bin", "java").toString());
@@ -29,7 +32,10 @@ final class KafkaPrograms {
                 List.of(
                         "-XX:TieredStopAtLevel=1",
                         "-XX:+UseSerialGC",
-                        "-Xshare:auto",
+                        "-XX:CompileThresholdScaling=5",
+                        "-XX:+UnlockDiagnosticVMOptions",
+                        "-XX:-BytecodeVerificationRemote",
+                        "-Xms128m",
                         "-Xmx256m",
                         "--enable-native-access=ALL-UNNAMED",
                         "--sun-misc-unsafe-memory-access=allow",

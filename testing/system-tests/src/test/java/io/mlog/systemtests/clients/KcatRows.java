@@ -36,8 +36,13 @@ final class KcatRows {
         List<String> texts = Stage.texts(COUNT);
         Path file = Files.write(stage.folder().resolve("texts"), texts);
         List<String> codecs = List.of("none", "gzip", "snappy", "lz4", "zstd");
+        // In a cluster, a retry after a leader change would otherwise duplicate a batch.
+        String idempotence = "enable.idempotence=" + (stage.scene().brokers() > 1);
         for (String codec : codecs) {
-            kcat(stage, List.of("-P", "-t", stage.topic(), "-p", "0", "-z", codec), file);
+            kcat(
+                    stage,
+                    List.of("-P", "-t", stage.topic(), "-p", "0", "-z", codec, "-X", idempotence),
+                    file);
         }
         List<String> read =
                 kcat(stage, List.of("-C", "-t", stage.topic(), "-e", "-q", "-o", "beginning"))

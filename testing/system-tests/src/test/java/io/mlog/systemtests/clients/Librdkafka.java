@@ -13,7 +13,7 @@ import java.util.List;
 
 /** Runs {@code share-consumer.c}, which is built with librdkafka on first use. */
 final class Librdkafka {
-    /** Stated here, so that the ordinary tests can check the manual without building it. */
+    /** Stated here, so that CI can check the manual without building it. */
     static final String VERSION = "2.16.0";
 
     private static final Path MODULE = Checkout.root().resolve("testing/system-tests");

@@ -1,11 +1,33 @@
 package io.mlog.systemtests.clients;
 
+import io.mlog.scale.Scale;
 import java.util.List;
+import java.util.Set;
 import java.util.regex.Pattern;
+import java.util.stream.IntStream;
 import java.util.stream.Stream;
 
 /** Every row, in the order of the page. */
 final class Matrix {
+    /** Whether every row runs in every environment. */
+    static final boolean IS_FULL = Scale.of(0, 1) > 0;
+
+    /** The clients whose rows take little CPU time. */
+    private static final Set<Client> CHEAP =
+            Set.of(
+                    Client.JAVA,
+                    Client.KCAT,
+                    Client.KAFKA_PYTHON,
+                    Client.CONFLUENT_PYTHON,
+                    Client.KAFKAJS);
+
+    /** The environments with three brokers. */
+    enum Cluster {
+        STABLE,
+        RESTARTING,
+        RESTORED
+    }
+
     private Matrix() {}
 
     static List<Row> rows() {
@@ -35,7 +57,8 @@ final class Matrix {
 
     /**
      * The rows to run: all, or the ones of which the system property {@code mlog.clients.only}, a
-     * regular expression, finds something in client or words.
+     * regular expression, finds something in client or words. CI does not compile librdkafka, so
+     * its rows run only at full scale.
      */
     static List<Row> chosen() {
         return chosen(rows());
@@ -44,6 +67,23 @@ final class Matrix {
     /** The same choice among other rows. */
     static List<Row> chosen(List<Row> rows) {
         Pattern only = Pattern.compile(System.getProperty("mlog.clients.only", ""));
-        return rows.stream().filter(row -> only.matcher(row.toString()).find()).toList();
+        return rows.stream()
+                .filter(row -> IS_FULL || row.client() != Client.LIBRDKAFKA)
+                .filter(row -> only.matcher(row.toString()).find())
+                .toList();
+    }
+
+    /** All chosen rows at full scale. In CI, the clusters divide the rows of the cheap clients. */
+    static List<Row> chosenFor(Cluster cluster) {
+        if (IS_FULL) {
+            return chosen();
+        }
+        List<Row> cheap = rows().stream().filter(row -> CHEAP.contains(row.client())).toList();
+        List<Cluster> clusters = List.of(Cluster.values());
+        return chosen(
+                IntStream.range(0, cheap.size())
+                        .filter(index -> clusters.get(index % clusters.size()) == cluster)
+                        .mapToObj(cheap::get)
+                        .toList());
     }
 }

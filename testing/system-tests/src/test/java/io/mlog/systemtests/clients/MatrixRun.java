@@ -11,6 +11,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutionException;
+import java.util.concurrent.Semaphore;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 import java.util.stream.Stream;
@@ -25,6 +26,10 @@ final class MatrixRun implements AutoCloseable {
     private static final int MOST_CHARACTERS_OF_A_FAILURE = 8_000;
     private static final Duration END_LIMIT = Duration.ofSeconds(10);
 
+    /** More rows at once would take the CPU from the brokers of other test classes. */
+    private static final int CONCURRENT_ROWS = 4;
+
+    private final Semaphore running = new Semaphore(CONCURRENT_ROWS, true);
     private final Map<Row, CompletableFuture<Void>> ends = new LinkedHashMap<>();
     private final List<Thread> threads = new ArrayList<>();
     private final Duration rowLimit;
@@ -58,7 +63,12 @@ final class MatrixRun implements AutoCloseable {
         CompletableFuture<Void> end = end(row);
         try {
             row.client().requireOrSkip();
-            row.check().run(scene.stage(row.name()));
+            running.acquire();
+            try {
+                row.check().run(scene.stage(row.name()));
+            } finally {
+                running.release();
+            }
             end.complete(null);
         } catch (Throwable e) { // Failed assertions, too: the test of the row throws it again.
             end.completeExceptionally(e);

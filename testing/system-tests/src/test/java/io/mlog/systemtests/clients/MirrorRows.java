@@ -75,6 +75,8 @@ final class MirrorRows {
                 stage.folder().resolve("mirror.properties"),
                 List.of(
                         "clusters = source, target",
+                        // The default scans every class of every jar, once for each worker.
+                        "plugin.discovery = service_load",
                         "source.bootstrap.servers = " + stage.addresses(),
                         "target.bootstrap.servers = " + stage.addresses(),
                         "source->target.enabled = true",

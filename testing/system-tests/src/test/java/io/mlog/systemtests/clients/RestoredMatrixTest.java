@@ -3,9 +3,11 @@ package io.mlog.systemtests.clients;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.mlog.systemtests.harness.BrokerProcess;
+import io.mlog.systemtests.harness.Checkout;
 import io.mlog.systemtests.harness.ClusterProcesses;
 import io.mlog.systemtests.harness.Folders;
 import io.mlog.systemtests.restore.BackupStore;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
@@ -17,8 +19,8 @@ import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
 /** The clients of the matrix on three brokers that were restored from the backup of one broker. */
-@Tag("slow")
-@Timeout(900)
+@Tag("scaled")
+@Timeout(1_800)
 class RestoredMatrixTest {
     private static final Duration ROW_LIMIT = Duration.ofMinutes(10);
     private static final int NODES = 3;
@@ -33,7 +35,11 @@ class RestoredMatrixTest {
         BackupStore store = BackupStore.in(directory);
         cluster = ClusterProcesses.in(directory, NODES);
         loseTheSource(store);
+        Path logs = Checkout.root().resolve("testing/system-tests/target/matrix");
+        Files.createDirectories(logs);
         for (int node = 1; node <= NODES; node++) {
+            cluster.node(node)
+                    .logTo(Files.writeString(logs.resolve("restored-" + node + ".log"), ""));
             cluster.node(node).flag("--remote-store", store.url(), "--remote-upload-ms", "5000");
         }
         cluster.start();
@@ -65,8 +71,8 @@ class RestoredMatrixTest {
     }
 
     @Test
-    void theWholeMatrixPasses(@TempDir Path files) throws Exception {
-        assertPass(Matrix.chosen(), cluster.addresses(), NODES, files);
+    void theMatrixPassesOnTheRestoredCluster(@TempDir Path files) throws Exception {
+        assertPass(Matrix.chosenFor(Matrix.Cluster.RESTORED), cluster.addresses(), NODES, files);
     }
 
     private static void assertPass(List<Row> rows, String addresses, int brokers, Path files)

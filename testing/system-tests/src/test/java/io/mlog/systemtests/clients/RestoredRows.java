@@ -4,6 +4,7 @@ import static io.mlog.systemtests.clients.SerializerProcess.JSON;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.mlog.fixtures.Await;
+import io.mlog.scale.Scale;
 import io.mlog.systemtests.clients.SchemaExample.Format;
 import io.mlog.systemtests.clients.SerializerCalls.Serialized;
 import io.mlog.systemtests.harness.Child;
@@ -24,6 +25,7 @@ import org.apache.kafka.clients.producer.ProducerRecord;
 /**
  * What the clients do with the topics, groups and schemas of a lost cluster. Each scenario is a row
  * on the source, where topics are tiered by default, and a row of the same name after the restore.
+ * CI runs each scenario with only one or two clients.
  */
 final class RestoredRows {
     private static final Duration LIMIT = Duration.ofMinutes(1);
@@ -59,14 +61,19 @@ final class RestoredRows {
 
     RestoredRows() {
         for (GroupReader reader : GroupReader.all()) {
-            STARTS.forEach(start -> add(reader, start));
+            if (Matrix.IS_FULL
+                    || reader.client() == Client.JAVA
+                    || reader.client() == Client.KCAT) {
+                STARTS.forEach(start -> add(reader, start));
+            }
         }
         add(
                 Client.STREAMS,
                 "restores its state",
                 stage -> countsAgain(stage, 1),
                 stage -> countsAgain(stage, 2));
-        for (Serializer client : Serializer.values()) {
+        List<Serializer> serializers = List.of(Serializer.values());
+        for (Serializer client : serializers.subList(0, Scale.of(1, serializers.size()))) {
             add(
                     client.client(),
                     "uses a restored schema",

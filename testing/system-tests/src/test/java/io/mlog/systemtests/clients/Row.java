@@ -7,15 +7,14 @@ import java.util.Locale;
  *
  * @param what what is run, as the page says it; with the client it names the row
  * @param result what comes of it, as the page says it; the check asserts it
- * @param isSlow whether only the slow tests run it
  */
-record Row(Client client, String what, String result, boolean isSlow, Check check) {
+record Row(Client client, String what, String result, Check check) {
     private static final String WORKS = "works";
     private static final int MOST_CHARACTERS_OF_A_NAME = 80;
 
     /** A row of something that works. */
     static Row works(Client client, String what, Check check) {
-        return new Row(client, what, WORKS, false, check);
+        return new Row(client, what, WORKS, check);
     }
 
     /** Whether the client gets what it should; then the page does not say more. */
@@ -25,13 +24,7 @@ record Row(Client client, String what, String result, boolean isSlow, Check chec
 
     /** The same, for which no broker may be away, such as a new assignment of replicas to all. */
     Row onWholeCluster() {
-        return new Row(
-                client, what, result, isSlow, stage -> stage.scene().whole(() -> check.run(stage)));
-    }
-
-    /** The same, left out of the ordinary suite. */
-    Row slow() {
-        return new Row(client, what, result, true, check);
+        return new Row(client, what, result, stage -> stage.scene().whole(() -> check.run(stage)));
     }
 
     /** A name for the row's topic, group and folder. */

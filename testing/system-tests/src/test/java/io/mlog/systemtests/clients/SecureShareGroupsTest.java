@@ -31,7 +31,6 @@ import org.apache.kafka.common.resource.ResourcePattern;
 import org.apache.kafka.common.resource.ResourceType;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
-import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
@@ -40,7 +39,6 @@ import org.junit.jupiter.api.io.TempDir;
  * Kafka's share consumer on three brokers with TLS, SASL and ACLs. The user {@code app} may do
  * everything with topics and groups that a test does not deny.
  */
-@Tag("slow")
 @Timeout(300)
 class SecureShareGroupsTest {
     private static final int BROKERS = 3;

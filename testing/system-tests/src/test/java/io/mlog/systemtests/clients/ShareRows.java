@@ -34,15 +34,12 @@ final class ShareRows {
                 Row.works(Client.JAVA, IMPLICIT + ", two members", ShareRows::twoMembers),
                 Row.works(Client.JAVA, EXPLICIT, stage -> explicit(stage, ShareRows::processInJava))
                         .onWholeCluster(),
-                Row.works(Client.LIBRDKAFKA, IMPLICIT, ShareRows::implicitInC)
-                        .onWholeCluster()
-                        .slow(),
+                Row.works(Client.LIBRDKAFKA, IMPLICIT, ShareRows::implicitInC).onWholeCluster(),
                 Row.works(
                                 Client.LIBRDKAFKA,
                                 EXPLICIT,
                                 stage -> explicit(stage, ShareRows::processInC))
-                        .onWholeCluster()
-                        .slow());
+                        .onWholeCluster());
     }
 
     /** Takes so many deliveries, and acknowledges each with its {@link #outcome}. */

@@ -35,9 +35,8 @@ final class StreamsRows {
                         "exactly_once_v2, killed with SIGKILL during a transaction",
                         stage -> countsOnce(stage, "classic")),
                 row(
-                                "exactly_once_v2 with group.protocol=streams, killed with SIGKILL during a transaction",
-                                stage -> countsOnce(stage, "streams"))
-                        .slow());
+                        "exactly_once_v2 with group.protocol=streams, killed with SIGKILL during a transaction",
+                        stage -> countsOnce(stage, "streams")));
     }
 
     private static Row row(String what, Check check) {

@@ -50,7 +50,7 @@ final class WordCounts {
 
     void write() throws Exception {
         List<String> words = List.of("append", "offset", "log", "epoch", "segment");
-        try (var producer = KafkaClients.producer(stage.addresses(), Map.of())) {
+        try (var producer = KafkaClients.producer(stage.addresses(), Map.of("linger.ms", 0))) {
             for (int i = 0; i < LINES; i++) {
                 String first = words.get(i % words.size());
                 String second = words.get(i * i % words.size());

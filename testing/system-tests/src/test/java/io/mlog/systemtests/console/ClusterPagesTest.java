@@ -14,200 +14,223 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.OptionalInt;
 import org.apache.kafka.clients.producer.ProducerRecord;
-import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.AfterAll;
+import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.MethodOrderer;
+import org.junit.jupiter.api.Order;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.TestInstance;
+import org.junit.jupiter.api.TestMethodOrder;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
 /**
  * Settings, reassignments, balancing and decommissioning on three secure brokers, as an
- * administrator and as a reader.
+ * administrator and as a reader. The tests share the cluster, so the test that removes a broker
+ * runs last.
  */
-@Tag("slow")
+@TestInstance(TestInstance.Lifecycle.PER_CLASS)
+@TestMethodOrder(MethodOrderer.OrderAnnotation.class)
 @Timeout(600)
 final class ClusterPagesTest {
     private static final String DENIED = "User:alice is not allowed";
     private static final String VALUE = "Value (leave empty for the default)";
 
-    @Test
-    void aSettingIsChangedForOneBrokerOrForAll(@TempDir Path folder) throws Exception {
-        try (SecureConsole console = new SecureConsole(folder)) {
-            Browser browser =
-                    console.asAdministrator("/brokers?name=node-2")
-                            .press("Change retention-ms")
-                            .fill(VALUE, "172800000")
-                            .see("2 days")
-                            .accessible();
-            browser.press("Change")
-                    .play("closed")
-                    .see("2 days")
-                    .press("Change log-level")
-                    .play("choose", "Apply to", "node")
-                    .fill(VALUE, "loud")
-                    .press("Change")
-                    .see("'loud'");
-            browser.fill(VALUE, "warn")
-                    .see("--node node-2 --set log-level=warn")
-                    .press("Change")
-                    .play("closed")
-                    .see("this broker")
-                    .accessible();
-            assertThat(setting(console, "node-2", "log-level")).isEqualTo("warn");
-            assertThat(setting(console, "node-3", "log-level")).isEqualTo("info");
-            assertThat(setting(console, "node-3", "retention-ms")).isEqualTo("172800000");
+    private SecureConsole console;
+    private AdminClient admin;
 
-            browser.press("Change log-level").fill(VALUE, "");
-            console.runShownCommand().ok();
-            assertThat(setting(console, "node-2", "log-level")).isEqualTo("info");
+    @BeforeAll
+    void start(@TempDir Path folder) throws Exception {
+        console = new SecureConsole(folder);
+        admin = console.admin;
+    }
 
-            console.asReader("/brokers?name=node-2")
-                    .see(DENIED)
-                    .miss("Decommission…")
-                    .miss("Change…")
-                    .accessible();
-            console.asReader("/topics/news/partitions")
-                    .press("Reassign replicas…")
-                    .fill("Replication factor", "2")
-                    .press("Reassign")
-                    .see(DENIED);
+    @AfterAll
+    void stop() throws Exception {
+        if (console != null) {
+            console.close();
         }
     }
 
     @Test
-    void replicasAreReassignedBalancedAndMovedOffALeavingBroker(@TempDir Path folder)
-            throws Exception {
-        try (SecureConsole console = new SecureConsole(folder)) {
-            AdminClient admin = console.admin;
-            change(admin, "balance", "advise");
-            fillBulkOn(console, "node-1");
+    @Order(1)
+    void aSettingIsChangedForOneBrokerOrForAll() throws Exception {
+        Browser browser =
+                console.asAdministrator("/brokers?name=node-2")
+                        .press("Change retention-ms")
+                        .fill(VALUE, "172800000")
+                        .see("2 days")
+                        .accessible();
+        browser.press("Change")
+                .play("closed")
+                .see("2 days")
+                .press("Change log-level")
+                .play("choose", "Apply to", "node")
+                .fill(VALUE, "loud")
+                .press("Change")
+                .see("'loud'");
+        browser.fill(VALUE, "warn")
+                .see("--node node-2 --set log-level=warn")
+                .press("Change")
+                .play("closed")
+                .see("this broker")
+                .accessible();
+        assertThat(setting("node-2", "log-level")).isEqualTo("warn");
+        assertThat(setting("node-3", "log-level")).isEqualTo("info");
+        assertThat(setting("node-3", "retention-ms")).isEqualTo("172800000");
 
-            Browser browser =
-                    console.asAdministrator("/topics/bulk/partitions")
-                            .press("Reassign replicas…")
-                            .play("choose", "Change", "to")
-                            .fill("Node IDs, preferred leader first", "node-9")
-                            .press("Reassign")
-                            .see("'node-9'")
-                            .accessible();
-            browser.fill("Node IDs, preferred leader first", "node-3")
-                    .press("Reassign")
-                    .play("closed")
-                    .see("Reassignments in progress")
-                    .accessible();
-            browser.follow("Brokers")
-                    .play("seeMatch", "^ ?[1-9]\\d? %$")
-                    .accessible()
-                    .press("Cancel the reassignment of bulk-0")
-                    .accessible()
-                    .press("Cancel reassignment")
-                    .miss("Reassignments in progress");
-            awaitReplicas(admin, "node-1");
+        browser.press("Change log-level").fill(VALUE, "");
+        console.runShownCommand().ok();
+        assertThat(setting("node-2", "log-level")).isEqualTo("info");
 
-            change(admin, "reassignment-bytes-per-second", "100000000");
-            admin.createTopic("skewed", 12, 1, Map.of());
-            admin.reassign(
-                    new ReassignPartitions.Request(
-                            "skewed",
-                            OptionalInt.empty(),
-                            new ReassignPartitions.Target.Nodes(List.of("node-3"))));
-            Await.until(
-                    SecureConsole.LIMIT,
-                    "the end of the moves",
-                    () -> admin.reassignments(Optional.empty()).isEmpty());
-            browser.open("/topics/skewed/partitions")
-                    .press("Reassign replicas…")
-                    .play("choose", "Change", "unpin");
-            console.runShownCommand().ok();
-            browser.open("/brokers")
-                    .see("nothing moves until you apply the plan")
-                    .accessible()
-                    .press("Apply plan…")
-                    .see("cluster balance")
-                    .accessible()
-                    .press("Apply")
-                    .see("The cluster is balanced");
-
-            browser.follow("node-3")
-                    .press("Decommission…")
-                    .play("disabled", "Decommission")
-                    .fill("Type the node ID to confirm", "node-3")
-                    .press("Decommission")
-                    .see("replication factor")
-                    .play("seeAlert");
-            browser.play("tick", "Reduce the replication factor")
-                    .accessible()
-                    .press("Decommission")
-                    .see("node-3 has left the cluster")
-                    .press("Close")
-                    .see("Safe to stop")
-                    .miss("node-3");
-            assertThat(admin.describeCluster().nodes())
-                    .extracting(DescribeCluster.Node::id)
-                    .containsExactly("node-1", "node-2");
-            assertThat(admin.fetch(new TopicPartition("news", 0), 1)).isPresent();
-        }
+        console.asReader("/brokers?name=node-2")
+                .see(DENIED)
+                .miss("Decommission…")
+                .miss("Change…")
+                .accessible();
+        console.asReader("/topics/news/partitions")
+                .press("Reassign replicas…")
+                .fill("Replication factor", "2")
+                .press("Reassign")
+                .see(DENIED);
     }
 
     @Test
-    void aBrokerThatIsBeingDecommissionedCanBeKept(@TempDir Path folder) throws Exception {
-        try (SecureConsole console = new SecureConsole(folder)) {
-            AdminClient admin = console.admin;
-            fillBulkOn(console, "node-3");
-            admin.leave("node-3", true);
+    @Order(2)
+    void replicasAreReassignedAndBalanced() throws Exception {
+        change("balance", "advise");
+        fill("bulk", "node-1");
 
-            Browser browser =
-                    console.asAdministrator("/brokers")
-                            .follow("node-3")
-                            .see("Finish decommissioning…")
-                            .press("Keep broker…")
-                            .see("cluster leave")
-                            .accessible()
-                            .press("Keep broker")
-                            .play("closed");
+        Browser browser =
+                console.asAdministrator("/topics/bulk/partitions")
+                        .press("Reassign replicas…")
+                        .play("choose", "Change", "to")
+                        .fill("Node IDs, preferred leader first", "node-9")
+                        .press("Reassign")
+                        .see("'node-9'")
+                        .accessible();
+        browser.fill("Node IDs, preferred leader first", "node-3")
+                .press("Reassign")
+                .play("closed")
+                .see("Reassignments in progress")
+                .accessible();
+        browser.follow("Brokers")
+                .play("seeMatch", "^ ?[1-9]\\d? %$")
+                .accessible()
+                .press("Cancel the reassignment of bulk-0")
+                .accessible()
+                .press("Cancel reassignment")
+                .miss("Reassignments in progress");
+        awaitReplicas("bulk", "node-1");
 
-            browser.miss("Finish decommissioning…").see("Decommission…");
-            assertThat(admin.cancelLeave("node-3")).as("still leaving").isFalse();
-        }
-    }
-
-    /** Creates the topic bulk with one replica, which takes minutes to reassign. */
-    private static void fillBulkOn(SecureConsole console, String node) throws Exception {
-        AdminClient admin = console.admin;
-        admin.createTopic("bulk", 1, 1, Map.of());
+        change("reassignment-bytes-per-second", "100000000");
+        admin.createTopic("skewed", 12, 1, Map.of());
         admin.reassign(
                 new ReassignPartitions.Request(
-                        "bulk",
+                        "skewed",
                         OptionalInt.empty(),
-                        new ReassignPartitions.Target.Nodes(List.of(node))));
-        awaitReplicas(admin, node);
-        try (var producer = console.producer(Map.of())) {
-            for (int i = 0; i < 3000; i++) {
-                var _ = producer.send(new ProducerRecord<>("bulk", new byte[10_000]));
-            }
-        }
-        change(admin, "reassignment-bytes-per-second", "200000");
-    }
-
-    private static void awaitReplicas(AdminClient admin, String node) {
+                        new ReassignPartitions.Target.Nodes(List.of("node-3"))));
         Await.until(
                 SecureConsole.LIMIT,
-                "bulk-0 on " + node,
+                "the end of the moves",
+                () -> admin.reassignments(Optional.empty()).isEmpty());
+        browser.open("/topics/skewed/partitions")
+                .press("Reassign replicas…")
+                .play("choose", "Change", "unpin");
+        console.runShownCommand().ok();
+        browser.open("/brokers")
+                .see("nothing moves until you apply the plan")
+                .accessible()
+                .press("Apply plan…")
+                .see("cluster balance")
+                .accessible()
+                .press("Apply")
+                .see("The cluster is balanced");
+    }
+
+    @Test
+    @Order(3)
+    void aBrokerThatIsBeingDecommissionedCanBeKept() throws Exception {
+        fill("held", "node-3");
+        admin.leave("node-3", true);
+
+        Browser browser =
+                console.asAdministrator("/brokers")
+                        .follow("node-3")
+                        .see("Finish decommissioning…")
+                        .press("Keep broker…")
+                        .see("cluster leave")
+                        .accessible()
+                        .press("Keep broker")
+                        .play("closed");
+
+        browser.miss("Finish decommissioning…").see("Decommission…");
+        assertThat(admin.cancelLeave("node-3")).as("still leaving").isFalse();
+        change("reassignment-bytes-per-second", "100000000");
+    }
+
+    @Test
+    @Order(4)
+    void aBrokerIsDecommissionedOnlyWithALowerReplicationFactor() throws Exception {
+        admin.createTopic("everywhere", 1, 3, Map.of());
+        Browser browser = console.asAdministrator("/brokers");
+        browser.follow("node-3")
+                .press("Decommission…")
+                .play("disabled", "Decommission")
+                .fill("Type the node ID to confirm", "node-3")
+                .press("Decommission")
+                .see("replication factor")
+                .play("seeAlert");
+        browser.play("tick", "Reduce the replication factor")
+                .accessible()
+                .press("Decommission")
+                .see("node-3 has left the cluster")
+                .press("Close")
+                .see("Safe to stop")
+                .miss("node-3");
+        assertThat(admin.describeCluster().nodes())
+                .extracting(DescribeCluster.Node::id)
+                .containsExactly("node-1", "node-2");
+        assertThat(admin.fetch(new TopicPartition("news", 0), 1)).isPresent();
+    }
+
+    /** Creates a topic with one replica, which takes minutes to reassign. */
+    private void fill(String topic, String node) throws Exception {
+        admin.createTopic(topic, 1, 1, Map.of());
+        admin.reassign(
+                new ReassignPartitions.Request(
+                        topic,
+                        OptionalInt.empty(),
+                        new ReassignPartitions.Target.Nodes(List.of(node))));
+        awaitReplicas(topic, node);
+        try (var producer = console.producer(Map.of())) {
+            for (int i = 0; i < 3000; i++) {
+                var _ = producer.send(new ProducerRecord<>(topic, new byte[10_000]));
+            }
+        }
+        change("reassignment-bytes-per-second", "200000");
+    }
+
+    private void awaitReplicas(String topic, String node) {
+        Await.until(
+                SecureConsole.LIMIT,
+                topic + "-0 on " + node,
                 () ->
-                        admin.describeTopic("bulk")
+                        admin.describeTopic(topic)
                                 .partitions()
                                 .getFirst()
                                 .replicas()
                                 .equals(List.of(node)));
     }
 
-    private static void change(AdminClient admin, String setting, String value) {
+    private void change(String setting, String value) {
         admin.alterConfigs(
                 new AlterConfigs.Request(
                         Optional.empty(), Optional.empty(), Map.of(setting, Optional.of(value))));
     }
 
-    private static String setting(SecureConsole console, String node, String name) {
-        return console.admin.describeSettings(node).configs().stream()
+    private String setting(String node, String name) {
+        return admin.describeSettings(node).configs().stream()
                 .filter(each -> each.name().equals(name))
                 .findFirst()
                 .orElseThrow()

@@ -9,7 +9,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** The console's tests again, below the path prefix of a reverse proxy that rewrites Host. */
-@Tag("slow")
+@Tag("tools") // Needs nginx.
 final class ConsoleBehindNginxTest extends ConsoleTest {
     @Override
     String siteOf(BrokerProcess shared, Path temporary) throws Exception {

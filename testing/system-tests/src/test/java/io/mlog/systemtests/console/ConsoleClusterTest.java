@@ -10,13 +10,11 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.stream.IntStream;
-import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Searches and findings over three brokers. */
-@Tag("slow")
 @Timeout(300)
 final class ConsoleClusterTest {
     private static final Duration LIMIT = Duration.ofSeconds(60);

@@ -8,8 +8,10 @@ import io.mlog.client.SeekPlan;
 import io.mlog.client.StartAt;
 import io.mlog.model.TopicPartition;
 import io.mlog.protocol.NewRecord;
+import io.mlog.scale.Scale;
 import io.mlog.systemtests.harness.BrokerProcess;
 import java.nio.file.Path;
+import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
@@ -21,22 +23,23 @@ import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
 /** The console with much to show. */
-@Tag("slow")
+@Tag("scaled")
 @Timeout(900)
 final class LargeConsoleTest {
+    private static final int PARTITIONS = Scale.of(300, 10_000);
+
     @Test
-    void tenThousandPartitionsAreASmallOverviewAndCanBeSearched(@TempDir Path folder)
-            throws Exception {
+    void manyPartitionsAreASmallOverviewAndCanBeSearched(@TempDir Path folder) throws Exception {
         try (Browser browser = new Browser();
                 BrokerProcess large = BrokerProcess.in(folder.resolve("large"));
                 AdminClient its = AdminClient.connect(large.address())) {
             large.start();
-            its.createTopic("wide", 1000, 1, Map.of());
-            for (int partitions = 2000; partitions <= 10_000; partitions += 1000) {
+            its.createTopic("wide", Math.min(PARTITIONS, 1000), 1, Map.of());
+            for (int partitions = 2000; partitions <= PARTITIONS; partitions += 1000) {
                 its.addPartitions("wide", partitions);
             }
             try (ProducerClient producer = ProducerClient.connect(large.address())) {
-                IntStream.range(0, 10_000)
+                IntStream.range(0, PARTITIONS)
                         .mapToObj(each ->
                                 producer.send(
                                         new TopicPartition("wide", each),
@@ -47,23 +50,25 @@ final class LargeConsoleTest {
             SeekPlan.of(its, "reader", Optional.of("wide"), Set.of(), new StartAt.Beginning())
                     .carryOut(its);
             assertThat(large.http("/api/overview").body())
-                    .contains("\"partitions\":10000")
+                    .contains("\"partitions\":" + PARTITIONS)
                     .hasSizeLessThan(5000);
+            String count = String.format(Locale.US, "%,d", PARTITIONS);
+            int wanted = PARTITIONS * 7 / 9;
             browser.visit("http://" + large.address())
-                    .see("10,000 partitions")
+                    .see(count + " partitions")
                     .follow("wide")
                     .see("50 records so far")
                     .press("Search older records")
                     .see("100 records so far");
-            browser.fill("Key equals", "key-7777")
+            browser.fill("Key equals", "key-" + wanted)
                     .press("Search")
                     .see("Search complete: 1 match")
-                    .see("7777@0");
+                    .see(wanted + "@0");
             browser.follow("Partitions and consumers")
                     .follow("Next")
-                    .see("101 to 200 of 10,000")
+                    .see("101 to 200 of " + count)
                     .follow("reader")
-                    .see("Lag: 10,000 records");
+                    .see("Lag: " + count + " records");
         }
     }
 }

@@ -12,13 +12,11 @@ import java.io.IOException;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.nio.file.Path;
-import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
 /** An application's page uses the record routes, from a listed origin and from a foreign one. */
-@Tag("slow")
 @Timeout(300)
 final class RecordsInBrowserTest {
     private static final TopicPartition ORDERS = new TopicPartition("orders", 0);

@@ -16,13 +16,11 @@ import java.util.Map;
 import java.util.Objects;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
-import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Compose services in the styles that are usual for Kafka, started by the image's entry point. */
-@Tag("slow")
 @Timeout(600)
 final class ComposeTest {
     private static final int NETWORK = 32;

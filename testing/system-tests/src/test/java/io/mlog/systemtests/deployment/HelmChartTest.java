@@ -35,7 +35,7 @@ import org.junit.jupiter.params.provider.CsvSource;
  * Installs the chart against a real API server, and runs real brokers with the settings of its
  * pods. The test plays the scheduler, the kubelets and the cluster's DNS.
  */
-@Tag("slow")
+@Tag("tools") // Needs Helm and a Kubernetes control plane.
 @Timeout(1200)
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
 final class HelmChartTest {

@@ -13,13 +13,11 @@ import java.nio.file.Path;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
-import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Three brokers on two networks, with clients that each reach only one of them. */
-@Tag("slow")
 @Timeout(900)
 final class InsideAndOutsideTest {
     private static final int INSIDE = 32;

@@ -2,6 +2,7 @@ package io.mlog.systemtests.embedded;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.mlog.scale.Scale;
 import io.mlog.systemtests.harness.Checkout;
 import io.mlog.systemtests.harness.Commands;
 import io.mlog.systemtests.harness.Jdks;
@@ -19,39 +20,43 @@ import java.util.stream.Stream;
 import javax.tools.ToolProvider;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.Arguments;
+import org.junit.jupiter.params.provider.MethodSource;
 
 /**
  * Runs the tests of {@code examples/mlog-test} and {@code examples/share-groups} in JVMs of their
  * own, with the packed jar. The module {@code testing/system-tests/programs} gathers the other
  * jars.
  */
+@Timeout(300)
 class ExampleTest {
     private static final Path OTHERS =
             Checkout.root().resolve("testing/system-tests/programs/target/jars");
     private static final Path PACKED = Checkout.root().resolve("api/mlog-test/target");
-    private static final Duration LIMIT = Duration.ofMinutes(2);
+    private static final Duration LIMIT = Duration.ofMinutes(4);
 
     @TempDir private Path classes;
 
-    @Test
-    void theOldestJavaClientsAndJUnitRunIt() throws Exception {
-        run("17", "2.8.2", "1.11.4");
+    /** Versions of Java, Kafka's clients and JUnit. CI runs only the oldest. */
+    static Stream<Arguments> versions() {
+        return Stream.of(
+                        Arguments.of("17", "2.8.2", "1.11.4"),
+                        Arguments.of("17", "3.9.1", "1.11.4"),
+                        Arguments.of("17", "4.4.0", "6.1.3"),
+                        Arguments.of("21", "2.8.2", "1.11.4"),
+                        Arguments.of("21", "4.4.0", "6.1.3"),
+                        Arguments.of("25", "2.8.2", "1.11.4"),
+                        Arguments.of("25", "3.9.1", "6.1.3"),
+                        Arguments.of("25", "4.4.0", "6.1.3"))
+                .limit(Scale.of(1, 8));
     }
 
-    @Tag("slow")
+    @Tag("scaled")
     @ParameterizedTest
-    @CsvSource({
-        "17, 3.9.1, 1.11.4",
-        "17, 4.4.0, 6.1.3",
-        "21, 2.8.2, 1.11.4",
-        "21, 4.4.0, 6.1.3",
-        "25, 2.8.2, 1.11.4",
-        "25, 3.9.1, 6.1.3",
-        "25, 4.4.0, 6.1.3"
-    })
+    @MethodSource("versions")
     void everyJavaRunsItWithClientsOfEveryAge(String java, String clients, String junit)
             throws Exception {
         run(java, clients, junit);

@@ -23,7 +23,7 @@ final class CheckoutCopy {
 
     /** The make that runs the tests passes these on in the environment. */
     private static final List<String> OF_OUTER_MAKE =
-            List.of("MAKEFLAGS", "MAKELEVEL", "MFLAGS", "CLASS", "OPTS", "PART");
+            List.of("MAKEFLAGS", "MAKELEVEL", "MFLAGS", "CLASS", "OPTS", "PART", "SCALE");
 
     private final Path root;
 

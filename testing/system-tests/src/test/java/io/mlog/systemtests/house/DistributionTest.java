@@ -52,7 +52,8 @@ class DistributionTest {
     static void make() throws Exception {
         Commands.run(Duration.ofMinutes(10), Launch.bin("mlog", "--version")).ok();
         copy = CheckoutCopy.built(folder.resolve("mlog"));
-        Ran made = Commands.run(LIMIT, copy.make("dist")).ok();
+        // The size of the archives does not matter here, so gzip uses its fastest level.
+        Ran made = Commands.run(LIMIT, copy.make("dist").env("GZIP", "-1")).ok();
         assertThat(made.out()).contains(".tar.gz", ".deb").doesNotContain("building");
     }
 

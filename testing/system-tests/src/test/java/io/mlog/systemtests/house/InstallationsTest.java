@@ -25,7 +25,7 @@ import org.junit.jupiter.params.provider.ValueSource;
  * Runs the manual's commands for installation, upgrade and backup on temporary machines without
  * Java and Maven: see {@code src/test/shell/installations.sh}.
  */
-@Tag("slow")
+@Tag("tools") // Needs temporary machines and further full Maven builds.
 @Timeout(3_000)
 class InstallationsTest {
     private static final Duration LIMIT = Duration.ofMinutes(40);

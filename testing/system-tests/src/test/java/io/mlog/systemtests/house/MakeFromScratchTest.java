@@ -22,7 +22,7 @@ import org.junit.jupiter.api.io.TempDir;
  * is built. The targets that run tests are narrowed to a few classes because this test would
  * otherwise run itself.
  */
-@Tag("slow")
+@Tag("tools") // Needs further full Maven builds.
 @TestMethodOrder(MethodOrderer.OrderAnnotation.class)
 class MakeFromScratchTest {
     static final List<String> TARGETS =
@@ -42,7 +42,7 @@ class MakeFromScratchTest {
 
     private static final Duration LIMIT = Duration.ofMinutes(40);
     private static final String FEW_TESTS =
-            "OPTS=-Dtest=FrameTest,VarintTest,LinesTest,SlowPartsTest -Dsurefire.failIfNoSpecifiedTests=false";
+            "OPTS=-Dtest=FrameTest,VarintTest,LinesTest,ManualLinksTest -Dsurefire.failIfNoSpecifiedTests=false";
 
     @TempDir static Path folder;
     private static CheckoutCopy copy;
@@ -58,7 +58,8 @@ class MakeFromScratchTest {
     void testBuildsWhatIsMissingAndRunsTheTests() throws Exception {
         Ran ran = make("test", FEW_TESTS);
         assertThat(ran.out())
-                .contains("building mlog", "FrameTest", "SlowPartsTest", " in 3 classes: 0 failed");
+                .contains(
+                        "building mlog", "FrameTest", "ManualLinksTest", " in 3 classes: 0 failed");
         assertThat(copy.root().resolve("dist/lib")).isNotEmptyDirectory();
         assertThat(make("build").out()).as("built once").doesNotContain("building mlog");
     }
@@ -82,19 +83,12 @@ class MakeFromScratchTest {
     @Test
     @Order(3)
     @Timeout(2_500)
-    void testSlowRunsTheSlowTestsOfEveryPart() throws Exception {
-        Path parts = copy.root().resolve("testing/slow-parts");
-        String all = Files.readString(parts);
-        Files.writeString(parts, "disk LinesTest DiskFullTest\n");
-        try {
-            assertThat(make("test-slow").out())
-                    .contains("DiskFullTest", " 0 failed", "disk: passed in ")
-                    .doesNotContain("Running io.mlog.systemtests.harness.LinesTest");
-            assertThat(Commands.run(LIMIT, copy.make("test-slow", "PART=dsik")).err())
-                    .contains("there is no part 'dsik'", "use one of disk");
-        } finally {
-            Files.writeString(parts, all);
-        }
+    void testSlowRunsTheScaledTestsOfOnePart() throws Exception {
+        assertThat(make("test-slow", "PART=schemas", "SCALE=0").out())
+                .contains("SchemaRegistryTest", " 0 failed", "schemas: passed in ")
+                .doesNotContain("Running io.mlog.systemtests.harness.LinesTest");
+        assertThat(Commands.run(LIMIT, copy.make("test-slow", "PART=dsik")).err())
+                .contains("there is no part 'dsik'", "use a class name or one of", "schemas");
     }
 
     @Test

@@ -176,7 +176,11 @@ class MakeTest {
     @Test
     @Timeout(200)
     void theDemoKillsALeaderAndLosesNothing() throws Exception {
-        Ran demo = Commands.run(Duration.ofSeconds(150), in(Map.of("DEMO_LINES", "2000"), "demo"));
+        String port = Integer.toString(Ports.firstOfFree(9));
+        Ran demo =
+                Commands.run(
+                        Duration.ofSeconds(150),
+                        in(Map.of("DEMO_LINES", "2000", "DEMO_PORT", port), "demo"));
         assertThat(demo.exit()).as(demo.err()).isZero();
         assertThat(demo.out()).contains("is dead").containsPattern("records read back +2000\n");
     }

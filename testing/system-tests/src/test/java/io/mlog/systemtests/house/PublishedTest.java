@@ -57,7 +57,7 @@ class PublishedTest {
 
     /** What an install leaves is put there by hand, from the jars that are built already. */
     @Test
-    @Timeout(120)
+    @Timeout(300)
     void aProjectUsesWhatIsBuilt() throws Exception {
         Commands.run(LIMIT, Launch.bin("mlog", "--version")).ok();
         FolderMaven maven = new FolderMaven(folder, folder.resolve("none"));
@@ -100,7 +100,7 @@ class PublishedTest {
     }
 
     @Nested
-    @Tag("slow")
+    @Tag("tools") // Needs a further full Maven build, and the frameworks' libraries.
     @Timeout(1_500)
     class FromAFolder {
         @TempDir private static Path shared;
@@ -174,7 +174,7 @@ class PublishedTest {
     }
 
     @Test
-    @Tag("slow")
+    @Tag("tools") // Needs a further full Maven build.
     @Timeout(1_500)
     void aProjectUsesWhatACloneHasInstalled() throws Exception {
         Path clone = folder.resolve("mlog");

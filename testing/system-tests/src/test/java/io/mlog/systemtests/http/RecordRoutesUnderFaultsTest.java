@@ -11,6 +11,7 @@ import io.mlog.fixtures.Await;
 import io.mlog.model.TopicPartition;
 import io.mlog.protocol.Bytes;
 import io.mlog.protocol.NewRecord;
+import io.mlog.scale.Scale;
 import io.mlog.systemtests.harness.BrokerProcess;
 import io.mlog.systemtests.harness.ClusterProcesses;
 import java.io.IOException;
@@ -42,7 +43,6 @@ import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
 /** The record routes with killed brokers, stalled clients and more data than the heap holds. */
-@Tag("slow")
 @Timeout(600)
 final class RecordRoutesUnderFaultsTest {
     private final HttpClient client = HttpClient.newHttpClient();
@@ -106,12 +106,13 @@ final class RecordRoutesUnderFaultsTest {
     }
 
     @Test
+    @Tag("scaled")
     void killNineLosesNothingThatWasAnsweredWith200(@TempDir Path directory) throws Exception {
         Map<Long, String> answered = new ConcurrentHashMap<>();
         AtomicInteger numbers = new AtomicInteger();
         try (BrokerProcess broker = BrokerProcess.in(directory)) {
             Web web = Web.of(client, broker.address());
-            for (int round = 1; round <= 3; round++) {
+            for (int round = 1; round <= Scale.of(1, 3); round++) {
                 broker.start();
                 int wanted = answered.size() + 300;
                 try (ExecutorService threads = Executors.newVirtualThreadPerTaskExecutor()) {
@@ -158,14 +159,16 @@ final class RecordRoutesUnderFaultsTest {
     }
 
     @Test
-    void aThousandStalledFollowersAndTheLargestBodiesFitASmallHeap(@TempDir Path directory)
+    @Tag("scaled")
+    void stalledFollowersAndTheLargestBodiesFitASmallHeap(@TempDir Path directory)
             throws Exception {
+        int followers = Scale.of(50, 1000);
         List<Socket> stalled = new ArrayList<>();
         try (BrokerProcess broker = BrokerProcess.in(directory).environment("MLOG_HEAP", "256m")) {
             broker.start();
             Web web = Web.of(client, broker.address());
             web.post(records("orders", ""), "first").expect(200);
-            for (int i = 0; i < 1000; i++) {
+            for (int i = 0; i < followers; i++) {
                 stalled.add(stalledFollower(broker));
             }
             String largest = ("\"" + "x".repeat(80) + "\"\n").repeat(100_000);
@@ -180,7 +183,7 @@ final class RecordRoutesUnderFaultsTest {
             Await.until(
                     Duration.ofMinutes(5),
                     "unread responses of most followers",
-                    () -> usedBytes(web, "response_buffers") > 4_000_000);
+                    () -> usedBytes(web, "response_buffers") > 4_000 * followers);
 
             try (Web.Events events = web.follow(records("orders", "from=end"))) {
                 web.post(records("orders", ""), "last").expect(200);

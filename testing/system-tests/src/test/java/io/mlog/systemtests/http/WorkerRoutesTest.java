@@ -27,7 +27,6 @@ import java.util.stream.IntStream;
 import org.apache.kafka.clients.producer.ProducerRecord;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
-import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
@@ -321,15 +320,15 @@ final class WorkerRoutesTest {
     }
 
     @Test
-    @Tag("slow")
     void theBrokerLeavesTheGroupAfterTheLastRequest() throws Exception {
+        // An expired session would remove the member too.
+        configure("idle", "share.session.timeout.ms", "1800000");
         queue("idle", "job").receiveOne();
         String describe = "{\"id\":1,\"type\":\"DescribeGroup\",\"group\":\"idle\"}";
         assertThat(JsonRpc.call(broker.rpcPort(), describe)).doesNotContain("\"members\":[]");
 
-        // Less than the session timeout, which would remove the member too.
         Await.until(
-                Duration.ofSeconds(35),
+                Duration.ofSeconds(90),
                 "an empty group",
                 () -> JsonRpc.call(broker.rpcPort(), describe).contains("\"members\":[]"));
     }

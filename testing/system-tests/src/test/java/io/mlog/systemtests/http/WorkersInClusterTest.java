@@ -21,13 +21,11 @@ import java.util.Map;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
-import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Workers over HTTP and {@code mlog consume --share-group} with three brokers. */
-@Tag("slow")
 @Timeout(300)
 final class WorkersInClusterTest {
     private static final Duration LIMIT = Duration.ofMinutes(2);

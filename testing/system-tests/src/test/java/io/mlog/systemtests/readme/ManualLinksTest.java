@@ -15,10 +15,12 @@ import java.util.Set;
 import java.util.regex.MatchResult;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** The links, anchors and index of the manual, and the references to it from the product. */
+@Tag("smoke")
 class ManualLinksTest {
     private static final Path ROOT = Checkout.root();
     private static final Path DOCS = ROOT.resolve("docs");

@@ -12,6 +12,7 @@ import io.mlog.model.MlogException;
 import io.mlog.model.TopicPartition;
 import io.mlog.protocol.Bytes;
 import io.mlog.protocol.NewRecord;
+import io.mlog.scale.Scale;
 import io.mlog.systemtests.harness.BrokerProcess;
 import io.mlog.systemtests.harness.ClusterProcesses;
 import io.mlog.systemtests.harness.Logins;
@@ -128,7 +129,6 @@ class SchemaRegistryTest {
     }
 
     @Test
-    @Tag("slow")
     void aChangeIsForwardedInTheCallersName() throws Exception {
         try (ClusterProcesses cluster = ClusterProcesses.in(folder, 3);
                 Logins logins = Logins.securing(folder.resolve("secure"), cluster)) {
@@ -162,14 +162,15 @@ class SchemaRegistryTest {
     }
 
     @Test
-    @Tag("slow")
+    @Tag("scaled")
     void concurrentRegistrationsLoseNoIdWhileLeadersAreKilled() throws Exception {
-        int schemas = 1000;
+        int schemas = Scale.of(200, 1000);
         Map<Integer, Integer> ids = new ConcurrentHashMap<>();
         try (ClusterProcesses cluster = ClusterProcesses.in(folder, 3);
-                ExecutorService clients = Executors.newFixedThreadPool(100)) {
+                ExecutorService clients = Executors.newFixedThreadPool(Scale.of(10, 100))) {
             cluster.start();
             ids.put(1, id(registry.register(cluster.node(1), "s1", "AVRO", fixed(1))));
+            cluster.awaitInSync(1, "_schemas", 3);
             List<Future<Integer>> done =
                     IntStream.rangeClosed(2, schemas)
                             .mapToObj(size ->
@@ -178,7 +179,7 @@ class SchemaRegistryTest {
                                         return size;
                                     }))
                             .toList();
-            for (int registered : List.of(50, 350, 650)) {
+            for (int registered : List.of(50, 350, 650).subList(0, Scale.of(1, 3))) {
                 Await.until(LIMIT, registered + " registrations", () -> ids.size() >= registered);
                 cluster.awaitInSync(1, "_schemas", 3);
                 int leader = cluster.leader(1, "_schemas");

@@ -18,13 +18,11 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
-import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
 /** A cluster from the files of {@code mlog security} alone, without a flag of the harness. */
-@Tag("slow")
 @Timeout(400)
 class InitializedClusterTest {
     private static final Duration LIMIT = Duration.ofMinutes(3);

@@ -7,7 +7,6 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import io.mlog.broker.pki.Authority;
 import io.mlog.broker.pki.Identity;
 import io.mlog.broker.pki.Validity;
-import io.mlog.cli.Mlog;
 import io.mlog.client.Acknowledged;
 import io.mlog.client.AdminClient;
 import io.mlog.client.ConnectionConfig;
@@ -25,8 +24,6 @@ import io.mlog.systemtests.harness.Commands;
 import io.mlog.systemtests.harness.Launch;
 import io.mlog.systemtests.harness.Ran;
 import io.mlog.systemtests.harness.SecureFiles;
-import java.io.PrintWriter;
-import java.io.StringWriter;
 import java.net.URI;
 import java.net.http.HttpClient;
 import java.net.http.HttpRequest;
@@ -375,18 +372,13 @@ class SecureCommandsTest {
         }
     }
 
-    /** As the first user and in this JVM, which spares a start. */
-    private static String mlog(String words) {
-        StringWriter out = new StringWriter();
-        Stream<String> login =
-                Stream.of(
-                        "--addrs",
-                        broker.address(),
-                        "--client-config",
-                        files.client(SecureFiles.ADMIN).resolve("client.conf").toString());
-        String[] all = Stream.concat(Stream.of(words.split(" ")), login).toArray(String[]::new);
-        assertThat(Mlog.commandLine().setOut(new PrintWriter(out)).execute(all)).as(words).isZero();
-        return out.toString();
+    /** Runs a command as the first user. */
+    private static String mlog(String words) throws Exception {
+        Path config = files.client(SecureFiles.ADMIN).resolve("client.conf");
+        Launch command =
+                Launch.bin("mlog", words.split(" "))
+                        .with("--addrs", broker.address(), "--client-config", config.toString());
+        return Commands.run(LIMIT, command).ok().out();
     }
 
     private static ConnectionConfig.Builder connection() {

@@ -21,13 +21,11 @@ import java.time.Instant;
 import java.util.List;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
-import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
 /** What an operator does on the machine itself when nobody can connect any more. */
-@Tag("slow")
 @Timeout(300)
 class WayBackInTest {
     private static final Duration LIMIT = Duration.ofMinutes(2);

@@ -14,7 +14,7 @@ import org.junit.jupiter.api.io.TempDir;
  * Apache Kafka still gives the transcripts that mlog is compared with. With {@code
  * -Dmlog.transcripts.write=true}, Kafka's results replace those in the files.
  */
-@Tag("slow")
+@Tag("tools") // Needs an Apache Kafka broker.
 @Timeout(900)
 class KafkaTranscriptsTest {
     @TempDir static Path directory;
