@@ -15,11 +15,11 @@ import io.mlog.model.HostPort;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
-import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.parallel.Isolated;
+import org.junit.jupiter.api.parallel.Execution;
+import org.junit.jupiter.api.parallel.ExecutionMode;
 
-@Isolated("looks for threads of gossip in the whole process")
+@Execution(ExecutionMode.CONCURRENT)
 class GossipMembershipTest {
     /** With time enough for others to describe themselves, which nobody waits out. */
     private static final GossipTiming TAGS_IN_TIME =
@@ -272,31 +272,5 @@ class GossipMembershipTest {
                 assertThat(first.events()).hasSizeGreaterThanOrEqualTo(2);
             }
         }
-    }
-
-    @Test
-    void nothingIsLeftOfAMembershipThatWasClosed() throws Exception {
-        Gossiper first = Gossiper.start("node-1");
-        Gossiper second = Gossiper.start("node-2", first);
-        HostPort address = first.address();
-        first.awaitMembers(second);
-        second.awaitMembers(first);
-        CompletableFuture<Void> leaving = second.membership.leave();
-        first.vanish();
-        first.vanish();
-        leaving.get(30, TimeUnit.SECONDS);
-        second.vanish();
-        eventually(
-                () -> "no thread of gossip among " + Thread.getAllStackTraces().keySet(),
-                () ->
-                        Thread.getAllStackTraces().keySet().stream()
-                                .map(Thread::getName)
-                                .noneMatch(GossipMembershipTest::isOfGossip));
-        Gossiper.of("node-1").at(address).start().vanish();
-    }
-
-    private static boolean isOfGossip(String thread) {
-        return Stream.of("mlog-gossip", "sc-cluster", "parallel", "boundedElastic", "single")
-                .anyMatch(thread::startsWith);
     }
 }

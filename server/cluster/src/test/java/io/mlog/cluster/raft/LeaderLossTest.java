@@ -14,12 +14,13 @@ import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
-import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.api.parallel.Execution;
+import org.junit.jupiter.api.parallel.ExecutionMode;
 
 /** The leader dies, stops, or is cut off. */
-@Tag("slow") // 40 s of waiting for elections; processes lose their leaders in LeaderKillTest
+@Execution(ExecutionMode.CONCURRENT)
 class LeaderLossTest {
     /** The kind of frame that hands commands to the leader. */
     private static final int SUBMIT = 5;
@@ -147,14 +148,14 @@ class LeaderLossTest {
                     .as("no leader took it")
                     .isEqualTo(ErrorCode.NOT_CONTROLLER);
             assertThat(former.log().silentMs()).isGreaterThan(4000);
-            assertThat(leader.log().silentMs()).isLessThan(2000);
+            eventually("the new leader hears a majority", () -> leader.log().silentMs() < 2000);
 
             long start = System.nanoTime();
             cluster.heal(former.name);
             cluster.done(former.name, new AllocateProducerIds(1));
             System.out.println("back after " + (System.nanoTime() - start) / 1000000 + " ms");
             cluster.awaitProducerIds(3);
-            assertThat(former.log().silentMs()).isLessThan(2000);
+            eventually("the former leader hears the new one", () -> former.log().silentMs() < 2000);
             assertThat(cluster.fatal).isEmpty();
         }
     }

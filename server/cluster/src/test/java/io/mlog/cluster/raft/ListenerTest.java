@@ -19,12 +19,13 @@ import org.apache.ratis.proto.RaftProtos.AppendEntriesRequestProto;
 import org.apache.ratis.proto.RaftProtos.LogEntryProto;
 import org.apache.ratis.proto.RaftProtos.RaftConfigurationProto;
 import org.apache.ratis.thirdparty.com.google.protobuf.ByteString;
-import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.api.parallel.Execution;
+import org.junit.jupiter.api.parallel.ExecutionMode;
 
 /** Nodes that listen before they vote, where Ratis needs our corrections. */
-@Tag("slow") // waits for silences of several seconds
+@Execution(ExecutionMode.CONCURRENT)
 class ListenerTest {
     /** The kind of frame that asks for a vote. */
     private static final int REQUEST_VOTE = 1;

@@ -35,12 +35,13 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
-import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.api.parallel.Execution;
+import org.junit.jupiter.api.parallel.ExecutionMode;
 
 /** Members come, go, and come back. */
-@Tag("slow") // several Raft nodes in one JVM need a machine at ease; ClusterTest has the processes
+@Execution(ExecutionMode.CONCURRENT)
 class QuorumTest {
     @TempDir Path directory;
 

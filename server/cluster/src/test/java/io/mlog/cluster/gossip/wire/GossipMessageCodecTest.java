@@ -8,10 +8,12 @@ import io.mlog.cluster.gossip.wire.Packet.MembershipGossip;
 import io.mlog.cluster.gossip.wire.Packet.Sync;
 import io.mlog.cluster.gossip.wire.Packet.TagsAnswer;
 import io.mlog.model.HostPort;
+import io.mlog.scale.Scale;
 import java.io.IOException;
 import java.util.Arrays;
 import java.util.Collections;
 import java.util.Random;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 class GossipMessageCodecTest {
@@ -40,9 +42,10 @@ class GossipMessageCodecTest {
 
     /** A stranger's bytes are refused or are a message that we could have written; nothing else. */
     @Test
+    @Tag("scaled")
     void changedBytesAreRefusedOrAreALetter() throws IOException {
         int messages = 0;
-        for (long seed = 0; seed < 20_000; seed++) {
+        for (long seed = 0; seed < Scale.of(5_000, 20_000); seed++) {
             Random random = new Random(seed);
             byte[] bytes =
                     GossipMessageCodec.encode(
