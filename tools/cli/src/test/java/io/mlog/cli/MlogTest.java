@@ -67,11 +67,11 @@ final class MlogTest {
             })
     void aCommandAnswersAsIfAllWereThere(String typed) {
         String[] words = typed.isEmpty() ? new String[0] : typed.split(" ");
-        int exit = run(words);
+        int exit = run(Mlog.commandLine(), words);
         String answer = out.toString() + err;
         out.getBuffer().setLength(0);
         err.getBuffer().setLength(0);
-        assertThat(run(Mlog.commandLine(List.of(words)), words)).isEqualTo(exit);
+        assertThat(run(words)).isEqualTo(exit);
         assertThat(out.toString() + err).isNotEmpty().isEqualTo(answer);
     }
 
@@ -211,7 +211,7 @@ final class MlogTest {
     }
 
     private int run(String... words) {
-        return run(Mlog.commandLine(), words);
+        return InProcess.run(out, err, words);
     }
 
     private int run(CommandLine line, String... words) {

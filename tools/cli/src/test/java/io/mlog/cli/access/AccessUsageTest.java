@@ -2,9 +2,8 @@ package io.mlog.cli.access;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.mlog.cli.Mlog;
+import io.mlog.cli.InProcess;
 import java.io.IOException;
-import java.io.PrintWriter;
 import java.io.StringWriter;
 import java.net.InetAddress;
 import java.net.ServerSocket;
@@ -39,8 +38,7 @@ final class AccessUsageTest {
         // Some commands prepare their connection first, and must not reach the default port.
         try (ServerSocket own = new ServerSocket(0, 1, InetAddress.getLoopbackAddress())) {
             String[] line = (words + " --addrs 127.0.0.1:" + own.getLocalPort()).split(" ");
-            assertThat(Mlog.commandLine().setErr(new PrintWriter(err, true)).execute(line))
-                    .isEqualTo(2);
+            assertThat(InProcess.run(new StringWriter(), err, line)).isEqualTo(2);
         }
         assertThat(err.toString()).contains(remedy).doesNotContain("hunter2");
     }

@@ -4,7 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.mlog.broker.BrokerServer;
 import io.mlog.broker.config.BrokerConfig;
-import io.mlog.cli.Mlog;
+import io.mlog.cli.InProcess;
 import java.io.IOException;
 import java.io.PrintWriter;
 import java.io.StringWriter;
@@ -108,7 +108,7 @@ final class NamedObjectsTest {
         StringWriter text = new StringWriter();
         PrintWriter out = new PrintWriter(text, true);
         String line = words.replace("NAME", NAME) + " --addrs " + broker.clientAddress();
-        int found = Mlog.commandLine().setOut(out).setErr(out).execute(line.split(" "));
+        int found = InProcess.run(out, out, line.split(" "));
         assertThat(found).as("%s: %s", words, text).isEqualTo(exit);
         return text.toString();
     }

@@ -2,7 +2,7 @@ package io.mlog.cli.files;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.mlog.cli.Mlog;
+import io.mlog.cli.InProcess;
 import io.mlog.cli.terminal.Output;
 import io.mlog.core.producer.ProducerStates;
 import io.mlog.model.TopicId;
@@ -29,7 +29,6 @@ import java.util.Set;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
-import picocli.CommandLine;
 
 final class FileCommandsTest {
     private static final TopicPartition ORDERS = new TopicPartition("orders", 0);
@@ -195,10 +194,7 @@ final class FileCommandsTest {
     private int run(String... words) {
         out.getBuffer().setLength(0);
         err.getBuffer().setLength(0);
-        CommandLine line = Mlog.commandLine();
-        line.setOut(new PrintWriter(out, true));
-        line.setErr(new PrintWriter(err, true));
-        return line.execute(words);
+        return InProcess.run(out, err, words);
     }
 
     /** State of a partition that producer 9 has written three records to. */

@@ -2,7 +2,7 @@ package io.mlog.cli.files;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.mlog.cli.Mlog;
+import io.mlog.cli.InProcess;
 import io.mlog.core.producer.ProducerStates;
 import io.mlog.core.transaction.Transaction;
 import io.mlog.core.transaction.TransactionRecords;
@@ -21,7 +21,6 @@ import io.mlog.storage.file.RealFileStore;
 import io.mlog.storage.log.PartitionLog;
 import io.mlog.storage.segment.LogConfig;
 import java.io.IOException;
-import java.io.PrintWriter;
 import java.io.StringWriter;
 import java.nio.ByteBuffer;
 import java.nio.file.Files;
@@ -225,9 +224,10 @@ final class TransactionFilesTest {
     private static String run(int exit, Object... words) {
         StringWriter out = new StringWriter();
         int found =
-                Mlog.commandLine()
-                        .setOut(new PrintWriter(out, true))
-                        .execute(Stream.of(words).map(Object::toString).toArray(String[]::new));
+                InProcess.run(
+                        out,
+                        new StringWriter(),
+                        Stream.of(words).map(Object::toString).toArray(String[]::new));
         assertThat(found).as(out.toString()).isEqualTo(exit);
         return out.toString();
     }

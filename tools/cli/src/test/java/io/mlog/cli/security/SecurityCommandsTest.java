@@ -5,7 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.mlog.broker.config.BrokerConfig;
 import io.mlog.broker.config.NodeConfig;
 import io.mlog.broker.pki.Identity;
-import io.mlog.cli.Mlog;
+import io.mlog.cli.InProcess;
 import io.mlog.model.HostPort;
 import java.io.IOException;
 import java.io.PrintWriter;
@@ -201,14 +201,13 @@ final class SecurityCommandsTest {
         StringWriter text = new StringWriter();
         PrintWriter out = new PrintWriter(text, true);
         int exit =
-                Mlog.commandLine()
-                        .setOut(out)
-                        .setErr(out)
-                        .execute(
-                                Stream.concat(
-                                                Stream.of(("security " + words).split(" ")),
-                                                Stream.of("--dir", dir.toString()))
-                                        .toArray(String[]::new));
+                InProcess.run(
+                        out,
+                        out,
+                        Stream.concat(
+                                        Stream.of(("security " + words).split(" ")),
+                                        Stream.of("--dir", dir.toString()))
+                                .toArray(String[]::new));
         said = text.toString();
         return exit;
     }
