@@ -16,6 +16,8 @@
     <maven.compiler.release>17</maven.compiler.release>
     <!-- That of the toolchain, unless Maven itself runs on Java 25. -->
     <packing.java>java</packing.java>
+    <!-- No other module is left to use the second CPU. -->
+    <forkCount>2</forkCount>
   </properties>
   <!-- None of these is a dependency of who uses the jar: it has the broker inside. What is provided here is what is
        packed, so the broker's libraries, Kafka's clients too, must not be given another scope for the tests. -->

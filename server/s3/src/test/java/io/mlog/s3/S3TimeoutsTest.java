@@ -21,8 +21,11 @@ import java.util.concurrent.locks.LockSupport;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.api.parallel.Execution;
+import org.junit.jupiter.api.parallel.ExecutionMode;
 
 /** A server that stalls holds no caller, and no timeout interrupts one. */
+@Execution(ExecutionMode.CONCURRENT)
 final class S3TimeoutsTest {
     private static final Duration PATIENCE = Duration.ofMillis(400);
     private static final Duration FOR_EVER = Duration.ofDays(1);

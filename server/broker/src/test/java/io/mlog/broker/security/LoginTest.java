@@ -22,6 +22,7 @@ import java.util.Base64;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
+import javax.net.ssl.SSLContext;
 import org.apache.kafka.clients.admin.Admin;
 import org.apache.kafka.clients.admin.UserScramCredentialDeletion;
 import org.apache.kafka.clients.producer.ProducerRecord;
@@ -212,10 +213,12 @@ final class LoginTest {
     @Test
     void aCorrectPasswordNeverFailsHoweverManyLoginsWait() throws Exception {
         byte[] token = ("\0admin\0" + password("admin")).getBytes(UTF_8);
+        // One context resumes its TLS session, which is cheaper than a full handshake.
+        SSLContext context = SelfSigned.named("broker").trustedBy();
         List<Wire> wires = new ArrayList<>();
         try {
             for (int i = 0; i < Logins.MAX_WAITING_OF_HOST + 150; i++) {
-                wires.add(broker.tls());
+                wires.add(broker.tls(context));
                 wires.getLast().ask(new SaslHandshakeRequestData().setMechanism("PLAIN"), 1);
             }
             List<RequestHeader> sent = new ArrayList<>();
