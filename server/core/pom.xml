@@ -15,5 +15,10 @@
       <groupId>io.mlog</groupId>
       <artifactId>mlog-model</artifactId>
     </dependency>
+    <dependency>
+      <groupId>io.mlog</groupId>
+      <artifactId>mlog-scale</artifactId>
+      <scope>test</scope>
+    </dependency>
   </dependencies>
 </project>

@@ -8,6 +8,7 @@ import io.mlog.kafka.api.ApiVersionRange;
 import io.mlog.kafka.api.KafkaLimits;
 import io.mlog.kafka.api.KafkaReply;
 import io.mlog.kafka.api.RequestBeginning;
+import io.mlog.scale.Scale;
 import io.mlog.services.MemoryBudget;
 import java.lang.management.ManagementFactory;
 import java.nio.ByteBuffer;
@@ -17,6 +18,7 @@ import org.apache.kafka.common.errors.PolicyViolationException;
 import org.apache.kafka.common.message.MetadataResponseData;
 import org.apache.kafka.common.protocol.ApiKeys;
 import org.apache.kafka.common.protocol.Errors;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /**
@@ -52,12 +54,13 @@ final class HostileRequestTest {
     }
 
     @Test
+    @Tag("scaled")
     void flippedBytesGetOneReply() {
         kafka.topics.add("orders", 1);
         Random random = new Random(20261124);
         forEveryVersion((key, version) -> {
             ByteBuffer frame = Requests.sample(key, version);
-            for (int round = 0; round < 200; round++) {
+            for (int round = 0; round < Scale.of(40, 200); round++) {
                 ByteBuffer damaged = copy(frame, frame.limit());
                 for (int flips = 1 + random.nextInt(4); flips > 0; flips--) {
                     int at = 4 + random.nextInt(frame.limit() - 4);
@@ -74,10 +77,11 @@ final class HostileRequestTest {
     }
 
     @Test
+    @Tag("scaled")
     void randomBytesBehindAValidHeadGetOneReply() {
         Random random = new Random(42);
         forEveryVersion((key, version) -> {
-            for (int round = 0; round < 100; round++) {
+            for (int round = 0; round < Scale.of(20, 100); round++) {
                 byte[] bytes = new byte[8 + random.nextInt(200)];
                 random.nextBytes(bytes);
                 ByteBuffer frame = ByteBuffer.wrap(bytes);
@@ -94,12 +98,13 @@ final class HostileRequestTest {
 
     /** What refuses a large request reads it, too. */
     @Test
+    @Tag("scaled")
     void damagedRequestsBeyondTheLimitGetOneReply() {
         Random random = new Random(20261221);
         forEveryVersion((key, version) -> {
             ByteBuffer frame = Requests.sample(key, version);
             ByteBuffer body = frame.duplicate().position(Math.min(frame.limit(), 10));
-            for (int round = 0; round < 100; round++) {
+            for (int round = 0; round < Scale.of(20, 100); round++) {
                 ByteBuffer damaged = copy(body, body.remaining());
                 if (damaged.hasRemaining() && round > 0) {
                     damaged.put(random.nextInt(damaged.limit()), (byte) random.nextInt(256));

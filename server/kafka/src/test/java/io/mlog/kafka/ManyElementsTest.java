@@ -528,7 +528,7 @@ final class ManyElementsTest {
 
     @ParameterizedTest
     @MethodSource("shapes")
-    void theLargestRequestIsAnsweredInPassing(Shape shape) {
+    void theLargestRequestTakesLinearTimeAndGetsABoundedResponse(Shape shape) {
         assertThat(cost(shape.frame(shape.max - 2))).isLessThan(IN_PASSING);
     }
 
@@ -593,7 +593,7 @@ final class ManyElementsTest {
 
     /**
      * The CPU time of answering it, by that of plain work right after; tried again while it is too
-     * much, as the first rounds also compile the code.
+     * much, as the first rounds also compile the code. Also checks the size of the response.
      */
     private static double cost(ByteBuffer frame) {
         ThreadMXBean threads = ManagementFactory.getThreadMXBean();
@@ -608,6 +608,7 @@ final class ManyElementsTest {
             best = Math.min(best, (double) (answered - before) / plain);
 
             assertThat(reply).isInstanceOf(KafkaReply.Send.class);
+            assertThat(((KafkaReply.Send) reply).sizeBytes()).isLessThan(16 << 20);
             ((KafkaReply.Send) reply).release();
         }
         return best;
@@ -642,17 +643,5 @@ final class ManyElementsTest {
                         .doesNotContain("malformed");
             }
         }
-    }
-
-    @ParameterizedTest
-    @MethodSource("shapes")
-    void theAnswerIsNotManyTimesTheRequest(Shape shape) {
-        KafkaExchange kafka = prepared();
-        ByteBuffer frame = shape.frame(shape.max - 2);
-
-        KafkaReply.Send reply = (KafkaReply.Send) kafka.send(frame.duplicate());
-
-        assertThat(reply.sizeBytes()).isLessThan(16 << 20);
-        reply.release();
     }
 }

@@ -2,6 +2,7 @@ package io.mlog.schemas;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.mlog.scale.Scale;
 import io.mlog.services.RegistryApi;
 import java.util.ArrayList;
 import java.util.Collections;
@@ -11,6 +12,7 @@ import java.util.Map;
 import java.util.function.Consumer;
 import java.util.stream.IntStream;
 import java.util.stream.LongStream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 
@@ -18,6 +20,7 @@ import org.junit.jupiter.params.provider.MethodSource;
  * Concurrent registrations and deletes through three brokers, under elections, restarts and
  * compaction.
  */
+@Tag("scaled")
 class RegistrySimulationTest extends RegistryFixture {
     private static final int BROKERS = 3;
     private static final int REQUESTS = 150;
@@ -32,7 +35,7 @@ class RegistrySimulationTest extends RegistryFixture {
     private final List<String> violations = new ArrayList<>();
 
     static LongStream seeds() {
-        return LongStream.range(0, Long.getLong("schemas.seeds", 30));
+        return LongStream.range(0, Scale.of(10, 30));
     }
 
     @ParameterizedTest

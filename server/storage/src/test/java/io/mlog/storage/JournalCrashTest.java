@@ -3,6 +3,7 @@ package io.mlog.storage;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.mlog.model.MlogException;
+import io.mlog.scale.Scale;
 import io.mlog.storage.log.RetentionLimits;
 import io.mlog.storage.memory.MemoryFileStore.Crash;
 import java.io.IOException;
@@ -10,6 +11,8 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.SplittableRandom;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 
@@ -17,8 +20,10 @@ import org.junit.jupiter.params.provider.EnumSource;
  * A seeded history of appends, flushes, checkpoints, truncations and retention ends at any change
  * of the disk. The recovery is interrupted too. No flushed record is lost, and no other appears.
  */
+@Tag("scaled")
+@Timeout(600)
 class JournalCrashTest {
-    private static final int SEEDS = 200;
+    private static final int SEEDS = Scale.of(50, 200);
     private static final int LIVES = 4;
 
     /** The log as it should be. */

@@ -12,6 +12,7 @@ import io.mlog.core.replication.PartitionView;
 import io.mlog.records.Codec;
 import io.mlog.records.RecordBatchBuilder;
 import io.mlog.records.Room;
+import io.mlog.scale.Scale;
 import io.mlog.storage.compaction.CompactionMemory;
 import java.io.IOException;
 import java.io.UncheckedIOException;
@@ -24,15 +25,16 @@ import java.util.Random;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.stream.LongStream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 
 /**
  * Random histories of a compacted topic with a backup. Each committed remote log must have exactly
- * the keys and values that the partition had at its end offset. {@code -Dbackup.seeds} sets the
- * number of histories.
+ * the keys and values that the partition had at its end offset.
  */
+@Tag("scaled")
 class CompactedBackupTest {
     private static final int STEPS = 250;
     private static final int KEYS = 24;
@@ -67,7 +69,7 @@ class CompactedBackupTest {
     }
 
     static LongStream seeds() {
-        return LongStream.range(0, Long.getLong("backup.seeds", 16));
+        return LongStream.range(0, Scale.of(4, 16));
     }
 
     @ParameterizedTest

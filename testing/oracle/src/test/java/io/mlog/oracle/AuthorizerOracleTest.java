@@ -8,6 +8,7 @@ import io.mlog.model.AddressRange;
 import io.mlog.model.Operation;
 import io.mlog.model.Principals;
 import io.mlog.model.ResourceType;
+import io.mlog.scale.Scale;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.util.HashMap;
@@ -37,14 +38,18 @@ import org.apache.kafka.server.authorizer.Action;
 import org.apache.kafka.server.authorizer.AuthorizationResult;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
 
 /**
  * Our rules of ACLs beside Kafka's own authorizer, on random sets and questions from few names, so
  * that they meet.
  */
+@Tag("scaled")
+@Timeout(600)
 final class AuthorizerOracleTest {
-    private static final int SETS = 10_000;
+    private static final int SETS = Scale.of(2_000, 10_000);
     private static final int QUESTIONS = 20;
 
     /**

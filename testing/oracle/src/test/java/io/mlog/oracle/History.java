@@ -53,7 +53,7 @@ final class History {
             }
         } catch (AssertionError | RuntimeException e) {
             throw new AssertionError(
-                    "-Doracle.seed="
+                    "-Dmlog.seed="
                             + seed
                             + "\n"
                             + e.getMessage()

@@ -13,6 +13,7 @@ import io.mlog.core.metadata.image.BalanceProgress;
 import io.mlog.core.metadata.image.BrokerImage;
 import io.mlog.core.metadata.image.PartitionImage;
 import io.mlog.model.TopicPartition;
+import io.mlog.scale.Scale;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.Collection;
@@ -27,11 +28,15 @@ import java.util.TreeSet;
 import java.util.function.Function;
 import java.util.function.Predicate;
 import java.util.stream.Collectors;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
 
 /** Plans for random clusters, judged by scores that this test computes on its own. */
+@Tag("scaled")
+@Timeout(600)
 class BalancePlannerTest {
-    private static final int SEEDS = Integer.getInteger("balance.seeds", 400);
+    private static final int SEEDS = Scale.of(120, 400);
     private static final int MOST_ROUNDS = 8;
     private static final long TARGET_BYTES = BalancedCluster.DISK_BYTES * 70 / 100;
     private static final long LIMIT_BYTES = BalancedCluster.DISK_BYTES * 80 / 100;

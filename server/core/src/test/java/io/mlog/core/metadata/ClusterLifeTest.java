@@ -10,15 +10,20 @@ import io.mlog.core.metadata.command.MetadataCommand.CreateCluster;
 import io.mlog.core.metadata.image.MetadataImage;
 import io.mlog.core.metadata.image.MetadataLevel;
 import io.mlog.model.ErrorCode;
+import io.mlog.scale.Scale;
 import java.nio.ByteBuffer;
 import java.util.EnumMap;
 import java.util.Map;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
 /** Long lives of clusters from seeds: invariants after every command, and two nodes agree. */
+@Tag("scaled")
 class ClusterLifeTest {
-    private static final int SEEDS = 40;
+    /** The seed chooses the metadata version, and CI runs each version once. */
+    private static final int SEEDS = Scale.of(MetadataLevel.NEWEST, 40);
+
     private static final int COMMANDS = 1500;
 
     private final ClusterInvariants total = new ClusterInvariants();

@@ -10,6 +10,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.catchThrowable;
 
 import io.mlog.formats.InvalidValueException;
+import io.mlog.scale.Scale;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.util.Arrays;
@@ -29,11 +30,15 @@ import org.apache.avro.io.BinaryEncoder;
 import org.apache.avro.io.DecoderFactory;
 import org.apache.avro.io.EncoderFactory;
 import org.jspecify.annotations.Nullable;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
 
 /** Compares with the Avro library on random schemas and values. */
+@Tag("scaled")
+@Timeout(600)
 class AvroPropertiesTest {
-    private static final int SEEDS = Integer.getInteger("avro.seeds", 300);
+    private static final int SEEDS = Scale.of(150, 1000);
 
     /** The library ignores these errors. */
     private static final Pattern STRICTER =

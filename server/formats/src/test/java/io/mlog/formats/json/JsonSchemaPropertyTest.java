@@ -14,6 +14,7 @@ import com.networknt.schema.Schema;
 import com.networknt.schema.SchemaRegistry;
 import com.networknt.schema.SpecificationVersion;
 import io.mlog.formats.JsonTrees;
+import io.mlog.scale.Scale;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
@@ -21,12 +22,16 @@ import java.util.Map;
 import java.util.Random;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** Compares validation and the compatibility check with networknt on its own, on random schemas. */
+@Tag("scaled")
+@Timeout(600)
 class JsonSchemaPropertyTest {
-    private static final int ROUNDS = Integer.getInteger("rounds", 300);
+    private static final int ROUNDS = Scale.of(300, 1000);
 
     /**
      * S is a subschema, C one that may recurse, N a small number, T a type, K a name, V a value.
@@ -80,7 +85,7 @@ class JsonSchemaPropertyTest {
                     "'unevaluatedItems':C",
                     "'contains':C,'minContains':N,'maxContains':3");
 
-    private final Random random = new Random(Long.getLong("seed", 34));
+    private final Random random = new Random(Scale.seed(34));
     private final List<String> keywords = new ArrayList<>(COMMON);
 
     @ParameterizedTest

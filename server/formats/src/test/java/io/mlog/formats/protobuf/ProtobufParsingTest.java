@@ -16,8 +16,10 @@ import com.google.protobuf.DescriptorProtos.FieldDescriptorProto;
 import com.google.protobuf.DescriptorProtos.FileDescriptorProto;
 import io.mlog.formats.Import;
 import io.mlog.formats.InvalidSchemaException;
+import io.mlog.scale.Scale;
 import java.util.List;
 import java.util.Random;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -279,11 +281,12 @@ class ProtobufParsingTest {
 
     @ParameterizedTest
     @ValueSource(strings = {"order", "legacy"})
+    @Tag("scaled")
     void aMutatedSchemaIsRejectedOrSurvivesPrinting(String name) {
         Random random = new Random(34);
         String text = resource(name + ".proto");
         byte[] descriptor = descriptor(resource(name + ".base64")).toByteArray();
-        for (int i = 0; i < Integer.getInteger("mutations", 100); i++) {
+        for (int i = 0; i < Scale.of(100, 300); i++) {
             int from = random.nextInt(text.length() - 12);
             int to = random.nextInt(text.length() - 12);
             String piece = text.substring(from, from + random.nextInt(12));

@@ -2,18 +2,23 @@ package io.mlog.shares.delivery;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.mlog.scale.Scale;
 import io.mlog.shares.delivery.Simulation.Planted;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.stream.LongStream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 
-/** Repeat a failure with {@code -Dshares.seed=N -Dshares.runs=1}, or search with more runs. */
+/** Random histories of a share group. {@code -Dmlog.seed=N} begins with that history. */
+@Tag("scaled")
+@Timeout(600)
 class DeliverySimulationTest {
-    private static final long FIRST_SEED = Long.getLong("shares.seed", 0);
-    private static final long RUNS = Long.getLong("shares.runs", 30);
+    private static final long FIRST_SEED = Scale.seed(0);
+    private static final long RUNS = Scale.of(10, 30);
 
     @Test
     void everyRecordIsFinishedAndNoneIsDeliveredAfterItsConfirmation() {
