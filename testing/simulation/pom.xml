@@ -13,7 +13,6 @@
   <properties>
     <!-- make simulate has no limit. -->
     <test.timeoutSeconds>840</test.timeoutSeconds>
-    <simulation.seeds>5000</simulation.seeds>
   </properties>
   <dependencies>
     <dependency>
@@ -53,6 +52,11 @@
       <artifactId>logback-classic</artifactId>
       <scope>test</scope>
     </dependency>
+    <dependency>
+      <groupId>io.mlog</groupId>
+      <artifactId>mlog-scale</artifactId>
+      <scope>test</scope>
+    </dependency>
   </dependencies>
   <build>
     <plugins>
@@ -61,19 +65,11 @@
         <artifactId>maven-surefire-plugin</artifactId>
         <configuration>
           <forkedProcessTimeoutInSeconds>${test.timeoutSeconds}</forkedProcessTimeoutInSeconds>
-          <systemPropertyVariables>
-            <simulation.seeds>${simulation.seeds}</simulation.seeds>
-          </systemPropertyVariables>
         </configuration>
       </plugin>
     </plugins>
   </build>
   <profiles>
-    <profile>
-      <!-- make test -->
-      <id>quick</id>
-      <properties><simulation.seeds>500</simulation.seeds></properties>
-    </profile>
     <profile>
       <!-- make test-system -->
       <id>system</id>
@@ -82,6 +78,18 @@
         <test>SimulationTest#freshSeedsKeepEveryPromise</test>
         <test.jvm>-Xmx1g -XX:+UseParallelGC</test.jvm>
       </properties>
+      <build>
+        <plugins>
+          <plugin>
+            <groupId>org.apache.maven.plugins</groupId>
+            <artifactId>maven-surefire-plugin</artifactId>
+            <configuration>
+              <!-- Only a run at full scale checks that every kind of event occurs. -->
+              <systemPropertyVariables><mlog.scale>1</mlog.scale></systemPropertyVariables>
+            </configuration>
+          </plugin>
+        </plugins>
+      </build>
     </profile>
   </profiles>
 </project>

@@ -2,6 +2,7 @@ package io.mlog.simulation;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.mlog.scale.Scale;
 import java.io.IOException;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
@@ -11,39 +12,35 @@ import org.junit.jupiter.api.TestFactory;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.Timeout.ThreadMode;
 
-/**
- * Each mistake of {@link Mutant#ALL} is caught: by its story in every test run, by random seeds in
- * the slow ones, unless no seed can.
- */
+/** Each bug in {@link Mutant#ALL} is caught by its scenario, and by seeds if seeds can find it. */
 @Timeout(value = 30, unit = TimeUnit.MINUTES, threadMode = ThreadMode.SAME_THREAD)
+@Tag("scaled")
 final class MutantsTest {
     private static final int EVENTS = 1000;
 
+    /** A bug that may need more seeds is checked only with its scenario. */
+    private static final int MAX_SEEDS =
+            Scale.of(20, Mutant.ALL.stream().mapToInt(Mutant::mostSeeds).max().orElseThrow());
+
     @TestFactory
-    List<DynamicTest> mistakeIsCaughtByItsStory() {
+    List<DynamicTest> eachBugIsCaught() {
         return Mutant.ALL.stream()
-                .map(mutant -> DynamicTest.dynamicTest(mutant.name(), () -> tellStory(mutant)))
+                .map(mutant -> DynamicTest.dynamicTest(mutant.name(), () -> check(mutant)))
                 .toList();
     }
 
-    private static void tellStory(Mutant mutant) throws IOException {
-        String failure = MutatedProduct.of(mutant).failureOfStory(mutant.story());
+    private static void check(Mutant mutant) throws IOException {
+        MutatedProduct product = MutatedProduct.of(mutant);
+        String failure = product.failureOfStory(mutant.story());
 
         System.out.printf("%s: caught by its story: %s%n", mutant.name(), failure);
         assertThat(failure).as("what '%s' finds wrong", mutant.story()).isNotEmpty();
+        if (mutant.mostSeeds() != Mutant.NEVER && mutant.mostSeeds() <= MAX_SEEDS) {
+            runSeeds(mutant, product);
+        }
     }
 
-    @TestFactory
-    @Tag("slow")
-    List<DynamicTest> mistakeIsCaughtBySeeds() {
-        return Mutant.ALL.stream()
-                .filter(mutant -> mutant.mostSeeds() > 0)
-                .map(mutant -> DynamicTest.dynamicTest(mutant.name(), () -> runSeeds(mutant)))
-                .toList();
-    }
-
-    private static void runSeeds(Mutant mutant) throws IOException {
-        MutatedProduct product = MutatedProduct.of(mutant);
+    private static void runSeeds(Mutant mutant, MutatedProduct product) {
         String failure = "";
         long seed = 0;
         while (failure.isEmpty() && seed < mutant.mostSeeds()) {

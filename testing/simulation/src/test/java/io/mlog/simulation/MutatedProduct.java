@@ -13,6 +13,7 @@ import java.nio.file.Path;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.concurrent.ConcurrentHashMap;
 import javax.tools.ForwardingJavaFileManager;
 import javax.tools.JavaCompiler;
 import javax.tools.JavaFileManager;
@@ -21,11 +22,30 @@ import javax.tools.SimpleJavaFileObject;
 import javax.tools.ToolProvider;
 
 /**
- * The product with a mistake in it: the changed source is compiled in memory, and everything of
- * ours is loaded anew around it, so that the real classes meet the mistake and nobody else does.
+ * The product with a mistake in it: the changed source is compiled in memory, and the modules that
+ * may use it get their own class loader, so that no other test sees the mistake.
  */
 final class MutatedProduct {
     private static final Path ROOT = Path.of(System.getProperty("mlog.root", "../.."));
+    private static final JavaCompiler COMPILER = ToolProvider.getSystemJavaCompiler();
+
+    /** Stays open for all mutants, because indexing the jars costs more than compiling a file. */
+    private static final JavaFileManager CLASS_PATH =
+            COMPILER.getStandardFileManager(null, null, null);
+
+    private static final Map<String, byte[]> ORIGINAL_CLASSES = new ConcurrentHashMap<>();
+
+    /** No module in this list depends on a later one. */
+    private static final List<String> MODULES =
+            List.of(
+                    "model",
+                    "records",
+                    "metrics",
+                    "storage",
+                    "core",
+                    "services",
+                    "partitions",
+                    "tiering");
 
     private final ClassLoader classes;
 
@@ -42,7 +62,12 @@ final class MutatedProduct {
                             .formatted(mutant.text(), mutant.source(), mutant.name()));
         }
         String changed = source.replace(mutant.text(), mutant.replacement());
-        return new MutatedProduct(new Loader(compiled(mutant.source(), changed)));
+        List<String> unaffected =
+                MODULES.stream()
+                        .takeWhile(module -> !mutant.source().contains("/io/mlog/" + module + "/"))
+                        .map(module -> Loader.OURS + module + ".")
+                        .toList();
+        return new MutatedProduct(new Loader(compiled(mutant.source(), changed), unaffected));
     }
 
     /** What {@link Scenarios#failureOf} says. */
@@ -67,30 +92,32 @@ final class MutatedProduct {
                             .getMethod(method, types)
                             .invoke(null, arguments);
         } catch (InvocationTargetException e) {
+            if (e.getCause() instanceof LinkageError broken) {
+                throw broken; // The mutant did not run, so nothing has caught its bug.
+            }
             return String.valueOf(e.getCause());
         } catch (ReflectiveOperationException e) {
             throw new IllegalStateException(e);
         }
     }
 
-    private static Map<String, byte[]> compiled(String path, String source) throws IOException {
-        JavaCompiler compiler = ToolProvider.getSystemJavaCompiler();
+    private static Map<String, byte[]> compiled(String path, String source) {
+
         StringWriter problems = new StringWriter();
-        try (Output output = new Output(compiler.getStandardFileManager(null, null, null))) {
-            boolean good =
-                    compiler.getTask(
-                                    problems,
-                                    output,
-                                    null,
-                                    List.of("-proc:none", "-nowarn", "-Xlint:none"),
-                                    null,
-                                    List.of(new Source(path, source)))
-                            .call();
-            if (!good) {
-                throw new IllegalStateException(path + " does not compile: " + problems);
-            }
-            return output.classes();
+        Output output = new Output(CLASS_PATH);
+        boolean good =
+                COMPILER.getTask(
+                                problems,
+                                output,
+                                null,
+                                List.of("-proc:none", "-nowarn", "-Xlint:none"),
+                                null,
+                                List.of(new Source(path, source)))
+                        .call();
+        if (!good) {
+            throw new IllegalStateException(path + " does not compile: " + problems);
         }
+        return output.classes();
     }
 
     private static final class Source extends SimpleJavaFileObject {
@@ -137,20 +164,22 @@ final class MutatedProduct {
         }
     }
 
-    /** Loads everything of ours itself, the changed classes from memory; libraries are shared. */
+    /** Loads the changed classes from memory. Shares libraries and the unaffected modules. */
     private static final class Loader extends ClassLoader {
         private static final String OURS = "io.mlog.";
 
         private final Map<String, byte[]> changed;
+        private final List<String> sharedPackages;
 
-        Loader(Map<String, byte[]> changed) {
+        Loader(Map<String, byte[]> changed, List<String> sharedPackages) {
             super(MutatedProduct.class.getClassLoader());
             this.changed = changed;
+            this.sharedPackages = sharedPackages;
         }
 
         @Override
         protected Class<?> loadClass(String name, boolean resolve) throws ClassNotFoundException {
-            if (!name.startsWith(OURS)) {
+            if (!name.startsWith(OURS) || sharedPackages.stream().anyMatch(name::startsWith)) {
                 return super.loadClass(name, resolve);
             }
             synchronized (getClassLoadingLock(name)) {
@@ -160,7 +189,8 @@ final class MutatedProduct {
         }
 
         private Class<?> define(String name) throws ClassNotFoundException {
-            byte[] bytes = changed.get(name);
+            byte[] bytes =
+                    changed.containsKey(name) ? changed.get(name) : ORIGINAL_CLASSES.get(name);
             if (bytes == null) {
                 try (InputStream file =
                         getParent().getResourceAsStream(name.replace('.', '/') + ".class")) {
@@ -168,6 +198,7 @@ final class MutatedProduct {
                         throw new ClassNotFoundException(name);
                     }
                     bytes = file.readAllBytes();
+                    ORIGINAL_CLASSES.put(name, bytes);
                 } catch (IOException e) {
                     throw new UncheckedIOException(e);
                 }

@@ -2,6 +2,7 @@ package io.mlog.simulation;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.mlog.scale.Scale;
 import java.io.BufferedReader;
 import java.io.IOException;
 import java.io.InputStreamReader;
@@ -11,18 +12,20 @@ import java.util.List;
 import java.util.Objects;
 import java.util.concurrent.ThreadLocalRandom;
 import java.util.concurrent.TimeUnit;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.Timeout.ThreadMode;
 
 /**
- * Clusters under faults that seeds choose: nothing acknowledged is lost, whatever happens. How many
- * seeds is set by {@code -Dsimulation.seeds}, where they begin by {@code -Dsimulation.seed}.
+ * Clusters under faults that seeds choose: nothing acknowledged is lost, whatever happens. The
+ * seeds are fixed, unless {@code make simulate} passes its arguments in the {@code simulation.*}
+ * properties.
  */
 final class SimulationTest {
     private static final int EVENTS = Integer.getInteger("simulation.events", 1000);
-    private static final long SEEDS = Long.getLong("simulation.seeds", 5000);
-    private static final String NO_SEED = "";
+    private static final long SEEDS = Long.getLong("simulation.seeds", Scale.of(250, 5000));
+    private static final boolean EXPLORES = Long.getLong("simulation.seeds") != null;
     private static final long TIERED = Simulation.FIRST_TIERING_SEED;
 
     /**
@@ -33,13 +36,12 @@ final class SimulationTest {
 
     @Test
     @Timeout(value = 12, unit = TimeUnit.HOURS, threadMode = ThreadMode.SAME_THREAD)
+    @Tag("scaled")
     void freshSeedsKeepEveryPromise() throws InterruptedException {
-        String wanted = System.getProperty("simulation.seed", NO_SEED);
-        long first =
-                wanted.equals(NO_SEED)
-                        ? ThreadLocalRandom.current().nextLong(1, 1L << 48)
-                        : Long.parseLong(wanted);
-        long further = wanted.equals(NO_SEED) ? SEEDS / PER_TRANSACTIONAL : 0;
+        Long wanted = Long.getLong("simulation.seed");
+        long start = EXPLORES ? ThreadLocalRandom.current().nextLong(1, 1L << 48) : Scale.seed(1);
+        long first = wanted == null ? start : wanted;
+        long further = wanted == null ? SEEDS / PER_TRANSACTIONAL : 0;
         SeedRuns runs = new SeedRuns(EVENTS);
 
         simulate(runs, first, SEEDS);
