@@ -2,13 +2,10 @@ package io.mlog.broker;
 
 import io.mlog.broker.balance.Balancing;
 import io.mlog.broker.config.BrokerConfig;
-import io.mlog.broker.config.BrokerConfigs;
 import io.mlog.broker.config.FlushMethod;
 import io.mlog.broker.config.LiveConfig;
 import io.mlog.broker.config.SchemaSettings;
-import io.mlog.broker.config.Settings;
 import io.mlog.broker.config.StorageConfig;
-import io.mlog.broker.config.StoredConfigs;
 import io.mlog.broker.config.TopicDefaultConfigs;
 import io.mlog.broker.config.TopicDefaults;
 import io.mlog.broker.disk.DiskHealth;
@@ -23,14 +20,11 @@ import io.mlog.broker.feature.FeatureContext;
 import io.mlog.broker.findings.FindingMetrics;
 import io.mlog.broker.findings.PeerSettings;
 import io.mlog.broker.groups.ConsumerGroups;
-import io.mlog.broker.groups.GroupLagMetrics;
 import io.mlog.broker.history.History;
 import io.mlog.broker.http.Readiness;
 import io.mlog.broker.life.ClusterServices;
 import io.mlog.broker.life.FencingRecordService;
-import io.mlog.broker.life.LeadersQuorum;
 import io.mlog.broker.life.MetadataPropagation;
-import io.mlog.broker.life.RemoteCommittedOffsets;
 import io.mlog.broker.life.UpgradeHold;
 import io.mlog.broker.net.FileDescriptors;
 import io.mlog.broker.net.NetworkBrokerClient;
@@ -38,20 +32,12 @@ import io.mlog.broker.net.PeerSecurity;
 import io.mlog.broker.net.Sockets;
 import io.mlog.broker.replica.Replication;
 import io.mlog.broker.schemas.LazyRegistry;
-import io.mlog.broker.schemas.RestoredSchemaIds;
 import io.mlog.broker.security.Security;
-import io.mlog.broker.security.StoredAccess;
 import io.mlog.broker.shares.ShareGroups;
 import io.mlog.broker.tiering.BrokerTiering;
-import io.mlog.broker.tiering.ClusterBackup;
-import io.mlog.broker.tiering.ClusterRestore;
-import io.mlog.broker.tiering.TieringNotices;
 import io.mlog.broker.topics.ClientTopics;
-import io.mlog.broker.topics.DamagedLeads;
-import io.mlog.broker.topics.InitialTopics;
 import io.mlog.broker.topics.IsrProposalSender;
 import io.mlog.broker.topics.LogReports;
-import io.mlog.broker.topics.MetadataPlacement;
 import io.mlog.broker.topics.MetadataTopics;
 import io.mlog.broker.topics.PartitionAdmission;
 import io.mlog.broker.topics.PartitionMemory;
@@ -63,26 +49,27 @@ import io.mlog.cluster.raft.files.QuorumRecovery;
 import io.mlog.core.metadata.command.MetadataLog;
 import io.mlog.core.metadata.image.MetadataImage;
 import io.mlog.core.replication.IsrLimits;
+import io.mlog.core.replication.IsrMember;
 import io.mlog.inspection.NodeFindings;
 import io.mlog.metrics.Metrics;
 import io.mlog.metrics.RequestMetrics;
 import io.mlog.model.ErrorCode;
-import io.mlog.model.Principals;
 import io.mlog.model.TopicId;
 import io.mlog.model.TopicPartition;
+import io.mlog.partitions.Enlister;
 import io.mlog.partitions.HostedPartitions;
 import io.mlog.partitions.LocalRecords;
 import io.mlog.partitions.Partition;
 import io.mlog.partitions.PartitionContext;
 import io.mlog.partitions.ProducerBudget;
+import io.mlog.partitions.RemoteTier;
 import io.mlog.partitions.ReplicaMetrics;
 import io.mlog.partitions.flush.FlushMeter;
 import io.mlog.partitions.flush.Flusher;
 import io.mlog.partitions.flush.GroupFlusher;
 import io.mlog.partitions.flush.JournalFlusher;
-import io.mlog.services.Caller;
 import io.mlog.services.Feature;
-import io.mlog.services.GroupService;
+import io.mlog.services.Feature.Phase;
 import io.mlog.services.MemoryBudget;
 import io.mlog.services.RegisteredBudgets;
 import io.mlog.services.ScheduledTimer;
@@ -94,7 +81,6 @@ import io.mlog.services.Workers.OnFailure;
 import io.mlog.storage.DataDirectory;
 import io.mlog.storage.file.FileCache;
 import io.mlog.storage.file.FileStore;
-import io.mlog.tiering.Tiering;
 import java.io.IOException;
 import java.security.SecureRandom;
 import java.time.Clock;
@@ -111,7 +97,8 @@ import java.util.function.Supplier;
  * Starts the parts of a broker behind its port, step by step. They are closed in reverse order,
  * when a step fails and when the broker stops. One use, one thread; blocks.
  *
- * <p>To add a {@link Feature}, add a line to {@link #beforeRecovery} or {@link #afterRecovery}.
+ * <p>To add a {@link Feature}, add a line to {@link #beforeRecovery}, {@link #afterRecovery} or
+ * {@link #beforeRequests}.
  */
 final class BrokerStart {
     /** Time between two checks of followers by their leaders. */
@@ -144,7 +131,10 @@ final class BrokerStart {
     private final SecureRandom random = new SecureRandom();
     private final HostedPartitions hosted = new HostedPartitions();
 
-    /** The registry needs the topic service, which is created after the partitions. */
+    /** Features get the topic service before the logs are opened. */
+    private final CompletableFuture<Reconciler> recovered = new CompletableFuture<>();
+
+    /** The registry is created after the partitions. */
     private final CompletableFuture<ValueValidation> validation = new CompletableFuture<>();
 
     /**
@@ -176,18 +166,6 @@ final class BrokerStart {
 
     /** This broker as a member of the cluster. */
     private record Member(BrokerRegistration registration, ClusterParticipation participation) {}
-
-    /** The features whose services the partitions and the request handlers use. */
-    private record Providers(
-            Replication replication,
-            ShareGroups shares,
-            ConsumerGroups groups,
-            BrokerTransactions transactions,
-            ProducerIds producerIds,
-            Balancing balancing,
-            Tiering tiering,
-            ClusterBackup backup,
-            ClusterRestore restore) {}
 
     private BrokerStart(Surroundings given) {
         this.given = given;
@@ -249,59 +227,71 @@ final class BrokerStart {
         Member member = join(directory);
         ExecutorService scans =
                 workers.bounded("mlog-scan-", SCAN_THREADS, MAX_WAITING_SCANS, OnFailure.LOG);
-        FeatureContext broker = context(directory, member, scans);
+        ExecutorService previews =
+                workers.bounded("mlog-preview-", 1, MAX_WAITING_PREVIEWS, OnFailure.LOG);
+        FeatureContext broker = context(directory, member, scans, previews);
         Features features = new Features(image -> followSettings(image, broker), metrics, closing);
+        ProducerIds producerIds = new ProducerIds(broker.log());
 
-        Providers providers = beforeRecovery(features, broker, member);
+        beforeRecovery(features, broker, member, producerIds);
         closing.onEnd(scans::shutdownNow);
         limitPartitions(broker);
-        Reconciler reconciler = recover(broker, member, features, providers, recovery);
-        SelfCheck selfCheck = afterRecovery(features, broker, member, providers);
-        // The coordinators write to partitions, so they must stop before the partitions do.
-        closing.onEnd(providers.shares());
-        closing.onEnd(providers.groups());
-        return serve(broker, member, providers, reconciler, selfCheck, features, scans);
+        closing.onEnd(() -> recovered.cancel(false));
+        Reconciler reconciler = recover(broker, member, features, recovery);
+        recovered.complete(reconciler);
+        afterRecovery(features, broker, member);
+
+        // The stop runs these steps from the last to the first.
+        features.onStop(Phase.BEFORE_PARTITIONS_STOP);
+        closing.onEnd(previews::shutdownNow);
+        features.onStop(Phase.AFTER_LAST_REQUEST);
+        closing.onEnd(given.retire()::run);
+        closing.onEnd(member.participation()::depart);
+        features.onStop(Phase.BEFORE_HANDOVER);
+
+        ServiceAssembly assembly = new ServiceAssembly(given, broker, features);
+        assembly.createConfiguredUsersAndTopics();
+        beforeRequests(features, broker);
+        validation.complete(features.service(ValueValidation.class));
+        features.serve();
+        Services services =
+                assembly.services(
+                        member.registration(), reconciler, previews, producerIds, topicDefaults);
+        metrics.add(new FindingMetrics(() -> NodeFindings.all(services, clock.millis()), scans));
+        return new RunningBroker(
+                closing,
+                config.network(),
+                services,
+                features.routes(),
+                scans,
+                given.memory(),
+                broker.timer(),
+                member.registration().founded());
     }
 
     /** The features that partitions need, or that must see the metadata before logs are opened. */
-    private Providers beforeRecovery(Features features, FeatureContext broker, Member member) {
-        ProducerIds producerIds = new ProducerIds(broker.log());
-        Replication replication =
-                features.add(new Replication(broker, client, member.participation()::hint));
+    private void beforeRecovery(
+            Features features, FeatureContext broker, Member member, ProducerIds producerIds) {
+        features.add(new Replication(broker, client, member.participation()::hint));
         features.add(member.participation());
         features.add(new UpgradeHold(live, broker.log()::image));
         features.add(new ListenerRegistration(broker, given.ports().namedAddresses()));
         features.add(new MetadataMetrics(broker.quorum()::quorumLeadership));
-        ShareGroups shares = features.add(new ShareGroups(broker));
-        ConsumerGroups groups = features.add(new ConsumerGroups(broker, shares::storage));
-        BrokerTransactions transactions =
-                features.add(new BrokerTransactions(broker, groups, producerIds));
-        Balancing balancing = features.add(new Balancing(broker));
-        Tiering tiering = features.add(BrokerTiering.of(broker));
-        features.add(new TieringNotices(tiering.status().configured()));
-        ClusterBackup backup = features.add(new ClusterBackup(broker, tiering));
-        ClusterRestore restore =
-                features.add(new ClusterRestore(broker, tiering, backup, RestoredSchemaIds::new));
-        return new Providers(
-                replication,
-                shares,
-                groups,
-                transactions,
-                producerIds,
-                balancing,
-                tiering,
-                backup,
-                restore);
+        var shares = features.add(new ShareGroups(broker));
+        var groups = features.add(new ConsumerGroups(broker, shares::storage));
+        features.add(new BrokerTransactions(broker, groups, producerIds::next));
+        features.add(new Balancing(broker, PartitionMemory::replicaRoom));
+        BrokerTiering.features(broker).forEach(features::add);
     }
 
     /** The features that use open partitions. They are closed before the partitions stop. */
-    private static SelfCheck afterRecovery(
-            Features features, FeatureContext broker, Member member, Providers providers) {
-        LogCompaction compaction = features.add(new LogCompaction(broker));
+    private static void afterRecovery(Features features, FeatureContext broker, Member member) {
+        ConsumerGroups groups = features.service(ConsumerGroups.class);
+        var compaction = features.add(new LogCompaction(broker));
         features.add(new LogMaintenance(broker, compaction));
         features.add(new JournalMaintenance(broker));
-        DiskHealth disk = features.add(new DiskHealth(broker, providers.replication()));
-        return features.add(
+        var disk = features.add(new DiskHealth(broker, features.service(Replication.class)));
+        features.add(
                 new SelfCheck(
                         broker.self().brokerId(),
                         broker.directory(),
@@ -310,8 +300,14 @@ final class BrokerStart {
                         broker.records(),
                         broker.log()::image,
                         member.registration().clusterMembers()::otherCluster,
-                        new MemoryReport(
-                                broker.memory(), () -> providers.groups().usage().fullness())));
+                        new MemoryReport(broker.memory(), () -> groups.usage().fullness())));
+    }
+
+    /** The features that need a broker in service. They are closed first, before the handover. */
+    private void beforeRequests(Features features, FeatureContext broker) {
+        ConsumerGroups groups = features.service(ConsumerGroups.class);
+        features.add(new LazyRegistry(broker, groups.service()));
+        features.add(new History(broker, given.requests(), groups));
     }
 
     private FileCache cachedFiles() {
@@ -360,7 +356,8 @@ final class BrokerStart {
         return new Member(registration, participation);
     }
 
-    private FeatureContext context(DataDirectory directory, Member member, Executor scans) {
+    private FeatureContext context(
+            DataDirectory directory, Member member, Executor scans, Executor previews) {
         FlushMeter flushes = new FlushMeter();
         Flusher flusher =
                 closing.begun(
@@ -376,14 +373,33 @@ final class BrokerStart {
         metrics.add(new ReplicaMetrics(hosted));
         LocalRecords records = new LocalRecords(hosted, timer, scans, clock, given.memory());
         var _ = validation.thenAccept(records::validateBy);
+        IsrMember self = member.registration().identity().asIsrMember();
+        MetadataLog log = member.registration().log();
+        MetadataTopics topics =
+                new MetadataTopics(
+                        log,
+                        index -> recovered.thenCompose(reconciler -> reconciler.actedOn(index)),
+                        hosted,
+                        () -> defaults(live.now().topics()),
+                        new TieringRules(() -> live.now().settings(), topicDefaults),
+                        () -> newTopicId(random),
+                        previews,
+                        new MetadataPropagation(self.brokerId(), log, client)::actedOn);
         return new FeatureContext(
                 live,
-                member.registration().identity().asIsrMember(),
-                member.registration().log(),
+                self,
+                log,
                 member.registration().quorum(),
                 directory,
                 hosted,
                 new FencingRecordService(records),
+                topics,
+                new ClientTopics(
+                        topics,
+                        () -> live.now().topics().keepUnknownConfigs(),
+                        () -> SchemaSettings.topicInUse(live.now().settings())),
+                given.security(),
+                scans,
                 flusher,
                 flushes,
                 timer,
@@ -413,11 +429,7 @@ final class BrokerStart {
 
     /** Opens the logs on the disk, follows the metadata from there on, and enters service. */
     private Reconciler recover(
-            FeatureContext broker,
-            Member member,
-            Features features,
-            Providers providers,
-            ExecutorService recovery)
+            FeatureContext broker, Member member, Features features, ExecutorService recovery)
             throws IOException {
         BrokerRegistration registration = member.registration();
         MetadataLog log = broker.log();
@@ -434,9 +446,9 @@ final class BrokerStart {
                                 config.replication().isrLagRecords(),
                                 config.replication().isrLagMs()),
                         new IsrProposalSender(broker.self(), log, timer),
-                        providers.replication().followers(),
-                        providers.transactions().enlister(),
-                        providers.tiering());
+                        features.service(Replication.class).followers(),
+                        features.service(Enlister.class),
+                        features.service(RemoteTier.class));
         Reconciler reconciler;
         try (recovery) {
             reconciler =
@@ -494,118 +506,6 @@ final class BrokerStart {
                 context,
                 recovery,
                 new RecoveryProgress(given.readiness()));
-    }
-
-    /** Creates the services that answer requests. */
-    private RunningBroker serve(
-            FeatureContext broker,
-            Member member,
-            Providers providers,
-            Reconciler reconciler,
-            SelfCheck selfCheck,
-            Features features,
-            Executor scans) {
-        MetadataLog log = broker.log();
-        int self = broker.self().brokerId();
-        ConsumerGroups groups = providers.groups();
-        BrokerRegistration registration = member.registration();
-        ExecutorService previews =
-                workers.bounded("mlog-preview-", 1, MAX_WAITING_PREVIEWS, OnFailure.LOG);
-        closing.onEnd(previews::shutdownNow);
-        closing.onEnd(providers.backup()::afterLastRequest);
-        closing.onEnd(given.retire()::run);
-        closing.onEnd(member.participation()::depart);
-        closing.onEnd(providers.backup()::beforeHandOver);
-        MetadataPropagation others = new MetadataPropagation(self, log, client);
-        StoredAccess access =
-                new StoredAccess(log, given.security(), given.certificates(), others::actedOn);
-        Caller node = given.security().caller(Principals.NODE, config.node().nodeId());
-        Executor later = again -> broker.timer().after(TICK_MS, again);
-        access.createFirstUser(node, later).join();
-        access.setConfiguredUsers(node, later).join();
-        given.ports().follow(log::image);
-        MetadataTopics topics =
-                new MetadataTopics(
-                        log,
-                        reconciler,
-                        hosted,
-                        () -> defaults(live.now().topics()),
-                        new TieringRules(() -> live.now().settings(), topicDefaults),
-                        () -> newTopicId(random),
-                        previews,
-                        others::actedOn);
-        ClientTopics clientTopics =
-                new ClientTopics(
-                        topics,
-                        () -> live.now().topics().keepUnknownConfigs(),
-                        () -> SchemaSettings.topicInUse(live.now().settings()));
-        new InitialTopics(clientTopics, broker.timer())
-                .create(config.settings().find(Settings.CREATE_TOPICS).orElse(List.of()))
-                .join();
-        providers.shares().serve(topics);
-        GroupService groupService =
-                groups.service(self, topics, clientTopics, log::barrier, broker.timer());
-        metrics.add(new GroupLagMetrics(groups::coordinates, groupService, broker, scans, clock));
-        LazyRegistry registry =
-                features.add(new LazyRegistry(broker, topics, groupService, given.security()));
-        validation.complete(registry);
-        Services services =
-                new Services(
-                        broker.records(),
-                        providers.replication().sessions(),
-                        clientTopics,
-                        new MetadataPlacement(
-                                log,
-                                broker.quorum(),
-                                reconciler,
-                                new DamagedLeads(broker.self(), log, hosted, broker.timer()),
-                                previews),
-                        providers.balancing(),
-                        groupService,
-                        new RemoteCommittedOffsets(log, client),
-                        providers.transactions().service(topics, groupService),
-                        new LocalBroker(
-                                live,
-                                self,
-                                log,
-                                registration.clusterMembers(),
-                                new LeadersQuorum(broker.quorum(), log, client),
-                                providers.producerIds(),
-                                topicDefaults,
-                                given.ports(),
-                                broker.directory().diskSpace(),
-                                selfCheck,
-                                features,
-                                () -> BrokerTiering.status(providers.tiering(), config.settings())),
-                        new StoredConfigs(
-                                self,
-                                log,
-                                reconciler::actedOn,
-                                new BrokerConfigs(self, live, given.ports().bound()),
-                                groups::configTable),
-                        access,
-                        registry,
-                        closing.begun(
-                                new History(
-                                        new History.Sources(
-                                                broker,
-                                                given.requests(),
-                                                groups::coordinates,
-                                                groupService,
-                                                clock))),
-                        providers.restore(),
-                        providers.shares()::service,
-                        workers);
-        metrics.add(new FindingMetrics(() -> NodeFindings.all(services, clock.millis()), scans));
-        return new RunningBroker(
-                closing,
-                config.network(),
-                services,
-                features.routes(),
-                scans,
-                given.memory(),
-                broker.timer(),
-                registration.founded());
     }
 
     private static MetadataTopics.Defaults defaults(TopicDefaults topics) {

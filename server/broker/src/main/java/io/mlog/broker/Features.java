@@ -3,6 +3,7 @@ package io.mlog.broker;
 import io.mlog.core.metadata.image.MetadataImage;
 import io.mlog.metrics.Metrics;
 import io.mlog.services.Feature;
+import io.mlog.services.Feature.Phase;
 import io.mlog.services.FindingReport;
 import io.mlog.services.HttpRoutes;
 import java.util.ArrayList;
@@ -59,6 +60,36 @@ final class Features {
     /** Adds the findings of every feature. */
     void report(FindingReport report) {
         all.forEach(feature -> feature.report(report));
+    }
+
+    /** The service of this type, which exactly one of the features added so far must offer. */
+    <T> T service(Class<T> type) {
+        List<T> found = new ArrayList<>();
+        for (Feature feature : all) {
+            for (Object service : feature.services()) {
+                if (type.isInstance(service)) {
+                    found.add(type.cast(service));
+                }
+            }
+        }
+        if (found.size() != 1) {
+            throw new IllegalStateException(found.size() + " features offer " + type.getName());
+        }
+        return found.getFirst();
+    }
+
+    /** Tells the features that the broker is about to serve requests. */
+    void serve() {
+        all.reversed().forEach(feature -> feature.entered(Phase.SERVING));
+    }
+
+    /** Adds a phase to the stop. A feature that fails in it does not affect the others. */
+    void onStop(Phase phase) {
+        closing.onEnd(() -> {
+            CloseStack calls = new CloseStack();
+            all.forEach(feature -> calls.onEnd(() -> feature.entered(phase)));
+            calls.all();
+        });
     }
 
     /** The HTTP routes of every feature. */

@@ -21,7 +21,6 @@ import io.mlog.services.FindingReport;
 import io.mlog.services.Health;
 import io.mlog.services.LogDirectory;
 import io.mlog.services.ProducerIdentity;
-import io.mlog.services.RemoteStoreStatus;
 import io.mlog.storage.file.DiskSpace;
 import java.util.ArrayList;
 import java.util.List;
@@ -29,7 +28,6 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
-import java.util.function.Supplier;
 
 /** This broker's data about itself: its configuration, its number, its place in the quorum. */
 final class LocalBroker implements BrokerService {
@@ -45,7 +43,6 @@ final class LocalBroker implements BrokerService {
     private final DiskSpace disk;
     private final SelfCheck selfCheck;
     private final Features features;
-    private final Supplier<RemoteStoreStatus> remoteStore;
 
     LocalBroker(
             LiveConfig live,
@@ -58,8 +55,7 @@ final class LocalBroker implements BrokerService {
             BrokerPorts ports,
             DiskSpace disk,
             SelfCheck selfCheck,
-            Features features,
-            Supplier<RemoteStoreStatus> remoteStore) {
+            Features features) {
         this.features = features;
         this.config = live.now();
         this.live = live;
@@ -72,7 +68,6 @@ final class LocalBroker implements BrokerService {
         this.ports = ports;
         this.disk = disk;
         this.selfCheck = selfCheck;
-        this.remoteStore = remoteStore;
     }
 
     @Override
@@ -213,11 +208,6 @@ final class LocalBroker implements BrokerService {
     @Override
     public boolean autoCreateTopics() {
         return live.now().topics().autoCreate();
-    }
-
-    @Override
-    public RemoteStoreStatus remoteStore() {
-        return remoteStore.get();
     }
 
     @Override

@@ -2,6 +2,7 @@ package io.mlog.broker;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.mlog.core.metadata.image.MetadataImage;
 import io.mlog.metrics.Metrics;
@@ -35,6 +36,14 @@ class FeaturesTest {
         }
 
         @Override
+        public void entered(Phase phase) {
+            events.add(name + " " + phase);
+            if (name.equals("failing")) {
+                throw new IllegalStateException("a bug");
+            }
+        }
+
+        @Override
         public void close() {
             events.add(name + " closed");
         }
@@ -53,6 +62,33 @@ class FeaturesTest {
                 0,
                 Map.of(),
                 MetadataImage.EMPTY.access());
+    }
+
+    @Test
+    void phaseOfTheStopReachesEveryFeatureInReverseOrderEvenIfOneFails() {
+        features.add(new Noting("a", events));
+        features.add(new Noting("failing", events));
+        features.onStop(Feature.Phase.BEFORE_HANDOVER);
+
+        closing.all();
+
+        assertThat(events)
+                .containsExactly(
+                        "failing BEFORE_HANDOVER",
+                        "a BEFORE_HANDOVER",
+                        "failing closed",
+                        "a closed");
+    }
+
+    @Test
+    void serviceMustBeOfferedByExactlyOneFeature() {
+        assertThatThrownBy(() -> features.service(Noting.class))
+                .hasMessageStartingWith("0 features");
+        Noting first = features.add(new Noting("a", events));
+        assertThat(features.service(Noting.class)).isSameAs(first);
+        features.add(new Noting("b", events));
+        assertThatThrownBy(() -> features.service(Noting.class))
+                .hasMessageStartingWith("2 features");
     }
 
     @Test

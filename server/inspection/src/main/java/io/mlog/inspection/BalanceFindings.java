@@ -5,7 +5,8 @@ import io.mlog.core.metadata.balance.Blocker;
 import io.mlog.core.metadata.balance.Move;
 import io.mlog.core.metadata.image.BalanceGoal;
 import io.mlog.model.Plural;
-import io.mlog.protocol.Finding;
+import io.mlog.services.FindingReport.Entry;
+import io.mlog.services.FindingReport.Level;
 import io.mlog.services.text.ByteSize;
 import java.util.ArrayList;
 import java.util.List;
@@ -19,13 +20,13 @@ public final class BalanceFindings {
     private BalanceFindings() {}
 
     /** One finding for each reason why a goal is not reached. */
-    public static List<Finding> blockers(BalanceStatus status, String clusterId) {
+    static List<Entry> blockers(BalanceStatus status, String clusterId) {
         return status.blockers().stream()
                 .map(blocker ->
-                        new Finding(
+                        new Entry(
                                 blocker.cause().weight() == Blocker.Weight.SERIOUS
-                                        ? Finding.WARNING
-                                        : Finding.NOTE,
+                                        ? Level.WARNING
+                                        : Level.ADVICE,
                                 PREFIX + blocker.cause(),
                                 "cluster",
                                 clusterId,
@@ -35,8 +36,8 @@ public final class BalanceFindings {
     }
 
     /** The plan, if there is one, and the blockers. */
-    static List<Finding> all(BalanceStatus status, String clusterId) {
-        List<Finding> findings = new ArrayList<>();
+    public static List<Entry> all(BalanceStatus status, String clusterId) {
+        List<Entry> findings = new ArrayList<>();
         int moves = status.running().size() + status.planned().size();
         if (moves > 0) {
             String reasons =
@@ -47,8 +48,8 @@ public final class BalanceFindings {
                             .map(BalanceGoal::reason)
                             .collect(Collectors.joining(", "));
             findings.add(
-                    new Finding(
-                            Finding.NOTE,
+                    new Entry(
+                            Level.ADVICE,
                             PREFIX + "PLAN",
                             "cluster",
                             clusterId,

@@ -64,7 +64,9 @@ final class BalanceView {
                                 status.planned().stream().map(move -> move(move, false)))
                         .limit(DescribeBalance.MAX_LISTED)
                         .toList(),
-                BalanceFindings.blockers(status, image.clusterId()),
+                BalanceFindings.blockers(status, image.clusterId()).stream()
+                        .map(FeatureFindings::toFinding)
+                        .toList(),
                 pinned.stream().limit(DescribeBalance.MAX_LISTED).toList());
     }
 

@@ -2,25 +2,30 @@ package io.mlog.inspection;
 
 import io.mlog.model.Operation;
 import io.mlog.model.ResourceType;
+import io.mlog.model.TopicPartition;
 import io.mlog.protocol.Finding;
+import io.mlog.protocol.ListFindings;
 import io.mlog.services.Caller;
 import io.mlog.services.FindingReport;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import java.util.OptionalInt;
 
 /** Collects the findings of features that one caller asked for and may see. Not thread-safe. */
 final class FeatureFindings implements FindingReport {
     private final Caller caller;
     private final Optional<String> onlyTopic;
+    private final OptionalInt onlyPartition;
     private final String clusterId;
     private final String nodeId;
     private final boolean ofCluster;
     private final List<Finding> findings = new ArrayList<>();
 
-    FeatureFindings(Caller caller, Optional<String> onlyTopic, String clusterId, String nodeId) {
+    FeatureFindings(Caller caller, ListFindings.Request request, String clusterId, String nodeId) {
         this.caller = caller;
-        this.onlyTopic = onlyTopic;
+        this.onlyTopic = request.topic();
+        this.onlyPartition = request.partition();
         this.clusterId = clusterId;
         this.nodeId = nodeId;
         this.ofCluster =
@@ -33,6 +38,37 @@ final class FeatureFindings implements FindingReport {
 
     List<Finding> all() {
         return findings;
+    }
+
+    @Override
+    public boolean coversCluster() {
+        return ofCluster;
+    }
+
+    @Override
+    public boolean covers(String topic) {
+        return onlyTopic.orElse(topic).equals(topic) && caller.sees(topic);
+    }
+
+    @Override
+    public boolean covers(TopicPartition partition) {
+        return onlyPartition.orElse(partition.partition()) == partition.partition()
+                && covers(partition.topic());
+    }
+
+    @Override
+    public void add(Entry entry) {
+        findings.add(toFinding(entry));
+    }
+
+    static Finding toFinding(Entry entry) {
+        return new Finding(
+                name(entry.level()),
+                entry.cause(),
+                entry.kind(),
+                entry.subject(),
+                entry.partitions(),
+                entry.sentence());
     }
 
     @Override
@@ -51,7 +87,7 @@ final class FeatureFindings implements FindingReport {
 
     @Override
     public void topic(Level level, String cause, String topic, int partitions, String sentence) {
-        if (onlyTopic.orElse(topic).equals(topic) && caller.sees(topic)) {
+        if (covers(topic)) {
             findings.add(new Finding(name(level), cause, "topic", topic, partitions, sentence));
         }
     }

@@ -4,20 +4,16 @@ import io.mlog.core.metadata.image.BrokerImage;
 import io.mlog.core.metadata.image.MetadataImage;
 import io.mlog.core.metadata.image.MetadataLevel;
 import io.mlog.core.metadata.image.PartitionImage;
-import io.mlog.core.metadata.image.TopicConfigs;
 import io.mlog.core.metadata.image.TopicImage;
 import io.mlog.core.producer.SavedProducer;
 import io.mlog.model.Operation;
 import io.mlog.model.Plural;
 import io.mlog.model.ResourceType;
-import io.mlog.model.TopicPartition;
 import io.mlog.protocol.Finding;
 import io.mlog.protocol.ListFindings;
 import io.mlog.services.Caller;
-import io.mlog.services.FindingReport.Level;
 import io.mlog.services.Health;
 import io.mlog.services.PartitionStatus;
-import io.mlog.services.RemoteStoreStatus;
 import io.mlog.services.Services;
 import java.util.ArrayList;
 import java.util.Collection;
@@ -41,8 +37,7 @@ public final class NodeFindings {
     private final long nowMs;
     private final MetadataImage image;
     private final LedLogs logs;
-    private final RemoteFindings remote;
-    private final boolean usesStore;
+
     private final String nodeId;
     private final Map<Integer, Effects> byBroker = new TreeMap<>();
     private final List<Finding> findings = new ArrayList<>();
@@ -64,9 +59,6 @@ public final class NodeFindings {
         this.logs = new LedLogs(services);
         BrokerImage self = image.brokers().get(services.broker().brokerId());
         this.nodeId = self == null ? "this broker" : self.nodeId();
-        RemoteStoreStatus store = services.broker().remoteStore();
-        this.remote = new RemoteFindings(nodeId, store, image.level());
-        this.usesStore = store.configured() || !image.remote().logs().isEmpty();
     }
 
     /** Returns every finding of this broker. May wait for the locks of partitions. */
@@ -98,26 +90,13 @@ public final class NodeFindings {
                             0,
                             "The cluster has no controller: topic changes and leader elections are unavailable until a majority of the voters can reach each other. If that majority is lost for good, stop the remaining brokers, and in the data directory of one of them run mlog cluster recover $PWD."));
         }
-        boolean ofCluster =
-                request.topic().isEmpty()
-                        && caller.may(
-                                Operation.DESCRIBE,
-                                ResourceType.CLUSTER,
-                                ResourceType.CLUSTER_NAME);
-        findings.addAll(remote.all(ofCluster));
-        if (ofCluster) {
-            services.balance()
-                    .lastStatus()
-                    .ifPresent(status ->
-                            findings.addAll(BalanceFindings.all(status, image.clusterId())));
-        }
         FeatureFindings features =
-                new FeatureFindings(caller, request.topic(), services.broker().clusterId(), nodeId);
+                new FeatureFindings(caller, request, services.broker().clusterId(), nodeId);
         services.broker().report(features);
-        if (ofCluster) {
+        if (features.coversCluster()) {
             LayoutFindings.report(image, caller, features);
             reportUnchecked(caller, features);
-            reportRemovedStore(features);
+
         } else if (request.topic().isEmpty()) {
             findings.add(
                     Finding.notChecked(
@@ -127,20 +106,6 @@ public final class NodeFindings {
         findings.addAll(features.all());
         return new ListFindings.Response(
                 findings, request.stop() ? StopRisks.of(image, services.broker()) : List.of());
-    }
-
-    /** Advice, because the removal may be deliberate. A tiered topic has its own warning. */
-    private void reportRemovedStore(FeatureFindings report) {
-        if (!services.broker().remoteStore().configured()
-                && !image.remote().logs().isEmpty()
-                && image.topicsByName().values().stream()
-                        .noneMatch(topic -> TopicConfigs.enablesTiering(topic.configs()))) {
-            report.broker(
-                    Level.ADVICE,
-                    "STORE_REMOVED",
-                    "%s has no remote store, so it no longer backs up group offsets, schemas and metadata. To continue the backup, restart it with its other settings and the store: mlog server --remote-store=URL."
-                            .formatted(nodeId));
-        }
     }
 
     private void reportUnchecked(Caller caller, FeatureFindings report) {
@@ -174,9 +139,7 @@ public final class NodeFindings {
             boolean explained = blame(partition, minIsr);
             leaderless += !partition.hasLeader() && !explained ? 1 : 0;
             tooFew += partition.replicas().size() < minIsr ? 1 : 0;
-            if (usesStore) {
-                noteRemote(topic, partition);
-            }
+
             if (logs.summary(topic, partition.partition())
                     .filter(log -> !log.unremarkable())
                     .isPresent()) {
@@ -204,22 +167,6 @@ public final class NodeFindings {
                             .formatted(topic.name()));
         }
         logs(topic, led);
-        if (TopicConfigs.enablesTiering(topic.configs())) {
-            remote.enabled(topic.name());
-        }
-    }
-
-    /** Followers use the remote store too, so this is not limited to the led partitions. */
-    private void noteRemote(TopicImage topic, PartitionImage partition) {
-        TopicPartition name = new TopicPartition(topic.name(), partition.partition());
-        boolean leads = partition.leader() == services.broker().brokerId();
-        services.records()
-                .summary(name)
-                .filter(summary -> !summary.unremarkable())
-                .flatMap(_ -> services.records().status(name))
-                .filter(PartitionStatus::online)
-                .flatMap(PartitionStatus::remote)
-                .ifPresent(state -> remote.replica(name, leads, state));
     }
 
     /** Counts the partition for the brokers that it lacks; true when one of them is away. */

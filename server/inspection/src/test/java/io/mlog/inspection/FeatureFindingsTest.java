@@ -3,14 +3,29 @@ package io.mlog.inspection;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.mlog.fixtures.FakeCaller;
+import io.mlog.model.TopicPartition;
 import io.mlog.protocol.Finding;
+import io.mlog.protocol.ListFindings;
 import io.mlog.services.Caller;
 import io.mlog.services.FindingReport.Level;
 import java.util.List;
 import java.util.Optional;
+import java.util.OptionalInt;
 import org.junit.jupiter.api.Test;
 
 final class FeatureFindingsTest {
+    @Test
+    void reportOnOnePartitionCoversNothingElse() {
+        var request = new ListFindings.Request(Optional.of("orders"), OptionalInt.of(1), false);
+        FeatureFindings report =
+                new FeatureFindings(Caller.UNRESTRICTED, request, "cluster", "node-1");
+
+        assertThat(report.covers(new TopicPartition("orders", 1))).isTrue();
+        assertThat(report.covers(new TopicPartition("orders", 0))).isFalse();
+        assertThat(report.covers(new TopicPartition("clicks", 1))).isFalse();
+        assertThat(report.coversCluster()).isFalse();
+    }
+
     @Test
     void aCallerSeesOnlyTheSubjectsThatItMayDescribe() {
         assertThat(subjects(owner("orders"), Optional.empty())).containsExactly("orders");
@@ -24,7 +39,12 @@ final class FeatureFindingsTest {
     }
 
     private static List<String> subjects(Caller caller, Optional<String> topic) {
-        FeatureFindings report = new FeatureFindings(caller, topic, "cluster", "node-1");
+        FeatureFindings report =
+                new FeatureFindings(
+                        caller,
+                        new ListFindings.Request(topic, OptionalInt.empty(), false),
+                        "cluster",
+                        "node-1");
         report.cluster(Level.WARNING, "CAUSE", "");
         report.broker(Level.WARNING, "CAUSE", "");
         report.topic(Level.WARNING, "CAUSE", "orders", 0, "");

@@ -2,7 +2,6 @@ package io.mlog.services;
 
 import io.mlog.core.metadata.balance.BalanceStatus;
 import io.mlog.core.metadata.balance.DiskReport;
-import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 
 /** The balancer, which runs on the controller. Any thread. */
@@ -14,9 +13,6 @@ public interface BalanceService {
      * @param start whether to carry the plan out now
      */
     CompletableFuture<BalanceStatus> plan(boolean start);
-
-    /** The last status; empty unless this is the controller of several brokers. Does not block. */
-    Optional<BalanceStatus> lastStatus();
 
     /** This broker's own report for the controller. Takes a pass over its replicas, without I/O. */
     DiskReport diskReport(boolean withReplicas);

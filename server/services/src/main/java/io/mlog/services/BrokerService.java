@@ -64,9 +64,6 @@ public interface BrokerService {
     /** Whether requests for unknown topics may create them. */
     boolean autoCreateTopics();
 
-    /** This broker's use of the remote store. */
-    RemoteStoreStatus remoteStore();
-
     /** Adds the findings of this broker's features. */
     default void report(FindingReport report) {}
 }

@@ -13,6 +13,28 @@ import java.util.List;
  * reverse order. A feature that is added to a running broker first receives the latest images.
  */
 public interface Feature extends MetricSource, AutoCloseable {
+    /** The steps of a broker's life after its partitions have opened, in order. */
+    enum Phase {
+        /** The broker is about to serve its first request. */
+        SERVING,
+        /** The broker is stopping, and still leads its partitions. */
+        BEFORE_HANDOVER,
+        /** Other brokers have taken over, and every accepted request has its response. */
+        AFTER_LAST_REQUEST,
+        /** The last moment at which a feature can write to a partition. */
+        BEFORE_PARTITIONS_STOP
+    }
+
+    /**
+     * The objects through which the rest of the broker calls the feature. They are found by type.
+     */
+    default List<Object> services() {
+        return List.of(this);
+    }
+
+    /** Called in the reverse order of the features. May block. A failed start skips phases. */
+    default void entered(Phase phase) {}
+
     /**
      * Takes a new image after the broker's settings have followed it, and before any partition acts
      * on it. Must not block.

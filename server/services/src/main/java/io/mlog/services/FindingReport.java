@@ -1,5 +1,7 @@
 package io.mlog.services;
 
+import io.mlog.model.TopicPartition;
+
 /**
  * Receives the findings of a {@link Feature}, for {@code mlog why}, the console and the alerts. The
  * report omits the findings that its reader is not allowed to see.
@@ -18,6 +20,31 @@ public interface FindingReport {
         /** A recommendation, which raises no alert. */
         ADVICE
     }
+
+    /**
+     * A finding with all its fields.
+     *
+     * @param kind of the subject: cluster, broker, topic or group
+     */
+    record Entry(
+            Level level,
+            String cause,
+            String kind,
+            String subject,
+            int partitions,
+            String sentence) {}
+
+    /** Whether the reader asked about the whole cluster, and may describe it. */
+    boolean coversCluster();
+
+    /** Whether the reader asked about this topic, and may see it. */
+    boolean covers(String topic);
+
+    /** Whether the reader asked about this partition, and may see it. */
+    boolean covers(TopicPartition partition);
+
+    /** Adds a finding unfiltered. It must describe only what this report covers. */
+    void add(Entry finding);
 
     /** Adds a finding about the whole cluster. */
     void cluster(Level level, String cause, String sentence);

@@ -5,6 +5,7 @@ import java.nio.ByteBuffer;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Consumer;
+import java.util.function.Supplier;
 
 /**
  * Delivers the records of the partitions that this broker leads to share groups. Membership is the
@@ -17,6 +18,9 @@ import java.util.function.Consumer;
  * not belong to a member of the group, and the partition need not be assigned to it.
  */
 public interface ShareService {
+    /** Starts share groups on its first call. */
+    interface Source extends Supplier<ShareService> {}
+
     /** Longest member ID, in characters. Longer ones get INVALID_REQUEST. */
     int MAX_MEMBER_ID_LENGTH = 255;
 

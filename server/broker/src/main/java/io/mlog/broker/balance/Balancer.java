@@ -140,7 +140,7 @@ public final class Balancer implements QuorumListener, AutoCloseable {
         return result;
     }
 
-    /** See {@link BalanceService#lastStatus}. */
+    /** Empty unless this is the controller of several brokers. Does not block. */
     public Optional<BalanceStatus> lastStatus() {
         return status;
     }

@@ -1,13 +1,13 @@
 package io.mlog.broker.balance;
 
 import io.mlog.broker.feature.FeatureContext;
-import io.mlog.broker.topics.PartitionMemory;
 import io.mlog.core.metadata.balance.BalanceStatus;
 import io.mlog.core.metadata.balance.Blocker;
 import io.mlog.core.metadata.balance.DiskReport;
 import io.mlog.core.metadata.image.BrokerImage;
 import io.mlog.core.metadata.image.MetadataImage;
 import io.mlog.core.metadata.image.PartitionImage;
+import io.mlog.inspection.BalanceFindings;
 import io.mlog.metrics.Samples;
 import io.mlog.model.TopicId;
 import io.mlog.model.TopicIdPartition;
@@ -15,6 +15,8 @@ import io.mlog.partitions.Partition;
 import io.mlog.protocol.DescribeDisk;
 import io.mlog.services.BalanceService;
 import io.mlog.services.Feature;
+import io.mlog.services.FindingReport;
+import io.mlog.services.MemoryBudget;
 import io.mlog.services.ScheduledTimer;
 import io.mlog.storage.file.DiskSpace;
 import java.util.Comparator;
@@ -24,6 +26,7 @@ import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
+import java.util.function.ToIntFunction;
 import java.util.stream.Collectors;
 
 /** The balancer as a part of a broker: its thread, the brokers' disk reports and its metrics. */
@@ -32,10 +35,12 @@ public final class Balancing implements Feature, BalanceService {
 
     private final FeatureContext broker;
     private final ScheduledTimer timer;
+    private final ToIntFunction<MemoryBudget> replicaRoom;
     private final Balancer balancer;
 
     /** Starts no thread before this broker is the controller of several brokers. */
-    public Balancing(FeatureContext broker) {
+    public Balancing(FeatureContext broker, ToIntFunction<MemoryBudget> replicaRoom) {
+        this.replicaRoom = replicaRoom;
         this.broker = broker;
         this.timer = broker.workers().timer("mlog-balancer");
         this.balancer =
@@ -54,8 +59,13 @@ public final class Balancing implements Feature, BalanceService {
     }
 
     @Override
-    public Optional<BalanceStatus> lastStatus() {
-        return balancer.lastStatus();
+    public void report(FindingReport report) {
+        if (report.coversCluster()) {
+            balancer.lastStatus()
+                    .ifPresent(status ->
+                            BalanceFindings.all(status, broker.log().image().clusterId())
+                                    .forEach(report::add));
+        }
     }
 
     @Override
@@ -65,7 +75,7 @@ public final class Balancing implements Feature, BalanceService {
         return new DiskReport(
                 disk.usedBytes() + disk.usableBytes(),
                 disk.usedBytes(),
-                PartitionMemory.replicaRoom(broker.memory()),
+                replicaRoom.applyAsInt(broker.memory()),
                 sizes,
                 sizes.isEmpty() ? Map.of() : uploadedBytes());
     }
@@ -127,7 +137,7 @@ public final class Balancing implements Feature, BalanceService {
 
     @Override
     public void collect(Samples samples) {
-        Optional<BalanceStatus> status = lastStatus();
+        Optional<BalanceStatus> status = balancer.lastStatus();
         samples.gauge(
                 "mlog_balance_running_moves",
                 "Moves of the balancer that are in progress; 0 except on the controller.",

@@ -19,10 +19,10 @@ import io.mlog.services.GroupCaller;
 import io.mlog.services.GroupService;
 import io.mlog.services.MarkerCommand;
 import io.mlog.services.NewTopic;
-import io.mlog.services.Timer;
 import io.mlog.services.TopicLoads;
 import io.mlog.services.TopicService;
 import io.mlog.services.Workers.OnFailure;
+import java.time.InstantSource;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Supplier;
 import org.slf4j.Logger;
@@ -38,15 +38,14 @@ public final class ConsumerGroups implements Feature {
     private final LocalCoordinator coordinator;
     private final TopicLoads loads;
     private final GroupsConfig config;
-    private final int offsetsReplicas;
-
-    /** Completes before the first client is served. */
-    private final CompletableFuture<TopicService> clientTopics = new CompletableFuture<>();
+    private final TopicService clientTopics;
+    private final GroupService service;
+    private final GroupLagMetrics lag;
 
     /** Starts nothing yet; {@code shares} is called when the coordinator starts. */
     public ConsumerGroups(FeatureContext broker, Supplier<ShareStorage> shares) {
         config = groupsConfig(broker.config().groups());
-        offsetsReplicas = broker.config().groups().offsetsReplicas();
+        clientTopics = broker.clientTopics();
         loads = new TopicLoads(OffsetsTopic.NAME, "groups", broker.timer());
         coordinator =
                 new LocalCoordinator(
@@ -62,6 +61,25 @@ public final class ConsumerGroups implements Feature {
                                         broker.memory()),
                         broker.workers().coalescing("mlog-groups", OnFailure.STOP_BROKER),
                         broker.fatal());
+        service =
+                new Groups(
+                        broker.self().brokerId(),
+                        broker.topics(),
+                        NewTopic.internal(
+                                InternalTopic.CONSUMER_OFFSETS,
+                                broker.config().groups().offsetsReplicas()),
+                        coordinator,
+                        NoGroups::handle,
+                        NoGroups::whileLoading,
+                        broker.log()::barrier,
+                        broker.timer());
+        lag =
+                new GroupLagMetrics(
+                        coordinator::isPresent,
+                        service,
+                        broker,
+                        broker.scans(),
+                        InstantSource.system());
     }
 
     private static GroupsConfig groupsConfig(GroupConfig config) {
@@ -88,7 +106,7 @@ public final class ConsumerGroups implements Feature {
     }
 
     private CompletableFuture<TopicImage> create(GroupCaller client, NewTopic topic) {
-        return clientTopics
+        return CompletableFuture.completedFuture(clientTopics)
                 .thenCompose(topics -> topics.by(client.access()).create(topic, false))
                 .thenApply(created -> {
                     LOG.info(
@@ -115,29 +133,16 @@ public final class ConsumerGroups implements Feature {
         return coordinator.complete(marker);
     }
 
-    /**
-     * The service that answers clients.
-     *
-     * @param topics that may create the brokers' internal topics
-     * @param forClients the same for clients: they may not
-     * @param barrier catches up with the metadata, or fails
-     */
-    public GroupService service(
-            int brokerId,
-            TopicService topics,
-            TopicService forClients,
-            Supplier<CompletableFuture<Long>> barrier,
-            Timer timer) {
-        clientTopics.complete(forClients);
-        return new Groups(
-                brokerId,
-                topics,
-                NewTopic.internal(InternalTopic.CONSUMER_OFFSETS, offsetsReplicas),
-                coordinator,
-                NoGroups::handle,
-                NoGroups::whileLoading,
-                barrier,
-                timer);
+    /** The service that answers clients. */
+    public GroupService service() {
+        return service;
+    }
+
+    @Override
+    public void entered(Phase phase) {
+        if (phase == Phase.BEFORE_PARTITIONS_STOP) {
+            close();
+        }
     }
 
     /** The number of groups, and how close they are to the memory limit. */
@@ -152,6 +157,7 @@ public final class ConsumerGroups implements Feature {
 
     @Override
     public void collect(Samples samples) {
+        lag.collect(samples);
         GroupUsage usage = usage();
         samples.gauge(
                 "mlog_group_coordinator",

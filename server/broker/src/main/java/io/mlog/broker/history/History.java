@@ -2,12 +2,14 @@ package io.mlog.broker.history;
 
 import io.mlog.broker.config.ConsoleMode;
 import io.mlog.broker.feature.FeatureContext;
+import io.mlog.broker.groups.ConsumerGroups;
 import io.mlog.metrics.RequestMetrics;
 import io.mlog.model.ErrorCode;
 import io.mlog.model.MlogException;
 import io.mlog.model.Operation;
 import io.mlog.model.ResourceType;
 import io.mlog.services.Caller;
+import io.mlog.services.Feature;
 import io.mlog.services.GroupService;
 import io.mlog.services.HistoryService;
 import io.mlog.services.Workers.OnFailure;
@@ -30,7 +32,7 @@ import org.slf4j.LoggerFactory;
  * owns the samples, and is never interrupted, which would close the files of a log. A broker with
  * {@code console=off} takes no samples. Any thread; does not block.
  */
-public final class History implements HistoryService, AutoCloseable {
+public final class History implements HistoryService, Feature {
     private static final Logger LOG = LoggerFactory.getLogger(History.class);
     private static final int MAX_WAITING = 32;
 
@@ -49,7 +51,7 @@ public final class History implements HistoryService, AutoCloseable {
      *
      * @param coordinates whether this broker has started a group coordinator
      */
-    public record Sources(
+    record Sources(
             FeatureContext broker,
             RequestMetrics requests,
             BooleanSupplier coordinates,
@@ -57,9 +59,16 @@ public final class History implements HistoryService, AutoCloseable {
             InstantSource clock) {}
 
     /** Schedules the first sample. */
-    public History(Sources sources) {
+    public History(FeatureContext broker, RequestMetrics requests, ConsumerGroups groups) {
+        sources =
+                new Sources(
+                        broker,
+                        requests,
+                        groups::coordinates,
+                        groups.service(),
+                        InstantSource.system());
         thread = sources.broker().workers().bounded("mlog-history-", 1, MAX_WAITING, OnFailure.LOG);
-        this.sources = sources;
+
         this.startedMs = sources.broker().timer().nowMs();
         this.enabled = sources.broker().config().network().console() != ConsoleMode.OFF;
         if (enabled) {

@@ -2,7 +2,6 @@ package io.mlog.broker.schemas;
 
 import io.mlog.broker.config.SchemaSettings;
 import io.mlog.broker.feature.FeatureContext;
-import io.mlog.broker.security.Security;
 import io.mlog.core.metadata.image.MetadataImage;
 import io.mlog.core.metadata.image.MetadataLevel;
 import io.mlog.model.ErrorCode;
@@ -18,7 +17,6 @@ import io.mlog.services.GroupService;
 import io.mlog.services.HttpRoutes;
 import io.mlog.services.Retry;
 import io.mlog.services.SchemaService;
-import io.mlog.services.TopicService;
 import io.mlog.services.ValueValidation;
 import java.nio.ByteBuffer;
 import java.util.Collections;
@@ -40,20 +38,18 @@ public final class LazyRegistry implements SchemaService, ValueValidation, Featu
             "the schema registry is off on this broker (schema-registry=off)";
 
     private final FeatureContext broker;
-    private final TopicService topics;
+
     private final GroupService groups;
-    private final Security security;
+
     private final AtomicBoolean starting = new AtomicBoolean();
     private final AtomicBoolean leading = new AtomicBoolean();
     private volatile boolean unreadable;
     private final CompletableFuture<RunningRegistry> running = new CompletableFuture<>();
 
-    public LazyRegistry(
-            FeatureContext broker, TopicService topics, GroupService groups, Security security) {
+    public LazyRegistry(FeatureContext broker, GroupService groups) {
         this.broker = broker;
-        this.topics = topics;
+
         this.groups = groups;
-        this.security = security;
     }
 
     /** The topic's leader follows it, so that its IDs are recorded even if no client uses it. */
@@ -115,7 +111,7 @@ public final class LazyRegistry implements SchemaService, ValueValidation, Featu
     }
 
     private Map<String, Integer> lostIds(String topic) {
-        MetadataImage image = topics.metadata();
+        MetadataImage image = broker.topics().metadata();
         if (image.topic(topic).isEmpty()) {
             return image.schemaIds().stored();
         }
@@ -137,7 +133,7 @@ public final class LazyRegistry implements SchemaService, ValueValidation, Featu
                             request.method(),
                             request.uri(),
                             request.body(),
-                            security.caller(principal, host),
+                            broker.callers().caller(principal, host),
                             host),
                     true);
         }
@@ -155,7 +151,7 @@ public final class LazyRegistry implements SchemaService, ValueValidation, Featu
     @Override
     public Decoder decoder(String topic, Caller caller) {
         String name = broker.config().settings().of(SchemaSettings.SCHEMAS_TOPIC);
-        if (!isOff() && topics.metadata().topic(name).isPresent()) {
+        if (!isOff() && broker.topics().metadata().topic(name).isPresent()) {
             return new Decoder() {
                 private @Nullable Decoder real;
 
@@ -221,7 +217,7 @@ public final class LazyRegistry implements SchemaService, ValueValidation, Featu
         if (starting.compareAndSet(false, true)) {
             try {
                 running.completeAsync(
-                        () -> RunningRegistry.start(broker, topics, groups, security),
+                        () -> RunningRegistry.start(broker, groups),
                         task -> broker.workers().start("mlog-schemas-start", task));
             } catch (OutOfMemoryError noThread) {
                 starting.set(false);

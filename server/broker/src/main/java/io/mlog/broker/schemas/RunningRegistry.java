@@ -1,12 +1,10 @@
 package io.mlog.broker.schemas;
 
 import io.mlog.broker.feature.FeatureContext;
-import io.mlog.broker.security.Security;
 import io.mlog.schemas.SchemaRegistry;
 import io.mlog.schemas.log.Worker;
 import io.mlog.services.Caller;
 import io.mlog.services.GroupService;
-import io.mlog.services.TopicService;
 import io.mlog.services.Workers.OnFailure;
 import java.util.concurrent.ExecutorService;
 
@@ -16,15 +14,14 @@ record RunningRegistry(SchemaRegistry registry, ExecutorService thread) {
     /** The client ID of the registry's requests in quotas. */
     private static final String CLIENT_ID = "schema-registry";
 
-    static RunningRegistry start(
-            FeatureContext broker, TopicService topics, GroupService groups, Security security) {
+    static RunningRegistry start(FeatureContext broker, GroupService groups) {
         ExecutorService thread =
                 broker.workers().limitedByCallers("mlog-schemas", 1, OnFailure.LOG);
         SchemaRegistry.Quota quota =
                 new SchemaRegistry.Quota() {
                     @Override
                     public long charge(Caller caller, long workNanos) {
-                        return security.chargeTime(caller, CLIENT_ID, workNanos);
+                        return broker.callers().chargeTime(caller, CLIENT_ID, workNanos);
                     }
 
                     @Override
@@ -32,7 +29,7 @@ record RunningRegistry(SchemaRegistry registry, ExecutorService thread) {
                         return System.nanoTime();
                     }
                 };
-        SchemasTopic topic = new SchemasTopic(broker, topics, groups, thread);
+        SchemasTopic topic = new SchemasTopic(broker, broker.topics(), groups, thread);
         return new RunningRegistry(
                 new SchemaRegistry(
                         topic, new Worker(thread, broker.timer()), broker.memory(), quota),

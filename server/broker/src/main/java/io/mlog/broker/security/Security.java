@@ -10,6 +10,7 @@ import io.mlog.metrics.Samples;
 import io.mlog.model.Principals;
 import io.mlog.model.QuotaKey;
 import io.mlog.services.Caller;
+import io.mlog.services.Callers;
 import io.mlog.services.Workers;
 import java.util.Map;
 import java.util.Optional;
@@ -25,7 +26,7 @@ import org.slf4j.LoggerFactory;
  * What the connections of one broker share to tell who a client is and what it may do. Any thread;
  * starts none before a password is checked.
  */
-public final class Security implements MetricSource, AutoCloseable {
+public final class Security implements Callers, MetricSource, AutoCloseable {
     private final SecurityConfig config;
     private final AuditLog audit;
     private final Authorization authorization;
@@ -116,7 +117,7 @@ public final class Security implements MetricSource, AutoCloseable {
         return audit;
     }
 
-    /** That principal, coming from that IP address; without TLS and logins all are anonymous. */
+    @Override
     public Caller caller(String principal, String host) {
         return authorization.caller(config.isOff() ? Principals.ANONYMOUS : principal, host);
     }
@@ -142,9 +143,7 @@ public final class Security implements MetricSource, AutoCloseable {
         return new ConnectionLogin(this, logins, peer, nowMs);
     }
 
-    /**
-     * Counts time against {@code request_percentage}, and returns the ms to delay the next request.
-     */
+    @Override
     public int chargeTime(Caller caller, String clientId, long nanos) {
         return quotas.charge(caller.principal(), clientId, QuotaKey.REQUEST_PERCENTAGE, nanos);
     }

@@ -16,19 +16,22 @@ import io.mlog.model.Operation;
 import io.mlog.model.ScramMechanism;
 import io.mlog.services.AccessDecision;
 import io.mlog.services.Caller;
+import io.mlog.services.Retry;
 import io.mlog.services.SecurityReport;
 import io.mlog.services.SecurityService;
+import io.mlog.services.Timer;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.Executor;
 import java.util.concurrent.TimeUnit;
 import java.util.function.BiFunction;
 import java.util.function.Supplier;
 
 /** Reads and changes the users, ACLs and quotas in the metadata log. Holds no state; any thread. */
 public final class StoredAccess implements SecurityService {
+    private static final Retry RETRY = Retry.every(500);
+
     private static final int CATCH_UP_MS = 2000;
 
     private final MetadataLog log;
@@ -99,12 +102,11 @@ public final class StoredAccess implements SecurityService {
     /**
      * Creates the user of {@code bootstrap-user} unless the cluster has one. Reads a file.
      *
-     * @param later runs a further attempt, while the metadata cannot take users or cannot be
-     *     written
+     * @param timer runs further attempts, while the metadata cannot take users or cannot be written
      * @return completes with the first attempt
      * @throws io.mlog.broker.config.ConfigRefusedException when the file has no password
      */
-    public CompletableFuture<Void> createFirstUser(Caller self, Executor later) {
+    public CompletableFuture<Void> createFirstUser(Caller self, Timer timer) {
         if (config.firstUser().isEmpty() || !log.image().access().users().isEmpty()) {
             return CompletableFuture.completedFuture(null);
         }
@@ -116,14 +118,14 @@ public final class StoredAccess implements SecurityService {
         return keepTrying(
                 self,
                 new MetadataCommand.ChangeAccess(credentials(first.name(), password), true),
-                later);
+                timer);
     }
 
     /**
      * Sets the passwords of {@code jaas-users} that differ from the stored ones; otherwise as
      * above.
      */
-    public CompletableFuture<Void> setConfiguredUsers(Caller self, Executor later) {
+    public CompletableFuture<Void> setConfiguredUsers(Caller self, Timer timer) {
         AccessImage stored = log.image().access();
         List<AccessEdit> edits = new ArrayList<>();
         config.users()
@@ -135,7 +137,7 @@ public final class StoredAccess implements SecurityService {
                 });
         return edits.isEmpty()
                 ? CompletableFuture.completedFuture(null)
-                : keepTrying(self, new MetadataCommand.ChangeAccess(edits, false), later);
+                : keepTrying(self, new MetadataCommand.ChangeAccess(edits, false), timer);
     }
 
     private static List<AccessEdit> credentials(String user, String password) {
@@ -150,12 +152,16 @@ public final class StoredAccess implements SecurityService {
     }
 
     private CompletableFuture<Void> keepTrying(
-            Caller self, MetadataCommand.ChangeAccess command, Executor later) {
-        return submit(self, command)
-                .exceptionally(notYet -> {
-                    later.execute(() -> keepTrying(self, command, later));
-                    return null;
+            Caller self, MetadataCommand.ChangeAccess command, Timer timer) {
+        CompletableFuture<Void> attempted = new CompletableFuture<>();
+        RETRY.run(
+                timer,
+                () -> submit(self, command),
+                (_, failure, _) -> {
+                    attempted.complete(null);
+                    return failure != null;
                 });
+        return attempted;
     }
 
     private CompletableFuture<Void> submit(Caller caller, MetadataCommand.ChangeAccess command) {

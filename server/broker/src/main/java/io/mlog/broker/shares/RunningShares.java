@@ -23,7 +23,8 @@ import java.util.concurrent.CompletableFuture;
 /** Share groups after their start. */
 record RunningShares(Shares shares) {
 
-    static RunningShares start(FeatureContext broker, TopicService topics) {
+    static RunningShares start(FeatureContext broker) {
+        TopicService topics = broker.topics();
         InternalTopicCreation stateTopic =
                 new InternalTopicCreation(
                         topics,

@@ -11,7 +11,6 @@ import io.mlog.model.MlogException;
 import io.mlog.services.Feature;
 import io.mlog.services.FindingReport;
 import io.mlog.services.ShareService;
-import io.mlog.services.TopicService;
 import io.mlog.shares.delivery.MissedRecords;
 import java.util.Optional;
 import org.jspecify.annotations.Nullable;
@@ -20,23 +19,29 @@ import org.jspecify.annotations.Nullable;
  * Share groups on this broker, which are started by their first request. Until then none of their
  * classes is loaded, and no thread runs. Any thread.
  */
-public final class ShareGroups implements Feature {
+public final class ShareGroups implements Feature, ShareService.Source {
     private final FeatureContext broker;
     private volatile @Nullable RunningShares running;
-    private @Nullable TopicService
-            topics; // guarded by this; null unless the broker serves requests
+    private boolean serving; // guarded by this
 
     public ShareGroups(FeatureContext broker) {
         this.broker = broker;
     }
 
-    /** Allows the start. The service may create the brokers' internal topics. */
-    public synchronized void serve(TopicService service) {
-        topics = service;
+    @Override
+    public void entered(Phase phase) {
+        if (phase == Phase.SERVING) {
+            synchronized (this) {
+                serving = true;
+            }
+        } else if (phase == Phase.BEFORE_PARTITIONS_STOP) {
+            close();
+        }
     }
 
     /** Starts share groups if necessary; throws {@link MlogException} if they are unavailable. */
-    public ShareService service() {
+    @Override
+    public ShareService get() {
         return started().shares();
     }
 
@@ -64,12 +69,12 @@ public final class ShareGroups implements Feature {
         if (reason.isPresent()) {
             throw new MlogException(ErrorCode.UNSUPPORTED_VERSION, reason.get());
         }
-        if (topics == null) {
+        if (!serving) {
             throw new MlogException(ErrorCode.NOT_READY, "the broker is starting or stopping");
         }
         RunningShares current = running;
         if (current == null) {
-            current = RunningShares.start(broker, topics);
+            current = RunningShares.start(broker);
             running = current;
             current.shares().acted(broker.log().image());
         }
@@ -110,7 +115,7 @@ public final class ShareGroups implements Feature {
     public void close() {
         RunningShares current;
         synchronized (this) {
-            topics = null;
+            serving = false;
             current = running;
             running = null;
         }

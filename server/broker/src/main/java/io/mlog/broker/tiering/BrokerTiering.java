@@ -4,10 +4,9 @@ import io.mlog.broker.config.BrokerConfig;
 import io.mlog.broker.config.RemoteSettings;
 import io.mlog.broker.config.SchemaSettings;
 import io.mlog.broker.config.SettingValues;
-import io.mlog.broker.config.StoreUrl;
 import io.mlog.broker.feature.FeatureContext;
-import io.mlog.services.RemoteStoreStatus;
-import io.mlog.services.RemoteStoreStatus.Notice;
+import io.mlog.broker.schemas.RestoredSchemaIds;
+import io.mlog.services.Feature;
 import io.mlog.services.ScheduledTimer;
 import io.mlog.services.Workers;
 import io.mlog.services.Workers.OnFailure;
@@ -18,7 +17,6 @@ import io.mlog.tiering.Tiering;
 import io.mlog.tiering.TieringContext;
 import io.mlog.tiering.TieringSettings;
 import io.mlog.tiering.backup.Collector;
-import io.mlog.tiering.identity.StoreGuard;
 import io.mlog.tiering.objects.TransferBuffers;
 import io.mlog.tiering.read.ChunkCache;
 import io.mlog.tiering.read.RemoteReader;
@@ -31,7 +29,7 @@ import java.util.Optional;
 import java.util.Random;
 import java.util.concurrent.ExecutorService;
 
-/** Creates a broker's {@link Tiering}. */
+/** Creates the parts of tiered storage, backup and restore. */
 public final class BrokerTiering {
     private static final String CACHE_DIRECTORY = "remote-cache";
     private static final int REBUILD_THREADS = 8;
@@ -41,28 +39,20 @@ public final class BrokerTiering {
     private BrokerTiering() {}
 
     /** Starts no thread and loads no client before the store is used. */
-    public static Tiering of(FeatureContext broker) {
-        ObjectStores.requireUsable(broker.config().settings());
-        return new Tiering(settings(broker), broker.log(), broker.timer(), () -> context(broker));
+    public static List<Feature> features(FeatureContext broker) {
+        Tiering tiering = of(broker);
+        ClusterBackup backup = new ClusterBackup(broker, tiering);
+        return List.of(
+                tiering,
+                new TieringNotices(tiering.status().configured()),
+                new StoreHealth(broker, tiering),
+                backup,
+                new ClusterRestore(broker, tiering, backup, RestoredSchemaIds::new));
     }
 
-    /** The state of the store, with the result of its last check. */
-    public static RemoteStoreStatus status(Tiering tiering, SettingValues settings) {
-        RemoteStoreStatus status = tiering.status();
-        StoreGuard guard = tiering.guard().orElse(null);
-        StoreUrl url = settings.find(RemoteSettings.STORE).orElse(null);
-        if (guard == null || url == null) {
-            return status;
-        }
-        StoreGuard.Verdict verdict = guard.verdict();
-        return switch (verdict.state()) {
-            case WRONG_STORE -> status.with(Notice.WRONG_STORE, verdict.problem());
-            case FOREIGN_HISTORY -> status.with(Notice.FOREIGN_HISTORY, "");
-            case UNKNOWN, CONFIRMED ->
-                    guard.isRestorable()
-                            ? status.with(Notice.BACKUP_AVAILABLE, url.toString())
-                            : status;
-        };
+    private static Tiering of(FeatureContext broker) {
+        ObjectStores.requireUsable(broker.config().settings());
+        return new Tiering(settings(broker), broker.log(), broker.timer(), () -> context(broker));
     }
 
     static TieringSettings settings(FeatureContext broker) {

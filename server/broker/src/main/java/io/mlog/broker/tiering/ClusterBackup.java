@@ -124,8 +124,17 @@ public final class ClusterBackup implements Feature, BackupService {
                 .isPresent();
     }
 
+    @Override
+    public void entered(Phase phase) {
+        if (phase == Phase.BEFORE_HANDOVER) {
+            beforeHandOver();
+        } else if (phase == Phase.AFTER_LAST_REQUEST) {
+            afterLastRequest();
+        }
+    }
+
     /** Uploads what no other broker takes over, while this broker still votes. Blocks. */
-    public void beforeHandOver() {
+    private void beforeHandOver() {
         // Of two brokers that stop together, at least one learns that the other is stopping.
         local.stopping();
         int self = broker.self().brokerId();
@@ -150,7 +159,7 @@ public final class ClusterBackup implements Feature, BackupService {
     }
 
     /** Completes the backup of the only running broker, which no longer accepts writes. Blocks. */
-    public void afterLastRequest() {
+    private void afterLastRequest() {
         if (!ranAtStop && whyInactive().isEmpty()) {
             new FinalBackup(broker.timer()).await(start((_, _) -> true));
         }

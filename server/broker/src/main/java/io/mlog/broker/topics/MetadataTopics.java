@@ -26,6 +26,7 @@ import java.util.concurrent.CompletionException;
 import java.util.concurrent.Executor;
 import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.TimeUnit;
+import java.util.function.LongFunction;
 import java.util.function.Supplier;
 
 /**
@@ -38,7 +39,7 @@ public final class MetadataTopics implements TopicService {
     private static final int CATCH_UP_MS = 2000;
 
     private final MetadataLog log;
-    private final Reconciler reconciler;
+    private final LongFunction<CompletableFuture<MetadataImage>> reconciled;
     private final HostedPartitions hosted;
     private final Supplier<Defaults> defaults;
     private final TieringRules tiering;
@@ -75,13 +76,14 @@ public final class MetadataTopics implements TopicService {
     /**
      * Submits to {@code log}.
      *
+     * @param reconciled see {@link Reconciler#actedOn}
      * @param newTopicIds gives random ids
      * @param previews runs validations; bounded, rejecting when full
      * @param others the other brokers, which must have a new partition, too, before it is announced
      */
     public MetadataTopics(
             MetadataLog log,
-            Reconciler reconciler,
+            LongFunction<CompletableFuture<MetadataImage>> reconciled,
             HostedPartitions hosted,
             Supplier<Defaults> defaults,
             TieringRules tiering,
@@ -89,7 +91,7 @@ public final class MetadataTopics implements TopicService {
             Executor previews,
             Others others) {
         this.log = log;
-        this.reconciler = reconciler;
+        this.reconciled = reconciled;
         this.hosted = hosted;
         this.defaults = defaults;
         this.tiering = tiering;
@@ -105,8 +107,8 @@ public final class MetadataTopics implements TopicService {
 
     @Override
     public CompletableFuture<Long> actedOn(long index, long timeoutMs) {
-        return reconciler
-                .actedOn(index)
+        return reconciled
+                .apply(index)
                 .orTimeout(timeoutMs, TimeUnit.MILLISECONDS)
                 .handle((image, failure) -> {
                     if (image == null) {
@@ -122,7 +124,7 @@ public final class MetadataTopics implements TopicService {
     @Override
     public CompletableFuture<MetadataImage> caughtUp() {
         return log.barrier()
-                .thenCompose(reconciler::actedOn)
+                .thenCompose(reconciled::apply)
                 .orTimeout(CATCH_UP_MS, TimeUnit.MILLISECONDS)
                 .exceptionally(failure -> log.image());
     }
@@ -177,8 +179,8 @@ public final class MetadataTopics implements TopicService {
         Throwable cause = MlogException.causeOf(failure);
         if (cause instanceof MlogException refusal
                 && refusal.code() == ErrorCode.TOPIC_ALREADY_EXISTS) {
-            return reconciler
-                    .actedOn(log.appliedIndex())
+            return reconciled
+                    .apply(log.appliedIndex())
                     .thenApply(image -> image.topic(topic).orElseThrow(() -> refusal));
         }
         return CompletableFuture.failedFuture(cause);
@@ -280,8 +282,8 @@ public final class MetadataTopics implements TopicService {
         return log.submit(command)
                 .thenApply(MetadataTopics::done)
                 .thenCompose(done ->
-                        reconciler
-                                .actedOn(done.index())
+                        reconciled
+                                .apply(done.index())
                                 .thenApply(image -> hostedHere(topicOf(done), image))
                                 .exceptionally(failure -> decidedAnyhow(done, failure))
                                 .thenCompose(topic -> knownElsewhere(command, done, topic)));

@@ -163,7 +163,7 @@ class MetadataTopicsTest {
     private MetadataTopics topics(Executor executor) {
         return new MetadataTopics(
                 log,
-                reconciler,
+                reconciler::actedOn,
                 hosted,
                 () -> new MetadataTopics.Defaults(true, 1),
                 new TieringRules(BrokerConfig.ofFlags()::settings, Map::of),

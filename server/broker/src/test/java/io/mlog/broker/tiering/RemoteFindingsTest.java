@@ -1,10 +1,11 @@
-package io.mlog.inspection;
+package io.mlog.broker.tiering;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.mlog.core.metadata.image.MetadataLevel;
 import io.mlog.model.TopicPartition;
-import io.mlog.protocol.Finding;
+import io.mlog.services.FindingReport.Entry;
+import io.mlog.services.FindingReport.Level;
 import io.mlog.services.PartitionStatus.Remote;
 import io.mlog.services.RemoteStoreStatus;
 import java.util.List;
@@ -30,7 +31,7 @@ final class RemoteFindingsTest {
         findings.replica(ORDERS, true, waiting(2_000_000, 900_000, true, ""));
         findings.replica(new TopicPartition("z", 1), true, waiting(500_000, 700_000, true, ""));
 
-        Finding finding = only(findings.all(true), "UPLOADS_BEHIND", Finding.WARNING);
+        Entry finding = only(findings.all(true), "UPLOADS_BEHIND", Level.WARNING);
         assertThat(finding.partitions()).isEqualTo(3);
         assertThat(finding.sentence())
                 .startsWith(
@@ -41,7 +42,7 @@ final class RemoteFindingsTest {
     void slowUploadsPointToTheRateLimit() {
         findings.replica(ORDERS, true, waiting(1, 10_800_000, true, ""));
 
-        assertThat(only(findings.all(true), "UPLOADS_BEHIND", Finding.WARNING).sentence())
+        assertThat(only(findings.all(true), "UPLOADS_BEHIND", Level.WARNING).sentence())
                 .contains("3 h behind", "remote-upload-bytes-per-second");
     }
 
@@ -49,7 +50,7 @@ final class RemoteFindingsTest {
     void aFailedReadIsAProblem() {
         findings.replica(ORDERS, false, new Remote(9, 9, 1, 0, 0, false, "", "403", false, false));
 
-        assertThat(only(findings.all(true), "REMOTE_READ_FAILED", Finding.PROBLEM).sentence())
+        assertThat(only(findings.all(true), "REMOTE_READ_FAILED", Level.PROBLEM).sentence())
                 .contains("older records of orders-0", "Last error: 403.");
     }
 
@@ -59,9 +60,9 @@ final class RemoteFindingsTest {
         RemoteFindings running = of(HEALTHY);
         running.replica(ORDERS, true, new Remote(0, 9, 1, 0, 0, false, "", "", true, true));
 
-        assertThat(only(findings.all(true), "LEADER_REBUILDING", Finding.PROBLEM).sentence())
+        assertThat(only(findings.all(true), "LEADER_REBUILDING", Level.PROBLEM).sentence())
                 .contains("rejects reads and writes", "Last error: 403.");
-        assertThat(only(running.all(true), "LEADER_REBUILDING", Finding.PROBLEM).sentence())
+        assertThat(only(running.all(true), "LEADER_REBUILDING", Level.PROBLEM).sentence())
                 .endsWith("needs no action.");
     }
 
@@ -69,7 +70,7 @@ final class RemoteFindingsTest {
     void aFollowerThatWaitsForTheStoreIsReported() {
         findings.replica(ORDERS, false, waiting(0, 0, false, "403"));
 
-        assertThat(only(findings.all(true), "FOLLOWER_NEEDS_STORE", Finding.WARNING).sentence())
+        assertThat(only(findings.all(true), "FOLLOWER_NEEDS_STORE", Level.WARNING).sentence())
                 .contains("replicate orders-0", "403");
     }
 
@@ -77,7 +78,7 @@ final class RemoteFindingsTest {
     void theBackupIsReportedWhenItFailsOrHangsAndOnlyForTheCluster() {
         RemoteStoreStatus failed = new RemoteStoreStatus(true, 3000, "403");
 
-        assertThat(only(of(failed).all(true), "BACKUP_OVERDUE", Finding.WARNING).sentence())
+        assertThat(only(of(failed).all(true), "BACKUP_OVERDUE", Level.WARNING).sentence())
                 .contains("3 s overdue", "403");
         assertThat(of(failed).all(false)).isEmpty();
         assertThat(of(new RemoteStoreStatus(true, 3000, "")).all(true)).isEmpty();
@@ -93,10 +94,10 @@ final class RemoteFindingsTest {
         RemoteFindings upgrading = new RemoteFindings("node-1", HEALTHY, 9);
         upgrading.enabled("orders");
 
-        assertThat(only(storeless.all(true), "TIERING_INACTIVE", Finding.WARNING).sentence())
+        assertThat(only(storeless.all(true), "TIERING_INACTIVE", Level.WARNING).sentence())
                 .isEqualTo(
                         "remote.storage.enable=true has no effect on clicks and 1 other topic, because node-1 has no remote store: set remote-store on every broker.");
-        assertThat(only(upgrading.all(true), "TIERING_INACTIVE", Finding.WARNING).sentence())
+        assertThat(only(upgrading.all(true), "TIERING_INACTIVE", Level.WARNING).sentence())
                 .contains("metadata version 9", "upgrade every broker");
     }
 
@@ -108,8 +109,8 @@ final class RemoteFindingsTest {
         return new Remote(0, 0, 0, bytes, ms, overdue, problem, "", false, false);
     }
 
-    private static Finding only(List<Finding> all, String cause, String level) {
-        assertThat(all).extracting(Finding::cause).containsExactly(cause);
+    private static Entry only(List<Entry> all, String cause, Level level) {
+        assertThat(all).extracting(Entry::cause).containsExactly(cause);
         assertThat(all.getFirst().level()).isEqualTo(level);
         return all.getFirst();
     }

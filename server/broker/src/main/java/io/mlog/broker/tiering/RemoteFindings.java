@@ -1,8 +1,9 @@
-package io.mlog.inspection;
+package io.mlog.broker.tiering;
 
 import io.mlog.model.Plural;
 import io.mlog.model.TopicPartition;
-import io.mlog.protocol.Finding;
+import io.mlog.services.FindingReport.Entry;
+import io.mlog.services.FindingReport.Level;
 import io.mlog.services.PartitionStatus;
 import io.mlog.services.RemoteStoreStatus;
 import io.mlog.services.text.ByteSize;
@@ -30,7 +31,7 @@ final class RemoteFindings {
     private final int level;
     private final List<String> enabled = new ArrayList<>();
     private final List<Replica> troubled = new ArrayList<>();
-    private final List<Finding> findings = new ArrayList<>();
+    private final List<Entry> findings = new ArrayList<>();
 
     private record Replica(TopicPartition name, boolean leads, PartitionStatus.Remote remote) {}
 
@@ -58,7 +59,7 @@ final class RemoteFindings {
      *
      * @param withBackup whether to include the backup of the metadata, which concerns no topic
      */
-    List<Finding> all(boolean withBackup) {
+    List<Entry> all(boolean withBackup) {
         if (withBackup || !enabled.isEmpty()) {
             notice();
         }
@@ -78,15 +79,15 @@ final class RemoteFindings {
             case NONE -> {}
             case WRONG_STORE ->
                     add(
-                            Finding.WARNING,
+                            Level.WARNING,
                             "WRONG_STORE",
                             0,
                             "%s uploads nothing and applies no local retention, because %s. Mount the store, finish copying it, or correct remote-store; every broker must see the same store. Only if the cluster's store is lost for good, and the controller sees its replacement, run mlog remote adopt."
                                     .formatted(node, store.detail()));
             case FOREIGN_HISTORY ->
                     findings.add(
-                            new Finding(
-                                    Finding.WARNING,
+                            new Entry(
+                                    Level.WARNING,
                                     "FOREIGN_HISTORY",
                                     "cluster",
                                     "",
@@ -94,8 +95,8 @@ final class RemoteFindings {
                                     "Another copy of this cluster has written to the remote store, so uploads, backups, deletions and local retention have stopped. Either a clone was started, or this cluster runs on old metadata. To keep the other copy's records, stop this cluster, and use that copy or restore its backup into a new cluster. To keep this cluster and permanently delete what only the other copy has stored, stop that copy and run mlog remote adopt."));
             case BACKUP_AVAILABLE ->
                     findings.add(
-                            new Finding(
-                                    Finding.NOTE,
+                            new Entry(
+                                    Level.ADVICE,
                                     "BACKUP_AVAILABLE",
                                     "cluster",
                                     "",
@@ -125,7 +126,7 @@ final class RemoteFindings {
         }
         String problem = firstProblem(replicas);
         add(
-                Finding.PROBLEM,
+                Level.PROBLEM,
                 "LEADER_REBUILDING",
                 replicas.size(),
                 "%s was elected for %s with a log that is behind the remote store, and rejects reads and writes until the log is rebuilt. %s"
@@ -140,7 +141,7 @@ final class RemoteFindings {
     private void reads(List<Replica> replicas) {
         if (!replicas.isEmpty()) {
             add(
-                    Finding.PROBLEM,
+                    Level.PROBLEM,
                     "REMOTE_READ_FAILED",
                     replicas.size(),
                     "%s cannot read older records of %s from the remote store, so consumers of those records are retrying. %s"
@@ -158,7 +159,7 @@ final class RemoteFindings {
         String problem = firstProblem(replicas);
         long bytes = replicas.stream().mapToLong(each -> each.remote.waitingBytes()).sum();
         add(
-                Finding.WARNING,
+                Level.WARNING,
                 "UPLOADS_BEHIND",
                 replicas.size(),
                 "Uploads from %s to the remote store are %s behind: %s of %s are waiting on the local disk. %s"
@@ -175,7 +176,7 @@ final class RemoteFindings {
     private void followers(List<Replica> replicas) {
         if (!replicas.isEmpty()) {
             add(
-                    Finding.WARNING,
+                    Level.WARNING,
                     "FOLLOWER_NEEDS_STORE",
                     replicas.size(),
                     "%s cannot begin to replicate %s without the remote store. %s"
@@ -191,8 +192,8 @@ final class RemoteFindings {
         RemoteStoreStatus.whyInactive(store.configured(), level, node)
                 .ifPresent(why ->
                         findings.add(
-                                new Finding(
-                                        Finding.WARNING,
+                                new Entry(
+                                        Level.WARNING,
                                         "TIERING_INACTIVE",
                                         "topic",
                                         first,
@@ -206,7 +207,7 @@ final class RemoteFindings {
     private void backup() {
         if (!store.backupProblem().isEmpty() || store.backupLagMs() > SLOW_BACKUP_MS) {
             add(
-                    Finding.WARNING,
+                    Level.WARNING,
                     "BACKUP_OVERDUE",
                     0,
                     "The backup of the metadata by the controller %s is %s overdue, so a restore would lack the latest changes and uploads. %s"
@@ -248,7 +249,7 @@ final class RemoteFindings {
         return minutes < 120 ? minutes + " min" : minutes / 60 + " h";
     }
 
-    private void add(String level, String cause, int partitions, String sentence) {
-        findings.add(new Finding(level, cause, "broker", node, partitions, sentence));
+    private void add(Level level, String cause, int partitions, String sentence) {
+        findings.add(new Entry(level, cause, "broker", node, partitions, sentence));
     }
 }
