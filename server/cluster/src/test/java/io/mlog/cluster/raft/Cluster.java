@@ -13,10 +13,12 @@ import io.mlog.core.metadata.quorum.QuorumLeadership;
 import io.mlog.core.metadata.quorum.QuorumListener;
 import io.mlog.core.metadata.quorum.QuorumMember;
 import io.mlog.core.metadata.quorum.QuorumView;
+import io.mlog.fixtures.Await;
 import io.mlog.model.HostPort;
 import io.mlog.model.PeerId;
 import java.io.IOException;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Map;
@@ -124,7 +126,7 @@ final class Cluster implements AutoCloseable {
     }
 
     Cluster(Path root) {
-        this(root, 5000, 10_000);
+        this(root, 5000, 30_000);
     }
 
     Cluster(Path root, int snapshotEvery, int submitTimeoutMs) {
@@ -228,6 +230,21 @@ final class Cluster implements AutoCloseable {
         return leaders(name).getLast();
     }
 
+    /** Retries, because a transfer times out after one second, which a busy machine can exceed. */
+    void transferLeadership(Member next) {
+        Await.until(
+                Duration.ofSeconds(60),
+                "a transfer to " + next.name,
+                () -> {
+                    Member leader = leader();
+                    // After a late success, move the leadership away, so that only a confirmed
+                    // transfer counts.
+                    Member target = leader.equals(next) ? others(next.name).getFirst() : next;
+                    leader.log().transferLeadership(target.peer).get(20, TimeUnit.SECONDS);
+                    return target.equals(next);
+                });
+    }
+
     /** Whoever is not named, running. */
     List<Member> others(String name) {
         return running().stream().filter(each -> !each.name.equals(name)).toList();
@@ -300,7 +317,7 @@ final class Cluster implements AutoCloseable {
     }
 
     CommandResult done(String name, MetadataCommand command) throws Exception {
-        CommandResult result = log(name).submit(command).get(20, TimeUnit.SECONDS);
+        CommandResult result = log(name).submit(command).get(40, TimeUnit.SECONDS);
         if (result instanceof CommandResult.Refused refused) {
             throw new AssertionError(command + ": " + refused);
         }

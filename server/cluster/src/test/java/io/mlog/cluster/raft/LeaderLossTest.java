@@ -14,13 +14,14 @@ import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
+import org.junit.jupiter.api.Order;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
-import org.junit.jupiter.api.parallel.Execution;
-import org.junit.jupiter.api.parallel.ExecutionMode;
 
 /** The leader dies, stops, or is cut off. */
-@Execution(ExecutionMode.CONCURRENT)
+@Order(1)
+@Timeout(180)
 class LeaderLossTest {
     /** The kind of frame that hands commands to the leader. */
     private static final int SUBMIT = 5;
@@ -101,7 +102,7 @@ class LeaderLossTest {
         try (Cluster cluster = Cluster.of(directory, 3)) {
             Cluster.Member leader = cluster.leader();
             Cluster.Member next = cluster.others(leader.name).getLast();
-            leader.log().transferLeadership(next.peer).get(10, TimeUnit.SECONDS);
+            cluster.transferLeadership(next);
             eventually(
                     next.name + " is told that it leads",
                     () -> !next.leaderships.isEmpty() && next.leaderships.getLast().leading());

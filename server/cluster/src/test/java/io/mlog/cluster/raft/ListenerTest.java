@@ -19,13 +19,14 @@ import org.apache.ratis.proto.RaftProtos.AppendEntriesRequestProto;
 import org.apache.ratis.proto.RaftProtos.LogEntryProto;
 import org.apache.ratis.proto.RaftProtos.RaftConfigurationProto;
 import org.apache.ratis.thirdparty.com.google.protobuf.ByteString;
+import org.junit.jupiter.api.Order;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
-import org.junit.jupiter.api.parallel.Execution;
-import org.junit.jupiter.api.parallel.ExecutionMode;
 
 /** Nodes that listen before they vote, where Ratis needs our corrections. */
-@Execution(ExecutionMode.CONCURRENT)
+@Order(1)
+@Timeout(180)
 class ListenerTest {
     /** The kind of frame that asks for a vote. */
     private static final int REQUEST_VOTE = 1;

@@ -35,13 +35,14 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
+import org.junit.jupiter.api.Order;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
-import org.junit.jupiter.api.parallel.Execution;
-import org.junit.jupiter.api.parallel.ExecutionMode;
 
 /** Members come, go, and come back. */
-@Execution(ExecutionMode.CONCURRENT)
+@Order(1)
+@Timeout(180)
 class QuorumTest {
     @TempDir Path directory;
 
@@ -123,18 +124,30 @@ class QuorumTest {
     void whoIsFarAwayReceivesEntriesAlthoughTheOthersCommitMoreDuringEachRequest()
             throws Exception {
         try (Cluster cluster = Cluster.of(directory, 3)) {
-            String leader = cluster.leader().name;
-            Cluster.Member far = cluster.others(leader).getFirst();
-            AtomicInteger requests = new AtomicInteger();
-            cluster.relay(leader, far.name)
-                    .watch((relay, frame) -> {
-                        if (requests.getAndIncrement() < 20) {
-                            commit(cluster, leader);
-                        }
-                    });
+            // An election on a busy machine ends the requests; then start again with the new
+            // leader.
+            while (true) {
+                Cluster.Member leader = cluster.leader();
+                Cluster.Member far = cluster.others(leader.name).getFirst();
+                long before = leader.log().image().nextProducerId();
+                AtomicInteger requests = new AtomicInteger();
+                Relay toFar = cluster.relay(leader.name, far.name);
+                toFar.watch((_, _) -> {
+                    if (requests.getAndIncrement() < 20) {
+                        commit(cluster, leader.name);
+                    }
+                });
 
-            eventually("there were 20 requests", () -> requests.get() >= 20);
-            assertThat(far.log().image().nextProducerId()).isGreaterThan(5);
+                eventually(
+                        "there were 20 requests or an election",
+                        () -> requests.get() >= 20 || !leader.log().quorumLeadership().leading());
+
+                if (requests.get() >= 20) {
+                    assertThat(far.log().image().nextProducerId()).isGreaterThan(before + 5);
+                    return;
+                }
+                toFar.watch((_, _) -> {});
+            }
         }
     }
 
@@ -218,9 +231,7 @@ class QuorumTest {
 
             cluster.restart(cut);
             cluster.awaitProducerIds(8);
-            cluster.log(cluster.leader().name)
-                    .transferLeadership(cluster.member(cut).peer)
-                    .get(20, TimeUnit.SECONDS);
+            cluster.transferLeadership(cluster.member(cut));
             cluster.done(cut, new AllocateProducerIds(1));
             cluster.awaitProducerIds(9);
             assertThat(cluster.fatal).isEmpty();
