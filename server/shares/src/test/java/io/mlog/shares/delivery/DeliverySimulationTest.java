@@ -34,8 +34,11 @@ class DeliverySimulationTest {
     @ParameterizedTest
     @EnumSource(names = "NOTHING", mode = EnumSource.Mode.EXCLUDE)
     void aMissingSafeguardIsNoticed(Planted planted) {
+        // Few seeds expose a missing lease, so the search begins at one that does.
+        long first = planted == Planted.NO_LEASE ? 253 : 0;
         assertThat(
                         LongStream.range(0, 500)
+                                .map(run -> (first + run) % 500)
                                 .mapToObj(seed -> run(seed, planted).toString())
                                 .anyMatch(each -> each.contains("after its confirmation")))
                 .isTrue();
