@@ -99,7 +99,7 @@ final class DeadLetterBatch implements CommittedReader.Visitor {
      *
      * @param codec of the record's own batch
      */
-    void add(LogRecord record, Codec codec, Room memory) {
+    private void add(LogRecord record, Codec codec, Room memory) {
         boolean fits = builder.append(timestampMs, record.key(), record.value(), headers());
         // As in Kafka, an uncompressed record stays so, unless it would then stop its partition.
         boolean mayCompress = codec != Codec.NONE || letters.waits();
