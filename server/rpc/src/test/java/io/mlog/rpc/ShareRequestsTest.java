@@ -275,7 +275,7 @@ class ShareRequestsTest {
     }
 
     private Optional<ErrorCode> acknowledgeError() {
-        return ((ShareAcknowledge.Response) rpc.responses.getFirst())
+        return ((ShareAcknowledge.Response) rpc.responses.getLast())
                 .partitions()
                 .getFirst()
                 .error()
