@@ -29,6 +29,7 @@ import io.mlog.model.MlogException;
 import io.mlog.model.PeerId;
 import io.mlog.services.AdvertisedAddresses;
 import io.mlog.services.RegisteredBudgets;
+import io.mlog.services.text.ReleasedErrors;
 import io.mlog.storage.DataDirectory;
 import io.mlog.storage.DirectoryIdentity;
 import java.io.IOException;
@@ -65,9 +66,6 @@ record BrokerRegistration(
     private static final long SAY_EVERY_MS = 10_000;
     private static final long ASK_AGAIN_MS = 100;
     private static final long LOOK_AROUND_MS = 1000;
-
-    /** The end of the error for an early registration, which has no error code of its own. */
-    private static final String NOT_CREATED = "the cluster has not been founded";
 
     /** The resources that a start needs. */
     record Start(
@@ -290,7 +288,8 @@ record BrokerRegistration(
         CommandResult registered =
                 untilDone(start, () -> log.submit(registration(start)), clusterMembers);
         while (registered instanceof CommandResult.Refused refused
-                && refused.message().endsWith(NOT_CREATED)) {
+                && (refused.code() == ErrorCode.NOT_READY
+                        || ReleasedErrors.isClusterNotCreated(refused.message()))) {
             // The first node has announced the cluster and has not yet created it.
             TimeUnit.MILLISECONDS.sleep(ASK_AGAIN_MS);
             registered = untilDone(start, () -> log.submit(registration(start)), clusterMembers);

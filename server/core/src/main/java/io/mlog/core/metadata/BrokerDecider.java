@@ -45,8 +45,9 @@ final class BrokerDecider {
     static Decision register(MetadataImage image, RegisterBroker command) {
         checkNames(command);
         if (image.clusterId().isEmpty()) {
+            // Released brokers recognize this error by the end of its message.
             throw new MlogException(
-                    ErrorCode.INVALID_REQUEST,
+                    ErrorCode.NOT_READY,
                     "node %s cannot register: the cluster has not been founded"
                             .formatted(command.nodeId()));
         }
