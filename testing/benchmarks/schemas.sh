@@ -6,7 +6,7 @@ set -e
 root=$(CDPATH= cd -- "$(dirname -- "$0")/../.." && pwd)
 log=$(mktemp)
 trap 'rm -f "$log"' EXIT
-make -s -C "$root" test-one CLASS=SchemaBenchmark OPTS=-Dtest.jvm=-Xmx1g >"$log" 2>&1 || { cat "$log" >&2; exit 1; }
+make -s -C "$root" test-one CLASS=SchemaBenchmark OPTS='-Dtest.jvm=-Xmx1g -Dmlog.scale=1' >"$log" 2>&1 || { cat "$log" >&2; exit 1; }
 echo "| measurement | result |"
 echo "|---|---|"
 grep '^| ' "$log"

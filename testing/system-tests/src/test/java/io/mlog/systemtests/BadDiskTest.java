@@ -50,7 +50,7 @@ class BadDiskTest {
 
     @Test
     @Timeout(300)
-    void writingGoesOnWithoutItAndTheBrokerComesBackByItself() throws Exception {
+    void aBrokerRecoversFromAFullOrStalledDiskAndExitsOnAReadOnlyDisk() throws Exception {
         try (ObservedTopic topic = ObservedTopic.create(cluster, "orders", NODES)) {
             SteadyWriter writer = topic.write(new KafkaSink(cluster.addresses(), "orders"), EVERY);
             for (State state : new State[] {State.FULL, State.STALLED}) {
@@ -71,11 +71,10 @@ class BadDiskTest {
             }
             assertThat(topic.judge(LIMIT)).isEmpty();
         }
+        assertThatAReadOnlyDiskEndsTheBroker();
     }
 
-    @Test
-    @Timeout(120)
-    void aBrokerWhoseDiskTurnsReadOnlyEndsAndSaysWhy() throws Exception {
+    private void assertThatAReadOnlyDiskEndsTheBroker() throws Exception {
         BrokerProcess broker = cluster.node(2);
 
         become(2, State.READ_ONLY);

@@ -3,6 +3,7 @@ package io.mlog.systemtests;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.mlog.fixtures.Await;
+import io.mlog.scale.Scale;
 import io.mlog.systemtests.harness.BadInput;
 import io.mlog.systemtests.harness.BrokerProcess;
 import io.mlog.systemtests.harness.JsonRpc;
@@ -71,7 +72,7 @@ class BadInputTest {
     @Test
     @Timeout(120)
     void threeThousandBadConnectionsCostLittleMemory() throws Exception {
-        long seed = System.nanoTime();
+        long seed = Scale.seed(1);
         System.out.println("seed " + seed);
         SplittableRandom random = new SplittableRandom(seed);
         long before = broker.stat().rssBytes();

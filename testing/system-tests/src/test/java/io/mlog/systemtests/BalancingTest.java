@@ -10,6 +10,7 @@ import io.mlog.protocol.DescribeCluster;
 import io.mlog.protocol.DescribeTopic;
 import io.mlog.protocol.Finding;
 import io.mlog.protocol.LeaveCluster;
+import io.mlog.scale.Scale;
 import io.mlog.systemtests.harness.ClusterProcesses;
 import io.mlog.systemtests.harness.ClusterView;
 import io.mlog.systemtests.harness.Commands;
@@ -26,9 +27,9 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.Comparator;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.IntFunction;
 import java.util.function.Predicate;
 import java.util.stream.IntStream;
@@ -46,6 +47,7 @@ import org.junit.jupiter.api.io.TempDir;
 class BalancingTest {
     private static final Duration LIMIT = Duration.ofMinutes(2);
     private static final int MB = 1_000_000;
+    private static final int DISK_BYTES = Scale.of(250, 1000) * MB;
 
     @TempDir private Path folder;
     private ClusterProcesses cluster;
@@ -91,7 +93,6 @@ class BalancingTest {
     }
 
     @Test
-    @Tag("slow")
     void movesKeepTheRateLimitAndContinueUnderANewController() throws Exception {
         start(
                 folders(3),
@@ -119,12 +120,10 @@ class BalancingTest {
                 });
 
         assertThat(replicas()).containsOnly(18);
-        assertThat(IntStream.range(0, 24))
-                .allSatisfy(partition -> assertThat(count("orders", partition)).isEqualTo(20));
+        assertThat(recordsByPartition("orders")).hasSize(24).containsOnly(20);
     }
 
     @Test
-    @Tag("slow")
     void aRollingRestartMovesNothingAndADeadVoterIsReplacedAndReturns() throws Exception {
         start(folders(4), node -> "rack-" + node, "balance-settle-ms=0");
         admin.createTopic("orders", 8, 3, Map.of());
@@ -154,12 +153,10 @@ class BalancingTest {
         cluster.startAgain(List.of(number(dead)));
         Await.until(
                 LIMIT, dead + " has its share again", () -> replicas().equals(List.of(6, 6, 6, 6)));
-        assertThat(IntStream.range(0, 8))
-                .allSatisfy(partition -> assertThat(count("orders", partition)).isEqualTo(10));
+        assertThat(recordsByPartition("orders")).hasSize(8).containsOnly(10);
     }
 
     @Test
-    @Tag("slow")
     void aLostRackRaisesAnAlertAndLeavingBrokersKeepThreeRacks() throws Exception {
         IntFunction<String> rack = node -> "zone-" + (node + 1) / 2;
         start(folders(6), rack, "balance-settle-ms=0", "balance-offline-ms=10000");
@@ -198,25 +195,14 @@ class BalancingTest {
     }
 
     @Test
-    @Tag("slow")
-    void aVoterMovesToARackThatHasNone() throws Exception {
-        start(folders(3), node -> "zone-" + (node + 1) / 2);
-
-        cluster.join(folder);
-
-        Await.until(LIMIT, "the new rack has a voter", () -> voters().contains("node-4"));
-        assertThat(voters()).hasSize(3).contains("node-3");
-        admin.createTopic("orders", 4, 3, Map.of());
-        assertThat(admin.describeCluster().nodes())
-                .hasSize(4)
-                .allMatch(node -> node.state().equals("up"));
+    void pinsHoldReplicasADecommissioningIsCancelledAndANewRackGetsAVoter() throws Exception {
+        start(folders(3), node -> "zone-" + (node + 1) / 2, "balance-settle-ms=0");
+        pinnedPartitionsStayUntilTheyAreUnpinned();
+        aDecommissioningCanBeCancelled();
+        aVoterMovesToARackThatHasNone();
     }
 
-    @Test
-    @Tag("slow")
-    void pinnedPartitionsStayUntilTheyAreUnpinnedAndADecommissioningCanBeCancelled()
-            throws Exception {
-        start(folders(3), node -> "rack-" + node, "balance-settle-ms=0");
+    private void pinnedPartitionsStayUntilTheyAreUnpinned() throws Exception {
         admin.createTopic("orders", 6, 1, Map.of());
         run("topic", "reassign", "orders", "--to", "node-1", "--wait", "60").ok();
         assertThat(run("cluster", "balance", "--apply", "--wait", "60").ok().out())
@@ -226,7 +212,9 @@ class BalancingTest {
         run("topic", "reassign", "orders", "--unpin").ok();
         Await.until(
                 LIMIT, "all brokers share the topic", () -> replicas().equals(List.of(2, 2, 2)));
+    }
 
+    private void aDecommissioningCanBeCancelled() throws Exception {
         assertThat(admin.leave("node-3", false).phase()).isEqualTo(LeaveCluster.Phase.MOVING);
         awaitPlan(
                 "the broker is drained without further requests",
@@ -239,12 +227,24 @@ class BalancingTest {
                 LIMIT, "the broker has its share again", () -> replicas().equals(List.of(2, 2, 2)));
     }
 
+    private void aVoterMovesToARackThatHasNone() throws Exception {
+        configure("balance-settle-ms=300000");
+        cluster.join(folder);
+
+        Await.until(LIMIT, "the new rack has a voter", () -> voters().contains("node-4"));
+        assertThat(voters()).hasSize(3).contains("node-3");
+        admin.createTopic("payments", 4, 3, Map.of());
+        assertThat(admin.describeCluster().nodes())
+                .hasSize(4)
+                .allMatch(node -> node.state().equals("up"));
+    }
+
     @Test
-    @Tag("slow")
+    @Tag("scaled")
     void aDiskAt85PercentFallsTo70UnlessAllDisksAreFull() throws Exception {
-        try (SmallDisk one = SmallDisk.mountOrSkip(folder.resolve("disk1"), 1000L * MB);
-                SmallDisk two = SmallDisk.mountOrSkip(folder.resolve("disk2"), 1000L * MB);
-                SmallDisk three = SmallDisk.mountOrSkip(folder.resolve("disk3"), 1000L * MB)) {
+        try (SmallDisk one = SmallDisk.mountOrSkip(folder.resolve("disk1"), DISK_BYTES);
+                SmallDisk two = SmallDisk.mountOrSkip(folder.resolve("disk2"), DISK_BYTES);
+                SmallDisk three = SmallDisk.mountOrSkip(folder.resolve("disk3"), DISK_BYTES)) {
             List<Path> disks = List.of(one.root(), two.root(), three.root());
             try {
                 start(
@@ -253,7 +253,7 @@ class BalancingTest {
                         "balance=off",
                         "balance-disk-percent=80");
                 admin.createTopic("orders", 30, 1, Map.of());
-                fill("orders", 30, 20 * MB);
+                fill("orders", 30, DISK_BYTES / 50);
                 for (Path disk : disks) {
                     fillTo85Percent(disk);
                 }
@@ -328,10 +328,13 @@ class BalancingTest {
         }
     }
 
-    private int count(String topic, int partition) {
-        AtomicInteger records = new AtomicInteger();
-        KafkaClients.readAll(cluster.addresses(), topic, partition, _ -> records.incrementAndGet());
-        return records.get();
+    private List<Integer> recordsByPartition(String topic) {
+        Map<Integer, Integer> records = new HashMap<>();
+        KafkaClients.readRecords(
+                cluster.addresses(),
+                topic,
+                record -> records.merge(record.partition(), 1, Integer::sum));
+        return List.copyOf(records.values());
     }
 
     private void awaitPlan(String what, Predicate<DescribeBalance.Response> holds) {

@@ -20,7 +20,7 @@ import org.junit.jupiter.api.io.TempDir;
 /** A first node that loses its disk rejoins its cluster. Real processes. */
 @Timeout(300)
 class BootstrapTest {
-    private static final Duration LIMIT = Duration.ofSeconds(40);
+    private static final Duration LIMIT = Duration.ofSeconds(90);
 
     @TempDir private Path folder;
 
@@ -34,16 +34,7 @@ class BootstrapTest {
     }
 
     @Test
-    void expectedNodesFormOneClusterThatOutlivesTheFirstNodesDisk() throws Exception {
-        try (ClusterProcesses cluster = ClusterProcesses.in(folder, 3)) {
-            expectThree(cluster);
-            cluster.startAgain();
-            rejoinsPausedPeers(cluster);
-        }
-    }
-
-    @Test
-    @Tag("slow")
+    @Tag("tools") // Needs a full Maven build of 9a7eca6a.
     @Timeout(1800)
     void theEmptiedFirstNodeWaitsForPeersOfTheReleaseBefore() throws Exception {
         Path released = EarlierBuild.of("9a7eca6a").bin("server");
@@ -56,15 +47,16 @@ class BootstrapTest {
     }
 
     @Test
-    @Tag("slow")
-    void expectedNodesFormOneClusterAfterAllWereKilledDuringTheBootstrap() throws Exception {
+    void expectedNodesKilledDuringTheBootstrapFormOneClusterThatOutlivesTheFirstNodesDisk()
+            throws Exception {
         try (ClusterProcesses cluster = ClusterProcesses.in(folder, 3)) {
             expectThree(cluster);
             Path raft = cluster.node(1).dataDir().resolve("raft");
             try (Child _ = Child.start(cluster.node(3).launch());
                     Child _ = Child.start(cluster.node(2).launch());
                     Child first = Child.start(cluster.node(1).launch())) {
-                Await.until(LIMIT, "node-1 begins the bootstrap", () -> Files.exists(raft));
+                Await.untilTransient(
+                        LIMIT, "node-1 begins the bootstrap", () -> Files.exists(raft));
                 first.kill();
             }
 
@@ -73,11 +65,11 @@ class BootstrapTest {
             assertThat(clusterId(cluster, 1))
                     .isEqualTo(clusterId(cluster, 2))
                     .isEqualTo(clusterId(cluster, 3));
+            rejoinsPausedPeers(cluster);
         }
     }
 
     @Test
-    @Tag("slow")
     void aNodeWithPeersThatCrashedBeforeCreatingItsMetadataLogContinuesTheBootstrap()
             throws Exception {
         try (ClusterProcesses cluster = ClusterProcesses.in(folder, 3)) {

@@ -3,6 +3,7 @@ package io.mlog.systemtests;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.mlog.fixtures.Await;
+import io.mlog.scale.Scale;
 import io.mlog.systemtests.harness.BrokerProcess;
 import io.mlog.systemtests.harness.Child;
 import io.mlog.systemtests.harness.ClusterProcesses;
@@ -24,15 +25,12 @@ import org.junit.jupiter.api.io.TempDir;
 
 /** Nodes that join and leave a cluster at run time, while two clients write at acks=all. */
 @Timeout(300)
-@Tag("slow")
+@Tag("scaled")
 class ChangingClusterTest {
     private static final Duration LIMIT = Duration.ofSeconds(90);
 
-    /**
-     * Far above what is seen, about a second, since two clients, six processes and whatever else
-     * the machine does share it; the figures are printed.
-     */
-    private static final long LONGEST_GAP_MS = 10_000;
+    /** A gap of about a second is usual. In CI, other tests share the CPU. */
+    private static final long LONGEST_GAP_MS = Scale.of(LIMIT.toMillis(), 10_000);
 
     private static final int PER_SECOND = 2_000;
 
@@ -70,15 +68,17 @@ class ChangingClusterTest {
         assertDoesNotComeBack(cluster.node(1), "node-1");
     }
 
-    @Test
-    void aNodeThatIsNeededIsNotLetGo() throws Exception {
+    private void assertThatANeededNodeCannotLeave() throws Exception {
         Ran refused = run("cluster", "leave", "--node", "node-2");
 
         assertThat(refused.exit()).isEqualTo(1);
         assertThat(refused.err())
                 .contains("has 3 replicas", "no other online broker", "add a broker")
                 .hasLineCount(1);
-        assertThat(cluster.node(2).http("/safe-to-stop").body()).isEqualTo("yes\n");
+        Await.until(
+                LIMIT,
+                "node-2 is safe to stop",
+                () -> cluster.node(2).http("/safe-to-stop").body().equals("yes\n"));
 
         cluster.node(3).kill9();
         Await.until(
@@ -95,9 +95,8 @@ class ChangingClusterTest {
     }
 
     @Test
-    @Tag("slow")
     @Timeout(900)
-    void twoNodesJoinTakeReplicasAndLeaveAgainOneOfThemDead() throws Exception {
+    void aDeadAndALiveNodeLeaveAfterTakingReplicasButANeededNodeCannot() throws Exception {
         try (NumberWriter kafka = kafka();
                 NumberWriter mlog = mlog()) {
             goOn(kafka, mlog);
@@ -125,6 +124,7 @@ class ChangingClusterTest {
             finish(kafka, mlog);
         }
         assertDoesNotComeBack(cluster.node(5), "node-5");
+        assertThatANeededNodeCannotLeave();
     }
 
     private NumberWriter kafka() {
@@ -163,8 +163,12 @@ class ChangingClusterTest {
                 LIMIT,
                 topic + " has moved",
                 () -> run("topic", "reassignments").out().contains("no reassignments in progress"));
-        assertThat(cluster.describeTopic(2, topic))
-                .contains("\"replicas\":[\"node-4\",\"node-5\",\"node-1\"]");
+        Await.until(
+                LIMIT,
+                "node-2 knows the new replicas",
+                () ->
+                        cluster.describeTopic(2, topic)
+                                .contains("\"replicas\":[\"node-4\",\"node-5\",\"node-1\"]"));
     }
 
     private Ran leave(String node) throws Exception {

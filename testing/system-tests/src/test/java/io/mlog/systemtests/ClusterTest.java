@@ -19,6 +19,7 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
+import java.util.concurrent.atomic.AtomicInteger;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import org.apache.kafka.clients.consumer.ConsumerRecord;
@@ -27,59 +28,77 @@ import org.apache.kafka.clients.consumer.KafkaConsumer;
 import org.apache.kafka.clients.consumer.OffsetAndMetadata;
 import org.apache.kafka.clients.producer.ProducerRecord;
 import org.apache.kafka.common.TopicPartition;
-import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.AfterAll;
+import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.MethodOrderer;
+import org.junit.jupiter.api.Order;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.TestMethodOrder;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Three brokers as one cluster, real processes: what the README and the promises say of it. */
+/**
+ * Three brokers as one cluster, real processes: what the README and the promises say of it. The
+ * tests share the cluster, and those that kill brokers run last.
+ */
 @Timeout(300)
+@TestMethodOrder(MethodOrderer.OrderAnnotation.class)
 class ClusterTest {
     private static final Duration LIMIT = Duration.ofSeconds(60);
-    private static final TopicPartition ORDERS = new TopicPartition("orders", 0);
+    private static final AtomicInteger TOPICS = new AtomicInteger();
 
-    @TempDir private Path folder;
-    private ClusterProcesses cluster;
+    @TempDir private static Path folder;
+    private static ClusterProcesses cluster;
 
-    @BeforeEach
-    void startCluster() throws Exception {
+    private final String topic = "orders" + TOPICS.incrementAndGet();
+    private final TopicPartition partition = new TopicPartition(topic, 0);
+
+    @BeforeAll
+    static void startCluster() throws Exception {
         cluster = ClusterProcesses.in(folder, 3);
         cluster.start();
     }
 
-    @AfterEach
-    void endCluster() {
+    @BeforeEach
+    void awaitAllBrokers() {
+        for (int node = 1; node <= 3; node++) {
+            cluster.awaitAllVote(node);
+        }
+    }
+
+    @AfterAll
+    static void endCluster() {
         cluster.close();
     }
 
     @Test
+    @Order(1) // It asserts the totals of counters.
     void aFollowerServesWhatTheLeaderWasGiven() throws Exception {
-        createTopic("orders");
-        int leader = cluster.leader(1, "orders");
+        createTopic();
+        int leader = cluster.leader(1, topic);
         int follower = leader % 3 + 1;
         Path lines = produce(5_000);
 
         // One that fell behind meanwhile is not read from by those nearby.
-        cluster.awaitInSync(leader, "orders", 3);
+        cluster.awaitInSync(leader, topic, 3);
 
         BrokerProcess copy = cluster.node(follower);
         Path read = folder.resolve("read");
         run(
                 Launch.bin("consumer", "connect", "--addrs", copy.address())
-                        .with("--topic", "orders", "--id", "test", "--from-beginning")
+                        .with("--topic", topic, "--id", "test", "--from-beginning")
                         .with("--max", "5000")
                         .to(read));
 
         assertThat(read).hasSameBinaryContentAs(lines);
-        assertThat(cluster.leader(follower, "orders")).isEqualTo(leader);
+        assertThat(cluster.leader(follower, topic)).isEqualTo(leader);
         assertThat(copy.http("/metrics").body())
                 .contains(
                         "mlog_follower_read_records_total 5000",
                         "mlog_follower_read_bytes_total 0");
 
-        List<byte[]> nearby =
-                KafkaClients.readAll(cluster.addresses(), "orders", "rack-" + follower);
+        List<byte[]> nearby = KafkaClients.readAll(cluster.addresses(), topic, "rack-" + follower);
         assertThat(nearby).hasSize(5_000);
         assertThat(followerReadBytes(copy)).isGreaterThan((double) Files.size(lines));
         assertThat(followerReadBytes(cluster.node(leader))).isZero();
@@ -96,15 +115,16 @@ class ClusterTest {
 
     /** Rules and a dashboard that name a figure which is not there stay silent for ever. */
     @Test
+    @Order(2)
     void everyFigureThatTheFilesForWatchingNameIsOnAMetricsPage() throws Exception {
-        createTopic("orders");
+        createTopic();
         produce(100);
         run(
                 Launch.bin("consumer", "connect", "--addrs", cluster.addresses())
-                        .with("--topic", "orders", "--group", "readers", "--max", "100")
+                        .with("--topic", topic, "--group", "readers", "--max", "100")
                         .to(folder.resolve("read")));
         run(
-                Launch.bin("mlog", "consume", "orders", "--addrs", cluster.addresses())
+                Launch.bin("mlog", "consume", topic, "--addrs", cluster.addresses())
                         .with("--share-group", "workers", "--from-beginning", "--max", "1")
                         .to(folder.resolve("worked")));
         try (var producer =
@@ -114,7 +134,10 @@ class ClusterTest {
             producer.send(new ProducerRecord<>("payments", new byte[1])).get();
             producer.commitTransaction();
         }
-        Await.until(LIMIT, "the lag of groups", () -> metrics().contains("mlog_group_lag_seconds"));
+        String noLag =
+                "mlog_group_lag_records{group=\"readers\",partition=\"0\",topic=\"%s\"} 0"
+                        .formatted(topic);
+        Await.until(LIMIT, noLag, () -> metrics().contains(noLag));
         String page = metrics();
 
         for (String file :
@@ -130,9 +153,6 @@ class ClusterTest {
                 assertThat(page).as(file).contains("\n" + named.group());
             }
         }
-        assertThat(page)
-                .contains(
-                        "mlog_group_lag_records{group=\"readers\",partition=\"0\",topic=\"orders\"} 0");
     }
 
     private String metrics() throws Exception {
@@ -147,14 +167,13 @@ class ClusterTest {
     void aNodeThatIsKilledShowsAsFailedAndComesBack() throws Exception {
         cluster.node(3).kill9();
         Await.until(
-                Duration.ofSeconds(20),
-                "node-3 shows as failed",
-                () -> cluster.describe(1).contains("\"failed\""));
+                LIMIT, "node-3 shows as failed", () -> cluster.describe(1).contains("\"failed\""));
         cluster.node(3).start();
         Await.until(LIMIT, "all are up", () -> !cluster.describe(1).contains("\"failed\""));
     }
 
     @Test
+    @Order(3)
     void everyNodeTellsHowFarTheMembersOfTheMetadataQuorumAre() {
         for (int node = 1; node <= 3; node++) {
             try (AdminClient admin = AdminClient.connect(cluster.node(node).address())) {
@@ -174,8 +193,9 @@ class ClusterTest {
     }
 
     @Test
+    @Order(4)
     void allKilledAtOnceComeBackWithEverythingAcknowledged() throws Exception {
-        createTopic("orders");
+        createTopic();
         Path lines = produce(5_000);
         OffsetAndMetadata place = readSome();
         for (int node = 1; node <= 3; node++) {
@@ -184,37 +204,37 @@ class ClusterTest {
         cluster.startAgain();
 
         assertThat(consume(5_000)).hasSameBinaryContentAs(lines);
-        cluster.awaitInSync(1, "orders", 3);
+        cluster.awaitInSync(1, topic, 3);
         goOnAt(place);
     }
 
     @Test
     void aNodeThatLostItsDiskComesBackUnderItsNameAndCatchesUp() throws Exception {
-        createTopic("orders");
+        createTopic();
         Path lines = produce(5_000);
         BrokerProcess wiped = cluster.node(3);
         wiped.kill9();
         Folders.delete(wiped.dataDir());
         wiped.start();
 
-        cluster.awaitInSync(1, "orders", 3);
+        cluster.awaitInSync(1, topic, 3);
         cluster.awaitAllVote();
         assertThat(cluster.describe(1)).contains("\"id\":\"node-3\"");
         assertThat(consume(5_000)).hasSameBinaryContentAs(lines);
     }
 
-    /** A place in the topic orders, with the leader epoch it was read in. */
+    /** A place in the topic, with the leader epoch it was read in. */
     private OffsetAndMetadata readSome() {
         try (KafkaConsumer<byte[], byte[]> consumer =
                 KafkaClients.consumer(cluster.addresses(), Map.of("max.poll.records", 2_000))) {
-            consumer.assign(List.of(ORDERS));
-            consumer.seekToBeginning(List.of(ORDERS));
+            consumer.assign(List.of(partition));
+            consumer.seekToBeginning(List.of(partition));
             ConsumerRecords<byte[], byte[]> read = ConsumerRecords.empty();
             long deadline = System.nanoTime() + LIMIT.toNanos();
             while (read.isEmpty() && System.nanoTime() < deadline) {
                 read = consumer.poll(Duration.ofSeconds(1));
             }
-            ConsumerRecord<byte[], byte[]> last = read.records(ORDERS).getLast();
+            ConsumerRecord<byte[], byte[]> last = read.records(partition).getLast();
             assertThat(last.leaderEpoch()).isPresent();
             return new OffsetAndMetadata(last.offset() + 1, last.leaderEpoch(), "");
         }
@@ -228,8 +248,8 @@ class ClusterTest {
     private void goOnAt(OffsetAndMetadata place) throws Exception {
         try (KafkaConsumer<byte[], byte[]> consumer =
                 KafkaClients.consumer(cluster.addresses(), Map.of("auto.offset.reset", "none"))) {
-            consumer.assign(List.of(ORDERS));
-            consumer.seek(ORDERS, place);
+            consumer.assign(List.of(partition));
+            consumer.seek(partition, place);
             Await.until(
                     LIMIT,
                     "the consumer reads to the end from offset " + place.offset(),
@@ -238,7 +258,7 @@ class ClusterTest {
                                 .forEach(record ->
                                         assertThat(record.offset())
                                                 .isGreaterThanOrEqualTo(place.offset()));
-                        return consumer.position(ORDERS) == 5_000;
+                        return consumer.position(partition) == 5_000;
                     });
         }
         assertThat(metrics())
@@ -246,31 +266,32 @@ class ClusterTest {
                         "mlog_request_seconds_count\\{kind=\"OffsetForLeaderEpoch\"[^}]*} [1-9]");
     }
 
-    /** Writes lines to the topic orders, all acknowledged by all. */
+    /** Writes lines to the topic, all acknowledged by all. */
     private Path produce(int count) throws Exception {
         Path lines = Lines.writeNonEmpty(folder.resolve("lines"), count, 1);
         run(
                 Launch.bin("producer", "connect", "--addrs", cluster.addresses())
-                        .with("--topic", "orders", "--acks", "all")
+                        .with("--topic", topic, "--acks", "all")
                         .from(lines));
         return lines;
     }
 
-    /** Reads the topic orders from its start. */
+    /** Reads the topic from its start. */
     private Path consume(int count) throws Exception {
         Path read = folder.resolve("read");
         run(
                 Launch.bin("consumer", "connect", "--addrs", cluster.addresses())
-                        .with("--topic", "orders", "--id", "reader", "--from-beginning")
+                        .with("--topic", topic, "--id", "reader", "--from-beginning")
                         .with("--max", Integer.toString(count))
                         .to(read));
         return read;
     }
 
-    private void createTopic(String topic) throws Exception {
+    private void createTopic() throws Exception {
         run(
                 Launch.bin("topic", "create", "--addrs", cluster.addresses())
                         .with("--topic", topic, "--replicas", "3"));
+        cluster.awaitInSync(1, topic, 3);
     }
 
     private static Ran run(Launch launch) throws Exception {

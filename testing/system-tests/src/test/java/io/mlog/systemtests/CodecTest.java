@@ -2,6 +2,7 @@ package io.mlog.systemtests;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.mlog.scale.Scale;
 import io.mlog.systemtests.harness.BrokerProcess;
 import io.mlog.systemtests.harness.JavaKafkaSpeaker;
 import io.mlog.systemtests.harness.KcatSpeaker;
@@ -22,8 +23,10 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** Every codec passes through as the client compressed it. */
+@Tag("scaled")
 class CodecTest {
     private static final int FIND_COORDINATOR = 10;
+    private static final int LINES = Scale.of(10_000, 1_000_000);
 
     @TempDir static Path folder;
     private static BrokerProcess broker;
@@ -41,32 +44,16 @@ class CodecTest {
 
     @ParameterizedTest
     @ValueSource(strings = {"none", "gzip", "snappy", "lz4", "zstd"})
-    @Timeout(120)
+    @Timeout(300)
     void aTextInEveryCodecOfKcatComesBack(String codec) throws Exception {
-        roundTrip(new KcatSpeaker(codec), 20_000, kcatCompressesWith(codec));
+        roundTrip(new KcatSpeaker(codec), kcatCompressesWith(codec));
     }
 
     @ParameterizedTest
     @ValueSource(strings = {"none", "gzip", "snappy", "lz4", "zstd"})
-    @Timeout(120)
+    @Timeout(300)
     void aTextInEveryCodecOfJavaComesBack(String codec) throws Exception {
-        roundTrip(new JavaKafkaSpeaker(codec), 20_000, !codec.equals("none"));
-    }
-
-    @ParameterizedTest
-    @ValueSource(strings = {"none", "gzip", "snappy", "lz4", "zstd"})
-    @Tag("slow")
-    @Timeout(300)
-    void aMillionLinesInEveryCodecOfKcatComeBack(String codec) throws Exception {
-        roundTrip(new KcatSpeaker(codec), 1_000_000, kcatCompressesWith(codec));
-    }
-
-    @ParameterizedTest
-    @ValueSource(strings = {"none", "gzip", "snappy", "lz4", "zstd"})
-    @Tag("slow")
-    @Timeout(300)
-    void aMillionLinesInEveryCodecOfJavaComeBack(String codec) throws Exception {
-        roundTrip(new JavaKafkaSpeaker(codec), 1_000_000, !codec.equals("none"));
+        roundTrip(new JavaKafkaSpeaker(codec), !codec.equals("none"));
     }
 
     /** In silence librdkafka leaves lz4 out where a broker offers no FindCoordinator. */
@@ -78,15 +65,15 @@ class CodecTest {
         };
     }
 
-    private static void roundTrip(Speaker writer, int count, boolean compressed) throws Exception {
+    private static void roundTrip(Speaker writer, boolean compressed) throws Exception {
         Speaker kcat = new KcatSpeaker("none");
         kcat.requireOrSkip();
-        String topic = writer.toString().replace(' ', '-') + "-" + count;
-        Path text = Lines.writeNonEmpty(folder.resolve("text"), count, 44);
+        String topic = writer.toString().replace(' ', '-');
+        Path text = Lines.writeNonEmpty(folder.resolve("text"), LINES, 44);
         writer.write(broker.address(), topic, text);
         Path back = folder.resolve("back");
         for (Speaker reader : List.of(kcat, new JavaKafkaSpeaker(), new MlogSpeaker())) {
-            reader.read(broker.address(), topic, count, back);
+            reader.read(broker.address(), topic, LINES, back);
             assertThat(Files.mismatch(text, back)).as("read by %s", reader).isEqualTo(-1);
         }
         assertThat(storedBytes(topic) < Files.size(text) * 3 / 4)

@@ -53,14 +53,14 @@ class CommandLineTest {
                                 .ok()
                                 .out())
                 .isEqualTo("9999\n");
-        assertThat(shell("\"$mlog\" group describe --group me").ok().out()).contains(" 10000 ");
+        assertThat(run("group describe --group me").ok().out()).contains(" 10000 ");
 
         // 8 KiB are 1860 lines and a part of one; places are noted every KiB.
         shell(
                         "\"$mlog\" consumer connect --topic t --id slow --max 10000"
                                 + " | { dd bs=4096 count=2 iflag=fullblock; sleep 3; }")
                 .ok();
-        assertThat(shell("\"$mlog\" group describe --group slow --output json").ok().out())
+        assertThat(run("group describe --group slow --output json").ok().out())
                 .containsPattern("\"offset\":1[5-8]\\d\\d,");
     }
 
@@ -76,7 +76,7 @@ class CommandLineTest {
         assertThat(shell(read + "--from-beginning --format '%p-%o %k=%s %S %h\\n'").ok().out())
                 .isEqualTo("0-0 k=v 1 a=1,b=x=y\n0-1 d= -1 a=1,b=x=y\n");
         assertThat(shell(read + "--new").ok().out()).isEmpty();
-        assertThat(shell("\"$mlog\" group list").ok().out()).isEqualTo("no groups\n");
+        assertThat(run("group list").ok().out()).isEqualTo("no groups\n");
 
         shell(read + "--new --id me").ok();
         produce(3);
@@ -121,23 +121,23 @@ class CommandLineTest {
         broker.start();
         produce(10);
         shell("\"$mlog\" consumer connect --topic t --id g --until-end").ok();
-        String seek = "\"$mlog\" group seek --group g --output json ";
-        assertThat(shell(seek + "--offset 4 --dry-run").ok().out()).isEqualTo(moved(10, 4, false));
-        assertThat(shell(seek + "--offset 4").ok().out()).isEqualTo(moved(10, 4, true));
+        String seek = "group seek --group g --output json ";
+        assertThat(run(seek + "--offset 4 --dry-run").ok().out()).isEqualTo(moved(10, 4, false));
+        assertThat(run(seek + "--offset 4").ok().out()).isEqualTo(moved(10, 4, true));
         assertThat(shell("\"$mlog\" consumer connect --topic t --id g --max 1").ok().out())
                 .isEqualTo("4\n");
-        assertThat(shell(seek + "--start").ok().out()).isEqualTo(moved(5, 0, true));
-        assertThat(shell(seek + "--at -1h").ok().out()).isEqualTo(moved(0, 0, true));
-        assertThat(shell(seek + "--end").ok().out()).isEqualTo(moved(0, 10, true));
+        assertThat(run(seek + "--start").ok().out()).isEqualTo(moved(5, 0, true));
+        assertThat(run(seek + "--at -1h").ok().out()).isEqualTo(moved(0, 0, true));
+        assertThat(run(seek + "--end").ok().out()).isEqualTo(moved(0, 10, true));
 
-        Ran beyond = shell(seek + "--offset 11");
+        Ran beyond = run(seek + "--offset 11");
         assertThat(beyond.exit()).isEqualTo(1);
         assertThat(beyond.err())
                 .contains("the valid offsets of t-0 are 0 to 10, so 11 is out of range");
-        Ran unknown = shell("\"$mlog\" group seek --group other --end");
+        Ran unknown = run("group seek --group other --end");
         assertThat(unknown.exit()).isEqualTo(1);
         assertThat(unknown.err()).contains("there is no group 'other'");
-        assertThat(shell("\"$mlog\" group seek --group other --topic t --end").ok().out())
+        assertThat(run("group seek --group other --topic t --end").ok().out())
                 .contains("set for other");
     }
 
@@ -198,7 +198,11 @@ class CommandLineTest {
     }
 
     private String json(String command) throws Exception {
-        return Commands.run(LIMIT, mlog((command + " --output json").split(" "))).out();
+        return run(command + " --output json").out();
+    }
+
+    private Ran run(String command) throws Exception {
+        return Commands.run(LIMIT, mlog(command.split(" ")));
     }
 
     @ParameterizedTest
@@ -274,6 +278,6 @@ class CommandLineTest {
     }
 
     private Launch mlog(String... words) {
-        return Launch.bin("mlog", words).env("MLOG_ADDRS", broker.address());
+        return Launch.bin("mlog", words).with("--addrs", broker.address());
     }
 }

@@ -3,6 +3,7 @@ package io.mlog.systemtests;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.mlog.fixtures.Await;
+import io.mlog.scale.Scale;
 import io.mlog.systemtests.harness.BrokerProcess;
 import io.mlog.systemtests.harness.Commands;
 import io.mlog.systemtests.harness.KafkaClients;
@@ -60,27 +61,23 @@ class CompactionTest {
     }
 
     @Test
-    @Timeout(120)
-    void theLatestOfEachKeyIsLeftAfterKillsAndNotMuchMore() throws Exception {
-        run(60_000, 500, 64 << 10, 2);
-    }
-
-    @Test
-    @Tag("slow")
+    @Tag("scaled")
     @Timeout(1800)
-    void tenMillionUpdatesOfAHundredThousandKeysAndTwentyKills() throws Exception {
-        run(10_000_000, 100_000, 4 << 20, 20);
-    }
-
-    private void run(int updates, int keys, int segmentBytes, int kills) throws Exception {
-        long seed = System.nanoTime();
+    void theLatestOfEachKeyIsLeftAfterKillsAndNotMuchMore() throws Exception {
+        int updates = Scale.of(60_000, 10_000_000);
+        int keys = Scale.of(500, 100_000);
+        int segmentBytes = Scale.of(64 << 10, 4 << 20);
+        int kills = Scale.of(2, 20);
+        long seed = Scale.seed(1);
         System.out.println("seed " + seed);
         long begun = System.nanoTime();
         broker.start();
         create(segmentBytes);
         KeyedUpdates writer = new KeyedUpdates(TOPIC, keys, 100, seed);
         CompletableFuture<Void> writing =
-                CompletableFuture.runAsync(() -> writer.write(broker.address(), updates / 2));
+                CompletableFuture.runAsync(
+                        () -> writer.write(broker.address(), updates / 2),
+                        Thread.ofPlatform().daemon()::start);
         killWhileItCompacts(kills, new SplittableRandom(seed), writing, writer);
         writing.join();
         writer.write(broker.address(), updates - updates / 2);
@@ -158,7 +155,7 @@ class CompactionTest {
             int kills, SplittableRandom random, CompletableFuture<Void> writing, KeyedUpdates more)
             throws Exception {
         for (int i = 0; i < kills; i++) {
-            Await.until(
+            Await.untilTransient(
                     LIMIT,
                     "compaction " + i,
                     () -> {

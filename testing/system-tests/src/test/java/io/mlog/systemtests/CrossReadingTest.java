@@ -2,11 +2,10 @@ package io.mlog.systemtests;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.mlog.scale.Scale;
 import io.mlog.systemtests.harness.BrokerProcess;
-import io.mlog.systemtests.harness.JavaKafkaSpeaker;
-import io.mlog.systemtests.harness.KcatSpeaker;
 import io.mlog.systemtests.harness.Lines;
-import io.mlog.systemtests.harness.MlogSpeaker;
+import io.mlog.systemtests.harness.PythonSpeaker;
 import io.mlog.systemtests.harness.Speaker;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -20,6 +19,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 
 /** What one client writes is what every other client reads. */
+@Tag("scaled")
 class CrossReadingTest {
     @TempDir static Path folder;
     private static BrokerProcess broker;
@@ -44,15 +44,7 @@ class CrossReadingTest {
 
     /** Every pair. */
     static List<Pair> pairs() {
-        return pairsOf(Speaker.all());
-    }
-
-    /** The pairs that read and write a million records in a minute. */
-    static List<Pair> fastPairs() {
-        return pairsOf(List.of(new MlogSpeaker(), new KcatSpeaker("lz4"), new JavaKafkaSpeaker()));
-    }
-
-    private static List<Pair> pairsOf(List<Speaker> speakers) {
+        List<Speaker> speakers = Speaker.all();
         return speakers.stream()
                 .flatMap(writer -> speakers.stream().map(reader -> new Pair(writer, reader)))
                 .toList();
@@ -60,17 +52,12 @@ class CrossReadingTest {
 
     @ParameterizedTest
     @MethodSource("pairs")
-    @Timeout(120)
-    void everyClientReadsWhatEveryOtherWrote(Pair pair) throws Exception {
-        exchange(pair, 5_000);
-    }
-
-    @ParameterizedTest
-    @MethodSource("fastPairs")
-    @Tag("slow")
     @Timeout(300)
-    void aMillionLinesPassBetweenClients(Pair pair) throws Exception {
-        exchange(pair, 1_000_000);
+    void everyClientReadsWhatEveryOtherWrote(Pair pair) throws Exception {
+        // The Python clients are too slow for a million records.
+        boolean python =
+                pair.writer() instanceof PythonSpeaker || pair.reader() instanceof PythonSpeaker;
+        exchange(pair, python ? 5_000 : Scale.of(5_000, 1_000_000));
     }
 
     /** A writer writes once for all its readers. */

@@ -50,7 +50,7 @@ class DeletedRecordsTest {
     }
 
     @Test
-    @Tag("slow")
+    @Tag("tools") // Needs a full Maven build of 9a7eca6a.
     @Timeout(1800)
     void theFollowersRunTheReleaseBefore() throws Exception {
         Path released = EarlierBuild.of("9a7eca6a").bin("server");

@@ -28,14 +28,13 @@ import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.errors.KafkaStorageException;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
-import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
 /**
  * A small disk runs full: a named refusal, and no restart to recover from it. A tmpfs of 64 MB,
- * which needs the right to mount, is the slow form; the ordinary one simulates a disk.
+ * which needs the right to mount, is the real disk; a simulated disk works without that permission.
  */
 class DiskFullTest {
     private static final Duration LIMIT = Duration.ofSeconds(60);
@@ -74,7 +73,6 @@ class DiskFullTest {
     }
 
     @Test
-    @Tag("slow")
     @Timeout(180)
     void aFullTmpfsRefusesByNameAndRecoversWithoutARestart() throws Exception {
         startOnTmpfs(Map.of());
@@ -120,7 +118,6 @@ class DiskFullTest {
      * runs in a locale that translates the error.
      */
     @Test
-    @Tag("slow")
     @Timeout(180)
     void aDiskFilledByOthersToTheLastByteIsSurvivedByTheMetadataLogToo() throws Exception {
         SmallDisk disk = startOnTmpfs(TranslatedLocale.compileOrSkip("de_DE", folder).variables());

@@ -3,6 +3,7 @@ package io.mlog.systemtests;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.mlog.scale.Scale;
 import io.mlog.systemtests.harness.BrokerProcess;
 import io.mlog.systemtests.harness.Commands;
 import io.mlog.systemtests.harness.JavaKafkaSpeaker;
@@ -47,7 +48,7 @@ class FlippedByteTest {
 
     @BeforeEach
     void writeSeveralSegments() throws Exception {
-        long seed = System.nanoTime();
+        long seed = Scale.seed(1);
         System.out.println("seed " + seed);
         random = new SplittableRandom(seed);
         broker = BrokerProcess.in(folder.resolve("data")).flag("--segment-bytes", "100000");

@@ -3,6 +3,7 @@ package io.mlog.systemtests;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.mlog.fixtures.Await;
+import io.mlog.scale.Scale;
 import io.mlog.systemtests.harness.BrokerProcess;
 import io.mlog.systemtests.harness.CuttingProxy;
 import io.mlog.systemtests.harness.KafkaClients;
@@ -16,14 +17,16 @@ import java.time.Duration;
 import java.util.SplittableRandom;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
 /** A retry after an answer that never arrived does not write twice. */
+@Tag("scaled")
 class IdempotenceTest {
     private static final Duration LIMIT = Duration.ofSeconds(60);
-    private static final int CUTS = 12;
+    private static final int CUTS = Scale.of(4, 12);
 
     @TempDir static Path folder;
     private static BrokerProcess broker;

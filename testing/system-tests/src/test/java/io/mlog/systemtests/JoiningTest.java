@@ -58,7 +58,7 @@ class JoiningTest {
         third.kill9();
         long killedNanos = System.nanoTime();
         Await.until(
-                Duration.ofSeconds(20),
+                LIMIT,
                 "node 3 shows as failed",
                 () ->
                         describe(first).contains("\"state\":\"failed\"")

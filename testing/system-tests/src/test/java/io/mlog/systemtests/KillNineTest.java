@@ -1,5 +1,6 @@
 package io.mlog.systemtests;
 
+import io.mlog.scale.Scale;
 import io.mlog.systemtests.harness.BrokerProcess;
 import io.mlog.systemtests.harness.KillScenario;
 import java.nio.file.Path;
@@ -12,6 +13,7 @@ import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
 /** {@code kill -9} loses nothing that was acknowledged. */
+@Tag("scaled")
 class KillNineTest {
 
     @TempDir Path folder;
@@ -28,37 +30,21 @@ class KillNineTest {
     }
 
     @Test
-    @Timeout(180)
-    void acknowledgedRecordsAreThereOnceAndInOrderAfterTwoKills() throws Exception {
-        broker.start();
-        killOften(2);
-    }
-
-    @Test
-    @Tag("slow")
     @Timeout(420)
-    void acknowledgedRecordsAreThereOnceAndInOrderAfterTenKills() throws Exception {
+    void acknowledgedRecordsAreThereOnceAndInOrderAfterKills() throws Exception {
         broker.start();
-        killOften(10);
+        killOften(Scale.of(2, 10));
     }
 
     @Test
-    @Timeout(180)
+    @Timeout(420)
     void aKillWhileSegmentsRollLosesNothing() throws Exception {
         broker.flag("--segment-bytes", "65536").start();
-        killOften(1);
-    }
-
-    @Test
-    @Tag("slow")
-    @Timeout(420)
-    void tenKillsWhileSegmentsRollLoseNothing() throws Exception {
-        broker.flag("--segment-bytes", "65536").start();
-        killOften(10);
+        killOften(Scale.of(1, 10));
     }
 
     private void killOften(int kills) throws Exception {
-        long seed = System.nanoTime();
+        long seed = Scale.seed(1);
         System.out.println("seed " + seed);
         new KillScenario(broker, new SplittableRandom(seed)).run(kills);
     }

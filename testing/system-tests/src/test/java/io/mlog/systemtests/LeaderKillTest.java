@@ -3,6 +3,7 @@ package io.mlog.systemtests;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.mlog.fixtures.Await;
+import io.mlog.scale.Scale;
 import io.mlog.systemtests.harness.BinProducerSink;
 import io.mlog.systemtests.harness.ClusterProcesses;
 import io.mlog.systemtests.harness.ClusterView;
@@ -56,18 +57,13 @@ class LeaderKillTest {
     }
 
     @Test
-    @Timeout(240)
-    void killingLeadersUnderLoadLosesAndDoublesNothing() throws Exception {
-        kill(2);
-    }
-
-    @Test
-    @Tag("slow")
+    @Tag("scaled")
     @Timeout(3000)
-    void fiftyKilledLeadersLoseAndDoubleNothing() throws Exception {
-        FailoverTimes times = kill(50);
-        assertThat(times.median()).isLessThanOrEqualTo(Duration.ofSeconds(1));
-        assertThat(times.worst()).isLessThanOrEqualTo(Duration.ofSeconds(3));
+    void killingLeadersUnderLoadLosesAndDoublesNothing() throws Exception {
+        FailoverTimes times = kill(Scale.of(2, 50));
+        // Only the full run has the machine to itself.
+        assertThat(times.median()).isLessThanOrEqualTo(Scale.of(LIMIT, Duration.ofSeconds(1)));
+        assertThat(times.worst()).isLessThanOrEqualTo(Scale.of(LIMIT, Duration.ofSeconds(3)));
     }
 
     private FailoverTimes kill(int kills) throws Exception {

@@ -3,6 +3,7 @@ package io.mlog.systemtests;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.mlog.scale.Scale;
 import io.mlog.systemtests.harness.BrokerProcess;
 import io.mlog.systemtests.harness.KillScenario;
 import java.nio.file.Path;
@@ -23,9 +24,10 @@ import org.junit.jupiter.api.io.TempDir;
  * nothing acknowledged at acks=all is among it. What the disk covers, and that the metadata log's
  * own files are not among it, is said at {@link io.mlog.systemtests.disk.DiskServer}.
  */
-@Tag("slow")
+@Tag("scaled")
 class LostWritesTest {
     private static final Pattern LOST = Pattern.compile("the disk has lost (\\d+) bytes");
+    private static final int MOST_KILLS = 30;
 
     @TempDir Path folder;
     private BrokerProcess broker;
@@ -41,28 +43,32 @@ class LostWritesTest {
     }
 
     @Test
-    @Timeout(240)
+    @Timeout(420)
     void nothingAcknowledgedAtAcksAllIsLostWithTheBytesThatWereNotForced() throws Exception {
         broker.disk("lossy").start();
-        assertThat(bytesLostInKills(5)).as("bytes lost at each kill").anyMatch(lost -> lost > 0);
+        assertThat(bytesLostInKills(Scale.of(1, 5)))
+                .as("bytes lost at each kill")
+                .anyMatch(lost -> lost > 0);
     }
 
     @Test
-    @Timeout(240)
+    @Timeout(420)
     void norWhileSegmentsRoll() throws Exception {
         broker.disk("lossy").flag("--segment-bytes", "65536").start();
-        assertThat(bytesLostInKills(5)).as("bytes lost at each kill").anyMatch(lost -> lost > 0);
+        assertThat(bytesLostInKills(Scale.of(1, 5)))
+                .as("bytes lost at each kill")
+                .anyMatch(lost -> lost > 0);
     }
 
     @Test
-    @Timeout(240)
+    @Timeout(420)
     void onADiskThatTakesNoNoticeOfForcingTheSameScenarioFindsLosses() throws Exception {
         broker.disk("deaf").start();
         assertFindsLosses();
     }
 
     @Test
-    @Timeout(240)
+    @Timeout(420)
     void withoutForcingTheSameScenarioFindsLosses() throws Exception {
         broker.disk("lossy").flag("--flush", "os").flag("--flush-interval-ms", "86400000").start();
         assertFindsLosses();
@@ -75,11 +81,17 @@ class LostWritesTest {
     }
 
     private List<Long> bytesLostInKills(int kills) throws Exception {
-        long seed = System.nanoTime();
+        long seed = Scale.seed(1);
         System.out.println("seed " + seed);
         KillScenario scenario = new KillScenario(broker, new SplittableRandom(seed));
         List<Long> lost = new ArrayList<>();
-        scenario.run(kills, () -> lost.add(bytesLostAtStart()));
+        // A kill right after an fsync loses nothing, and so proves nothing.
+        scenario.run(
+                done ->
+                        done < kills
+                                || (done < MOST_KILLS
+                                        && lost.stream().allMatch(bytes -> bytes == 0)),
+                () -> lost.add(bytesLostAtStart()));
         System.out.println("bytes lost at each kill: " + lost);
         return lost;
     }

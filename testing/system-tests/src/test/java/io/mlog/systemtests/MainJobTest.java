@@ -4,6 +4,7 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.mlog.fixtures.Await;
+import io.mlog.scale.Scale;
 import io.mlog.systemtests.harness.BrokerProcess;
 import io.mlog.systemtests.harness.Child;
 import io.mlog.systemtests.harness.Commands;
@@ -49,19 +50,10 @@ class MainJobTest {
 
     @Test
     @Tag("smoke")
-    @Timeout(180)
-    void aTextComesBackByteForByte() throws Exception {
-        pipeThrough(100_000);
-    }
-
-    @Test
-    @Tag("slow")
+    @Tag("scaled")
     @Timeout(300)
-    void aMillionLinesComeBackByteForByte() throws Exception {
-        pipeThrough(1_000_000);
-    }
-
-    private void pipeThrough(int count) throws Exception {
+    void aTextComesBackByteForByte() throws Exception {
+        int count = Scale.of(100_000, 1_000_000);
         Path text = Lines.write(folder.resolve("text"), count, 42);
         produce(text);
         Path back = folder.resolve("back");

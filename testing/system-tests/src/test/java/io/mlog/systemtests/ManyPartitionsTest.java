@@ -3,6 +3,7 @@ package io.mlog.systemtests;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.mlog.fixtures.Await;
+import io.mlog.scale.Scale;
 import io.mlog.systemtests.harness.ClusterProcesses;
 import io.mlog.systemtests.harness.Commands;
 import io.mlog.systemtests.harness.Launch;
@@ -14,18 +15,18 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
-/** A thousand partitions with three replicas each on three brokers of this machine. */
-@Tag("slow")
+/** Up to a thousand partitions with three replicas each on three brokers of this machine. */
+@Tag("scaled")
 @Timeout(600)
 class ManyPartitionsTest {
-    private static final int PARTITIONS = 1_000;
+    private static final int PARTITIONS = Scale.of(100, 1_000);
     private static final Duration LIMIT = Duration.ofMinutes(2);
     private static final Pattern IN_SYNC = Pattern.compile("\"isr\":\\[(\"node-\\d\",?){3}]");
 
     @TempDir private Path folder;
 
     @Test
-    void aThousandPartitionsAreCreatedAndFailOver() throws Exception {
+    void manyPartitionsAreCreatedAndFailOver() throws Exception {
         try (ClusterProcesses cluster = ClusterProcesses.in(folder, 3)) {
             cluster.start();
             create(cluster);

@@ -4,6 +4,7 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.mlog.scale.Scale;
 import io.mlog.systemtests.harness.BrokerProcess;
 import io.mlog.systemtests.harness.KafkaClients;
 import io.mlog.systemtests.harness.Launch;
@@ -24,28 +25,28 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.Arguments;
+import org.junit.jupiter.params.provider.MethodSource;
 
 /** A broker with few file descriptors or little heap for its partitions. */
 @Timeout(170)
 class PartitionLimitsTest {
     @TempDir private Path folder;
 
-    @Test
-    void morePartitionsAndSegmentsThanDescriptorsAreWrittenRecoveredReadAndDeleted()
-            throws Exception {
-        writesRecoversReadsAndDeletes(400, 600, 3);
-    }
-
-    @Test
-    @Tag("slow")
-    @Timeout(900)
-    void twentyThousandSegmentsNeedOnlyAThousandDescriptors() throws Exception {
-        writesRecoversReadsAndDeletes(1_000, 200, 101);
+    /** The first case has more partitions than descriptors, and the second only more segments. */
+    static List<Arguments> sizes() {
+        return List.of(Arguments.of(400, 600, 3), Arguments.of(1_000, 200, 101))
+                .subList(0, Scale.of(1, 2));
     }
 
     /** Each record gets a segment of its own. The last ones are written after a kill -9. */
-    private void writesRecoversReadsAndDeletes(int descriptors, int partitions, int records)
-            throws Exception {
+    @ParameterizedTest
+    @MethodSource("sizes")
+    @Tag("scaled")
+    @Timeout(900)
+    void moreFilesThanDescriptorsAreWrittenRecoveredReadAndDeleted(
+            int descriptors, int partitions, int records) throws Exception {
         try (BrokerProcess broker = BrokerProcess.in(folder)) {
             List<String> command = new ArrayList<>(broker.launch().command());
             command.addAll(

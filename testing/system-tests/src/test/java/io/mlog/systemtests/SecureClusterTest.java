@@ -24,7 +24,6 @@ import java.util.Random;
 import org.apache.kafka.clients.admin.Admin;
 import org.apache.kafka.clients.producer.ProducerRecord;
 import org.apache.kafka.common.errors.TopicAuthorizationException;
-import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
@@ -44,53 +43,14 @@ class SecureClusterTest {
     @TempDir private Path folder;
 
     @Test
-    void brokersCopyLargeRecordsAndEndTransactionsForEachOther() throws Exception {
-        try (ClusterProcesses cluster = ClusterProcesses.in(folder, 3);
-                Logins logins = Logins.securing(folder.resolve("secure"), cluster)) {
-            cluster.start();
-            logins.admit();
-            ObservedTopic.create(cluster, TOPIC, 3).close();
-            byte[] large = new byte[900_000];
-            new Random(1).nextBytes(large);
-
-            try (var producer =
-                    KafkaClients.producer(
-                            cluster.addresses(), Map.of("transactional.id", "shop"))) {
-                producer.initTransactions();
-                producer.beginTransaction();
-                for (int partition = 0; partition < 3; partition++) {
-                    producer.send(new ProducerRecord<>(TOPIC, partition, null, large)).get();
-                }
-                producer.commitTransaction();
-            }
-
-            ClusterView view = new ClusterView(cluster);
-            for (int node : NODES) {
-                for (int partition : List.of(0, 1, 2)) {
-                    Await.until(
-                            LIMIT,
-                            "record and marker on node-" + node,
-                            () ->
-                                    view.copy(node, TOPIC, partition)
-                                            .filter(copy -> copy.highWatermark() >= 2)
-                                            .isPresent());
-                }
-                assertThat(cluster.node(node).process().output())
-                        .doesNotContain(logins.files().clusterKey());
-            }
-            assertThat(KafkaClients.readAll(cluster.addresses(), TOPIC)).containsExactly(large);
-        }
-    }
-
-    @Test
-    @Tag("slow")
     void certificatesAndTheKeyAreReplacedWithoutALostAcknowledgement() throws Exception {
         try (ClusterProcesses cluster = ClusterProcesses.in(folder, 3);
                 Logins logins = Logins.securing(folder.resolve("secure"), cluster)) {
             cluster.start();
             logins.admit();
+            assertBrokersReplicateLargeRecordsAndEndTransactions(cluster, logins);
             SecureFiles files = logins.files();
-            try (ObservedTopic topic = written(cluster, TOPIC)) {
+            try (ObservedTopic topic = written(cluster, "rotation")) {
                 files.renewServed();
 
                 String old = files.clusterKey();
@@ -107,7 +67,6 @@ class SecureClusterTest {
     }
 
     @Test
-    @Tag("slow")
     void anOpenClusterIsSecuredWhileItsClientsGoOn() throws Exception {
         try (ClusterProcesses cluster = ClusterProcesses.in(folder, 3)) {
             cluster.start();
@@ -150,6 +109,39 @@ class SecureClusterTest {
                 assertThat(cluster.node(node).answersRaftInClear()).isFalse();
             }
         }
+    }
+
+    private static void assertBrokersReplicateLargeRecordsAndEndTransactions(
+            ClusterProcesses cluster, Logins logins) throws Exception {
+        ObservedTopic.create(cluster, TOPIC, 3).close();
+        byte[] large = new byte[900_000];
+        new Random(1).nextBytes(large);
+
+        try (var producer =
+                KafkaClients.producer(cluster.addresses(), Map.of("transactional.id", "shop"))) {
+            producer.initTransactions();
+            producer.beginTransaction();
+            for (int partition = 0; partition < 3; partition++) {
+                producer.send(new ProducerRecord<>(TOPIC, partition, null, large)).get();
+            }
+            producer.commitTransaction();
+        }
+
+        ClusterView view = new ClusterView(cluster);
+        for (int node : NODES) {
+            for (int partition : List.of(0, 1, 2)) {
+                Await.until(
+                        LIMIT,
+                        "record and marker on node-" + node,
+                        () ->
+                                view.copy(node, TOPIC, partition)
+                                        .filter(copy -> copy.highWatermark() >= 2)
+                                        .isPresent());
+            }
+            assertThat(cluster.node(node).process().output())
+                    .doesNotContain(logins.files().clusterKey());
+        }
+        assertThat(KafkaClients.readAll(cluster.addresses(), TOPIC)).containsExactly(large);
     }
 
     private static void demand(ClusterProcesses cluster, String demand, String acls) {

@@ -1,5 +1,6 @@
 package io.mlog.systemtests.chaos;
 
+import io.mlog.fixtures.Await;
 import io.mlog.systemtests.faults.FaultyCluster;
 import io.mlog.systemtests.harness.ObservedTopic;
 import java.time.Duration;
@@ -43,14 +44,32 @@ final class ChaosRun {
         while ((stage.passed().compareTo(duration) < 0
                         || jobs.stream().anyMatch(Job::needsMoreFaults))
                 && topic.violations().isEmpty()) {
-            Step step = schedule.next();
-            counts.merge(step.fault().getClass().getSimpleName(), 1, Integer::sum);
-            carryOut(step);
-            cluster.network().heal();
-            TimeUnit.MILLISECONDS.sleep(step.calm().toMillis());
-            Duration took = stage.awaitProgressWithJob();
-            longestRecovery = took.compareTo(longestRecovery) > 0 ? took : longestRecovery;
+            injectAndRecover(schedule.next());
         }
+    }
+
+    /**
+     * Runs a fixed number of steps, so that the speed of the machine does not select the faults.
+     */
+    void run(Schedule schedule, int steps) throws Exception {
+        for (int i = 0; i < steps && topic.violations().isEmpty(); i++) {
+            injectAndRecover(schedule.next());
+        }
+        Await.until(
+                Duration.ofMinutes(3),
+                "the jobs to process their input",
+                () ->
+                        !topic.violations().isEmpty()
+                                || jobs.stream().noneMatch(Job::needsMoreFaults));
+    }
+
+    private void injectAndRecover(Step step) throws Exception {
+        counts.merge(step.fault().getClass().getSimpleName(), 1, Integer::sum);
+        carryOut(step);
+        cluster.network().heal();
+        TimeUnit.MILLISECONDS.sleep(step.calm().toMillis());
+        Duration took = stage.awaitProgressWithJob();
+        longestRecovery = took.compareTo(longestRecovery) > 0 ? took : longestRecovery;
     }
 
     private void carryOut(Step step) throws Exception {

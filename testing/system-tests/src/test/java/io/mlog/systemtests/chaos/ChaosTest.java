@@ -2,12 +2,14 @@ package io.mlog.systemtests.chaos;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.mlog.scale.Scale;
 import io.mlog.systemtests.chaos.Schedule.Pace;
 import io.mlog.systemtests.faults.FaultyCluster;
 import io.mlog.systemtests.faults.FaultyDisk;
 import io.mlog.systemtests.harness.Checkout;
 import io.mlog.systemtests.harness.Folders;
 import io.mlog.systemtests.harness.KafkaSink;
+import io.mlog.systemtests.harness.Launch;
 import io.mlog.systemtests.harness.MlogSink;
 import io.mlog.systemtests.harness.ObservedTopic;
 import io.mlog.systemtests.history.Violation;
@@ -20,7 +22,6 @@ import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 import java.util.TreeSet;
-import java.util.concurrent.ThreadLocalRandom;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Predicate;
 import java.util.stream.Collectors;
@@ -31,39 +32,47 @@ import org.junit.jupiter.api.Timeout;
 
 /**
  * Three real brokers under load while everything goes wrong, one thing after the other, drawn from
- * a seed that is printed: {@code -Dmlog.chaos.seed=…} draws the same again. After a failure the
- * data and logs of the brokers stay in {@code testing/system-tests/target/chaos}.
+ * a seed that is printed: {@code -Dmlog.seed=…} draws the same again. After a failure the data and
+ * logs of the brokers stay in {@code testing/system-tests/target/chaos}.
  */
 class ChaosTest {
-    private static final Duration BRIEFLY = Duration.ofSeconds(15);
+    private static final Duration DURATION =
+            Scale.of(Duration.ofSeconds(45), Duration.ofMinutes(2));
     private static final Duration EVERY = Duration.ofMillis(4);
     private static final Duration LIMIT = Duration.ofSeconds(90);
     private static final String ELECTION_WAIT_MS = "3000";
     private static final String TOPIC = "chaos";
     private static final int PARTITIONS = 2;
-    private static final String QUEUE_RECORDS = "200000";
+    private static final int QUEUE_RECORDS = Scale.of(2_000, 200_000);
+    private static final Pace PACE = Launch.CI_SCALE ? Pace.BRIEF : Pace.THOROUGH;
 
-    @Test
-    @Timeout(600)
-    void nothingIsLostDoubledOrTakenBack() throws Exception {
-        run(Pace.BRIEF, BRIEFLY);
-    }
+    /** CI injects each of these faults once. Other system tests cover the remaining kinds. */
+    private static final List<String> CI_FAULTS =
+            List.of(
+                    "KillAllDamageOne",
+                    "KillAllLeaveOne",
+                    "KillCoordinators",
+                    "Cut",
+                    "CutOneWay",
+                    "Delay",
+                    "Reset",
+                    "FullDisk",
+                    "HangingDisk",
+                    "SwappedDisks");
 
     /**
-     * What {@code make chaos} runs; a {@link CopyJob} and a {@link QueueJob} run with the writers.
+     * {@code make chaos} runs this at full scale, and passes its options as {@code mlog.chaos.*}.
      */
     @Test
-    @Tag("slow")
+    @Tag("scaled")
     @Timeout(value = 48, unit = TimeUnit.HOURS)
-    void nothingIsLostDoubledOrTakenBackForLong() throws Exception {
-        run(Pace.THOROUGH, duration(System.getProperty("mlog.chaos.duration", "120s")));
-    }
-
-    private static void run(Pace pace, Duration duration) throws Exception {
-        long seed = Long.getLong("mlog.chaos.seed", ThreadLocalRandom.current().nextInt());
+    void nothingIsLostDoubledOrTakenBack() throws Exception {
+        Duration duration =
+                duration(System.getProperty("mlog.chaos.duration", DURATION.toSeconds() + "s"));
+        long seed = Scale.seed(1);
         Path folder = Checkout.root().resolve("testing/system-tests/target/chaos/" + seed);
         delete(folder);
-        System.out.printf("chaos: seed %d, %s, for %s%n", seed, pace, duration);
+        System.out.printf("chaos: seed %d, %s, for %s%n", seed, PACE, duration);
         try (FaultyCluster cluster = FaultyCluster.onDisks(folder, 3)) {
             cluster.logTo(folder);
             for (int node : cluster.nodes()) {
@@ -79,19 +88,7 @@ class ChaosTest {
                 topic.write(new MlogSink(cluster.addresses(), TOPIC), EVERY);
                 topic.readCopies();
                 topic.tail();
-                if (pace == Pace.THOROUGH) {
-                    playWithJobs(seed, cluster, duration, topic);
-                } else {
-                    Predicate<Fault> withoutJob =
-                            possible(cluster)
-                                    .and(fault -> !(fault instanceof Fault.KillCoordinators));
-                    play(
-                            seed,
-                            new ChaosRun(cluster, topic, List.of()),
-                            new Schedule(seed, pace, withoutJob),
-                            duration,
-                            topic);
-                }
+                playWithJobs(seed, cluster, duration, topic);
             }
         }
         delete(folder);
@@ -100,7 +97,9 @@ class ChaosTest {
     private static void playWithJobs(
             long seed, FaultyCluster cluster, Duration duration, ObservedTopic topic)
             throws Exception {
-        int records = Integer.parseInt(System.getProperty("mlog.chaos.records", QUEUE_RECORDS));
+        int records =
+                Integer.parseInt(
+                        System.getProperty("mlog.chaos.records", Integer.toString(QUEUE_RECORDS)));
         if (records < 1) {
             throw new IllegalArgumentException("the queue needs at least 1 record, not " + records);
         }
@@ -113,7 +112,7 @@ class ChaosTest {
                         "chaos: the faults begin at %.1f s in the histories of the queue%n",
                         queue.passed().toMillis() / 1e3);
                 List<Job> jobs = List.of(copy, queue);
-                Schedule schedule = new Schedule(seed, Pace.THOROUGH, possible(cluster));
+                Schedule schedule = new Schedule(seed, PACE, possible(cluster));
                 play(seed, new ChaosRun(cluster, topic, jobs), schedule, duration, topic);
                 judge(seed, jobs);
             }
@@ -134,7 +133,11 @@ class ChaosTest {
             long seed, ChaosRun run, Schedule schedule, Duration duration, ObservedTopic topic)
             throws Exception {
         try {
-            run.run(schedule, duration);
+            if (Launch.CI_SCALE) {
+                run.run(schedule, CI_FAULTS.size());
+            } else {
+                run.run(schedule, duration);
+            }
         } catch (AssertionError e) {
             throw new AssertionError("seed " + seed + ", " + e.getMessage(), e);
         }
@@ -147,7 +150,8 @@ class ChaosTest {
         Optional<String> whyNot = FaultyDisk.whyNot();
         whyNot.ifPresent(
                 reason -> System.out.println("chaos: no disk hangs in this run, since " + reason));
-        Set<String> wanted = wanted(System.getProperty("mlog.chaos.faults", ""));
+        String byDefault = Launch.CI_SCALE ? String.join(",", CI_FAULTS) : "";
+        Set<String> wanted = wanted(System.getProperty("mlog.chaos.faults", byDefault));
         return fault ->
                 wanted.contains(fault.getClass().getSimpleName())
                         && switch (fault) {

@@ -1,6 +1,7 @@
 package io.mlog.systemtests.chaos;
 
 import io.mlog.fixtures.Await;
+import io.mlog.scale.Scale;
 import io.mlog.systemtests.faults.FaultyCluster;
 import io.mlog.systemtests.harness.KafkaClients;
 import io.mlog.systemtests.history.DeadLetter;
@@ -29,7 +30,7 @@ import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.config.ConfigResource;
 
 /**
- * Processes a topic as a queue during the faults: a {@link QueueProducer} and 20 {@link
+ * Processes a topic as a queue during the faults: a {@link QueueProducer} and up to 20 {@link
  * QueueWorker}s in a share group with a dead-letter topic, each on its own thread. The methods of
  * this class are for one thread.
  */
@@ -41,14 +42,16 @@ final class QueueJob implements Job, AutoCloseable {
 
     private static final String DEAD_LETTERS = "dlq.queue";
     private static final String STATE = "__share_group_state";
-    private static final int WORKERS = 20;
+    private static final int WORKERS = Scale.of(4, 20);
     private static final int DELIVERY_LIMIT = 5;
     private static final Duration LOOK_EVERY = Duration.ofSeconds(1);
 
     /** A run fails if it needs more than this for each record, beyond its duration. */
     private static final Duration MOST_PER_RECORD = Duration.ofMillis(5);
 
-    private static final Duration LEAST_EXTENSION = Duration.ofMinutes(3);
+    /** In CI, other tests share the CPU. */
+    private static final Duration LEAST_EXTENSION =
+            Scale.of(Duration.ofMinutes(10), Duration.ofMinutes(3));
 
     private final FaultyCluster cluster;
     private final long beganNanos = System.nanoTime();

@@ -1,5 +1,6 @@
 package io.mlog.systemtests.faults;
 
+import io.mlog.scale.Scale;
 import io.mlog.systemtests.harness.Commands;
 import io.mlog.systemtests.harness.Launch;
 import io.mlog.systemtests.harness.Ran;
@@ -7,6 +8,7 @@ import io.mlog.systemtests.harness.Tools;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.List;
 import java.util.regex.Pattern;
 
 /** What a test can make in the image of a disk, and mount from there by a loop device. */
@@ -44,6 +46,17 @@ public enum FileSystem {
         this.maker = maker;
         this.mountOptions = mountOptions;
         this.untornBytes = untornBytes;
+    }
+
+    /** The file systems for a scenario: ext4 in CI, and all of them at full scale. */
+    public static List<FileSystem> atScale() {
+        return atScale(1);
+    }
+
+    /** The same, with this many in CI. */
+    public static List<FileSystem> atScale(int inCi) {
+        return List.of(EXT4, XFS, BTRFS, EXT4_WITHOUT_JOURNAL)
+                .subList(0, Scale.of(inCi, values().length));
     }
 
     /** So much it expects a disk to write whole or not at all. */

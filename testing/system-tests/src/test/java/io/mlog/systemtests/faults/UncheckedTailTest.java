@@ -3,6 +3,7 @@ package io.mlog.systemtests.faults;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.mlog.fixtures.Await;
+import io.mlog.scale.Scale;
 import io.mlog.systemtests.harness.BrokerProcess;
 import io.mlog.systemtests.harness.Commands;
 import io.mlog.systemtests.harness.JsonRpc;
@@ -29,7 +30,7 @@ class UncheckedTailTest {
             UncheckedTail tail = killWithATail(broker);
             assertThat(verify(broker).out()).doesNotContain(IN_LOG);
 
-            String flipped = tail.flipBit(new Random());
+            String flipped = tail.flipBit(new Random(Scale.seed(1)));
             Ran ran = verify(broker);
             assertThat(ran.exit()).as("%s: %s", flipped, ran.out()).isZero();
             assertThat(ran.out()).contains("note: ", IN_LOG);

@@ -1,6 +1,7 @@
 package io.mlog.systemtests.harness;
 
 import io.mlog.fixtures.Await;
+import io.mlog.scale.Scale;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
@@ -19,10 +20,14 @@ public final class ConfigChanges implements AutoCloseable {
     private static final long LEAST_RETENTION_MS = 86_400_000;
     private static final long PAUSE_MS = 20;
 
+    /** The pause between changes while no caller waits for them. */
+    private static final long UNAWAITED_PAUSE_MS = Scale.of(100, 0);
+
     private final Admin admin;
     private final ConfigResource topic;
     private final Thread thread;
     private final AtomicLong made = new AtomicLong();
+    private volatile long wanted;
     private volatile boolean stopping;
 
     /** Begins at once. */
@@ -37,7 +42,9 @@ public final class ConfigChanges implements AutoCloseable {
             while (!stopping) {
                 try {
                     changeOnce();
-                    made.incrementAndGet();
+                    if (made.incrementAndGet() >= wanted) {
+                        Thread.sleep(UNAWAITED_PAUSE_MS);
+                    }
                 } catch (ExecutionException again) {
                     Thread.sleep(PAUSE_MS);
                 }
@@ -62,7 +69,7 @@ public final class ConfigChanges implements AutoCloseable {
 
     /** Waits until so many more are made. */
     public void awaitMore(Duration limit, long more) {
-        long wanted = made.get() + more;
+        wanted = made.get() + more;
         Await.until(limit, more + " more changes of the metadata", () -> made.get() >= wanted);
     }
 

@@ -1,8 +1,10 @@
 package io.mlog.systemtests.harness;
 
+import io.mlog.scale.Scale;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.function.IntPredicate;
 import java.util.random.RandomGenerator;
 
 /**
@@ -13,7 +15,7 @@ import java.util.random.RandomGenerator;
 public final class KillScenario {
     private static final Duration LIMIT = Duration.ofSeconds(60);
     private static final int LEAST_BETWEEN_KILLS = 500;
-    private static final int MOST_BETWEEN_KILLS = 20_000;
+    private static final int MOST_BETWEEN_KILLS = Scale.of(4_000, 20_000);
 
     private final BrokerProcess broker;
     private final RandomGenerator random;
@@ -33,17 +35,20 @@ public final class KillScenario {
      * @return how long each start after a kill took until ready
      */
     public List<Duration> run(int kills) throws Exception {
-        return run(kills, () -> {});
+        return run(done -> done < kills, () -> {});
     }
 
-    /** The same; {@code started} is run after each start. */
-    public List<Duration> run(int kills, Runnable started) throws Exception {
+    /**
+     * The same, while {@code killAgain} accepts the number of kills so far; {@code started} is run
+     * after each start.
+     */
+    public List<Duration> run(IntPredicate killAgain, Runnable started) throws Exception {
         List<Duration> starts = new ArrayList<>();
         try (NumberWriter kafka =
                         new NumberWriter("kafka", new KafkaSink(broker.address(), "by-kafka"));
                 NumberWriter mlog =
                         new NumberWriter("mlog", new MlogSink(broker.address(), "by-mlog"))) {
-            for (int i = 0; i < kills; i++) {
+            while (killAgain.test(starts.size())) {
                 letBothWrite(kafka, mlog);
                 broker.kill9();
                 starts.add(broker.start());
@@ -55,7 +60,7 @@ public final class KillScenario {
             mlog.checkAgainst(KafkaClients.readAll(broker.address(), "by-mlog"));
             System.out.printf(
                     "%d kills, %,d acknowledged records, none lost or twice; ready again after %s%n",
-                    kills, both, starts);
+                    starts.size(), both, starts);
         }
         return starts;
     }

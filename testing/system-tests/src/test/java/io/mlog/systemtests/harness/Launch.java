@@ -27,7 +27,8 @@ public record Launch(
         Optional<Path> stdin,
         Optional<Path> stdout) {
 
-    static final boolean CI_SCALE = Scale.of(0, 1) == 0;
+    /** Whether tests run at their smallest size. */
+    public static final boolean CI_SCALE = Scale.of(0, 1) == 0;
 
     /** At CI scale a process ends before the work of the optimizing compiler pays off. */
     static final String JVM_OPTIONS = CI_SCALE ? "-XX:TieredStopAtLevel=1" : "";

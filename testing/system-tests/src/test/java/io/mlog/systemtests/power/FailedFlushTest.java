@@ -31,7 +31,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.EnumSource;
+import org.junit.jupiter.params.provider.MethodSource;
 
 /**
  * The disk drops writes and reports errors while a producer is writing. The page cache still has
@@ -59,8 +59,8 @@ class FailedFlushTest {
     }
 
     @ParameterizedTest
-    @EnumSource(FileSystem.class)
-    @Tag("slow")
+    @MethodSource("io.mlog.systemtests.faults.FileSystem#atScale()")
+    @Tag("scaled")
     void nothingThatWasAcknowledgedIsLost(FileSystem fileSystem) throws Exception {
         fileSystem.requireOrSkip();
         try (FaultyDisk disk = mount(fileSystem)) {
@@ -119,17 +119,24 @@ class FailedFlushTest {
                 Await.until(
                         LIMIT,
                         "the journal is in use",
-                        () -> send(producer, 300) && isJournaled(broker));
+                        () ->
+                                send(producer, 300)
+                                        && acknowledged.get() > 200
+                                        && isJournaled(broker));
                 int failedBefore = failed.get();
                 disk.behave(Manner.FAILING, Manner.FAILING);
                 Await.until(
                         LIMIT,
-                        "a record fails",
-                        () -> send(producer, 1) && failed.get() > failedBefore);
+                        "the journal and a record fail",
+                        () ->
+                                send(producer, 1)
+                                        && failed.get() > failedBefore
+                                        && broker.process()
+                                                .output()
+                                                .contains("cannot write the journal"));
             } finally {
                 producer.close(Duration.ZERO);
             }
-            assertThat(broker.process().output()).contains("cannot write the journal");
         }
     }
 

@@ -34,6 +34,7 @@ record PowerCut(int done, long nanos, Unflushed unflushed, long seed) {
             throws IOException {
         List<PowerCut> possible = new ArrayList<>();
         try (RecordedDisk disk = RecordedDisk.open(record)) {
+            List<Integer> afterWrites = new ArrayList<>();
             int done = 0;
             boolean allFlushed = true;
             for (var next = disk.next();
@@ -42,12 +43,23 @@ record PowerCut(int done, long nanos, Unflushed unflushed, long seed) {
                 long nanos = next.get().nanos();
                 if (nanos - fromNanos > 0 && (!allFlushed || random.nextInt(4) == 0)) {
                     possible.add(new PowerCut(done, nanos, unflushed(random), random.nextLong()));
+                    if (!allFlushed) {
+                        afterWrites.add(done);
+                    }
                 }
                 allFlushed = next.get() instanceof Flush;
                 done++;
             }
+            // Even a small sample contains a cut with unflushed writes.
+            int kept =
+                    count > 1 && !afterWrites.isEmpty()
+                            ? afterWrites.get(random.nextInt(afterWrites.size()))
+                            : -1;
             while (possible.size() >= count) {
-                possible.remove(random.nextInt(possible.size()));
+                int index = random.nextInt(possible.size());
+                if (possible.get(index).done() != kept) {
+                    possible.remove(index);
+                }
             }
             possible.add(new PowerCut(done, toNanos, unflushed(random), random.nextLong()));
         }

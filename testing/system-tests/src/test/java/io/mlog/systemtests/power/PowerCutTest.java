@@ -2,6 +2,7 @@ package io.mlog.systemtests.power;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.mlog.scale.Scale;
 import io.mlog.systemtests.faults.FaultyDisk;
 import io.mlog.systemtests.faults.FileSystem;
 import io.mlog.systemtests.history.Violation.Kind;
@@ -11,27 +12,27 @@ import java.nio.file.Path;
 import java.util.List;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
-import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.EnumSource;
+import org.junit.jupiter.params.provider.MethodSource;
 
 /**
  * What is acknowledged with acks=all is on the disk: whenever the power is cut, and whatever the
  * disk then has of the writes that it had not flushed, a broker that starts on it serves the record
  * at its offset.
  */
+@Tag("scaled")
 class PowerCutTest {
     /** So small that the journal wraps around all the time. */
     private static final List<String> SMALL_JOURNAL = List.of("--journal-bytes", "262144");
 
-    private static final int FEW = 10;
+    private static final int FEW = Scale.of(3, 10);
     private static final int FEW_RECORDS = 1_500;
-    private static final int MANY = 300;
-    private static final int MANY_RECORDS = 8_000;
-    private static final int DURING_REPLAY = 40;
-    private static final int IN_SPARSE_FILES = 40;
+    private static final int MANY = Scale.of(8, 300);
+    private static final int MANY_RECORDS = Scale.of(FEW_RECORDS, 8_000);
+    private static final int DURING_REPLAY = Scale.of(6, 40);
+    private static final int IN_SPARSE_FILES = Scale.of(6, 40);
     private static final int LARGE_RECORDS = 60;
 
     @TempDir Path folder;
@@ -41,29 +42,23 @@ class PowerCutTest {
         FaultyDisk.requireOrSkip();
     }
 
-    @Test
-    @Timeout(180)
-    void aCutOfPowerTakesNothingThatWasAcknowledged() throws Exception {
-        RecordedLoad load = load(FileSystem.EXT4, FEW_RECORDS, SMALL_JOURNAL);
-
-        assertThat(load.checkpoints()).isPositive();
-        PowerCuts.of(load, folder).assertNothingIsLost(FEW);
+    static List<FileSystem> fileSystems() {
+        return FileSystem.atScale(3);
     }
 
     @ParameterizedTest
-    @EnumSource(FileSystem.class)
-    @Tag("slow")
+    @MethodSource("fileSystems")
     @Timeout(900)
-    void norDoHundredsOfCutsWhileTheJournalWrapsAround(FileSystem fileSystem) throws Exception {
+    void powerCutsLoseNoAcknowledgedRecordWhileTheJournalWrapsAround(FileSystem fileSystem)
+            throws Exception {
         RecordedLoad load = load(fileSystem, MANY_RECORDS, SMALL_JOURNAL);
 
-        assertThat(load.checkpoints()).isGreaterThan(3);
+        assertThat(load.checkpoints()).isGreaterThan(Scale.of(0, 3));
         PowerCuts.of(load, folder).assertNothingIsLost(MANY);
     }
 
     @ParameterizedTest
-    @EnumSource(FileSystem.class)
-    @Tag("slow")
+    @MethodSource("io.mlog.systemtests.faults.FileSystem#atScale()")
     @Timeout(300)
     void norDoCutsWhileLargeRoundsFillSparseFiles(FileSystem fileSystem) throws Exception {
         fileSystem.requireOrSkip();
@@ -81,8 +76,7 @@ class PowerCutTest {
     }
 
     @ParameterizedTest
-    @EnumSource(FileSystem.class)
-    @Tag("slow")
+    @MethodSource("io.mlog.systemtests.faults.FileSystem#atScale()")
     @Timeout(300)
     void norDoCutsDuringTheReplayOfTheJournal(FileSystem fileSystem) throws Exception {
         RecordedLoad replay =
@@ -92,8 +86,7 @@ class PowerCutTest {
     }
 
     @ParameterizedTest
-    @EnumSource(FileSystem.class)
-    @Tag("slow")
+    @MethodSource("io.mlog.systemtests.faults.FileSystem#atScale()")
     @Timeout(180)
     void whereNothingIsFlushedTheSameCutsFindLosses(FileSystem fileSystem) throws Exception {
         List<String> never = List.of("--flush", "os", "--flush-interval-ms", "86400000");

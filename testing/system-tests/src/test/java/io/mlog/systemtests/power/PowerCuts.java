@@ -2,6 +2,7 @@ package io.mlog.systemtests.power;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.mlog.scale.Scale;
 import io.mlog.systemtests.faults.FileSystem;
 import io.mlog.systemtests.harness.Checkout;
 import io.mlog.systemtests.harness.SmallDisk;
@@ -25,7 +26,7 @@ import java.util.concurrent.Future;
  */
 final class PowerCuts {
     /** Much of a start and of an end is waiting. */
-    private static final int AT_ONCE = 2;
+    private static final int AT_ONCE = Scale.of(1, 2);
 
     /**
      * The images are kept in a tmpfs, because each state copies one and mounting it would write all
@@ -52,10 +53,9 @@ final class PowerCuts {
         this.seed = seed;
     }
 
-    /** The cuts of a load, with a new seed. */
+    /** The cuts of a load. */
     static PowerCuts of(RecordedLoad load, Path folder) throws IOException {
-        return new PowerCuts(
-                load, Files.createDirectory(folder.resolve("cuts")), System.nanoTime());
+        return new PowerCuts(load, Files.createDirectory(folder.resolve("cuts")), Scale.seed(1));
     }
 
     /** What came of a cut at which so many writes were not flushed. */
@@ -170,7 +170,9 @@ final class PowerCuts {
 
     /** Makes the disk of this cut again, for a person who looks for the reason. */
     Path keep(PowerCut cut) throws IOException, InterruptedException {
-        Path image = Files.createDirectories(KEPT).resolve(seed + "-" + cut.done());
+        Path image =
+                Files.createDirectories(KEPT)
+                        .resolve(load.fileSystem() + "-" + seed + "-" + cut.done());
         Path scratch = Files.createTempDirectory(folder, "again");
         try (CutDisks again = disks(List.of(cut), scratch.resolve("flushed"))) {
             again.next(image);
