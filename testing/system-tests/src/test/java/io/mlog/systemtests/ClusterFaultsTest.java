@@ -37,7 +37,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 @Tag("scaled")
 class ClusterFaultsTest {
     private static final Duration LIMIT = Duration.ofSeconds(60);
-    private static final Duration EVERY = Duration.ofMillis(2);
+    private static final Duration EVERY = Duration.ofMillis(Scale.of(50, 2));
 
     /** What clients of acks=all wait unless told otherwise; a follower must be out before. */
     private static final Duration ACK_TIMEOUT = Duration.ofSeconds(5);

@@ -38,7 +38,7 @@ import org.junit.jupiter.api.Timeout;
 class ChaosTest {
     private static final Duration DURATION =
             Scale.of(Duration.ofSeconds(45), Duration.ofMinutes(2));
-    private static final Duration EVERY = Duration.ofMillis(4);
+    private static final Duration EVERY = Duration.ofMillis(Scale.of(100, 4));
     private static final Duration LIMIT = Duration.ofSeconds(90);
     private static final String ELECTION_WAIT_MS = "3000";
     private static final String TOPIC = "chaos";

@@ -1,5 +1,7 @@
 package io.mlog.systemtests.chaos;
 
+import io.mlog.scale.Scale;
+import java.util.concurrent.locks.LockSupport;
 import io.mlog.systemtests.harness.KafkaClients;
 import io.mlog.systemtests.history.JobHistory;
 import io.mlog.systemtests.history.JobHistory.Copied;
@@ -29,7 +31,10 @@ import org.apache.kafka.common.TopicPartition;
 final class CopyWorker implements Runnable {
     private static final Duration POLL = Duration.ofMillis(100);
     private static final int ABORT_EVERY = 7;
-    private static final int CRASH_EVERY = 101;
+    private static final int CRASH_EVERY = Scale.of(23, 101);
+
+/** In CI, a pause between transactions leaves the CPU to other tests. */
+private static final Duration PAUSE = Scale.of(Duration.ofMillis(200), Duration.ZERO);
 
     /** In a transaction; so many that it catches up with what was written while it could not. */
     private static final int MOST_RECORDS = 20_000;
@@ -75,7 +80,8 @@ final class CopyWorker implements Runnable {
         producer.initTransactions();
         consumer.subscribe(List.of(input));
         while (!stopping) {
-            ConsumerRecords<byte[], byte[]> records = consumer.poll(POLL);
+            LockSupport.parkNanos(PAUSE.toNanos());
+ConsumerRecords<byte[], byte[]> records = consumer.poll(POLL);
             if (records.isEmpty()) {
                 continue;
             }

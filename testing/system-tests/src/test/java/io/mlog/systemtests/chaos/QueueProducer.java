@@ -2,6 +2,7 @@ package io.mlog.systemtests.chaos;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
+import io.mlog.scale.Scale;
 import io.mlog.systemtests.harness.KafkaClients;
 import io.mlog.systemtests.history.QueueHistory;
 import java.time.Duration;
@@ -18,7 +19,7 @@ import org.jspecify.annotations.Nullable;
  * progress. It sends a new record for each one that fails, and ends when all are acknowledged.
  */
 final class QueueProducer implements Callable<@Nullable Void> {
-    private static final long TICK_MS = 50;
+    private static final long TICK_MS = Scale.of(500, 50);
 
     private final String addresses;
     private final QueueHistory history;
