@@ -1,7 +1,6 @@
 package io.mlog.systemtests.chaos;
 
 import io.mlog.scale.Scale;
-import java.util.concurrent.locks.LockSupport;
 import io.mlog.systemtests.harness.KafkaClients;
 import io.mlog.systemtests.history.JobHistory;
 import io.mlog.systemtests.history.JobHistory.Copied;
@@ -13,6 +12,7 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.TreeMap;
 import java.util.concurrent.ConcurrentSkipListMap;
+import java.util.concurrent.locks.LockSupport;
 import org.apache.kafka.clients.consumer.CloseOptions;
 import org.apache.kafka.clients.consumer.ConsumerRecords;
 import org.apache.kafka.clients.consumer.KafkaConsumer;
@@ -33,8 +33,8 @@ final class CopyWorker implements Runnable {
     private static final int ABORT_EVERY = 7;
     private static final int CRASH_EVERY = Scale.of(23, 101);
 
-/** In CI, a pause between transactions leaves the CPU to other tests. */
-private static final Duration PAUSE = Scale.of(Duration.ofMillis(200), Duration.ZERO);
+    /** In CI, a pause between transactions leaves the CPU to other tests. */
+    private static final Duration PAUSE = Scale.of(Duration.ofMillis(200), Duration.ZERO);
 
     /** In a transaction; so many that it catches up with what was written while it could not. */
     private static final int MOST_RECORDS = 20_000;
@@ -81,7 +81,7 @@ private static final Duration PAUSE = Scale.of(Duration.ofMillis(200), Duration.
         consumer.subscribe(List.of(input));
         while (!stopping) {
             LockSupport.parkNanos(PAUSE.toNanos());
-ConsumerRecords<byte[], byte[]> records = consumer.poll(POLL);
+            ConsumerRecords<byte[], byte[]> records = consumer.poll(POLL);
             if (records.isEmpty()) {
                 continue;
             }

@@ -15,11 +15,14 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
 import org.apache.kafka.common.KafkaException;
 import org.apache.kafka.common.PartitionInfo;
 import org.apache.kafka.common.TopicPartition;
@@ -76,6 +79,7 @@ final class Reboots implements AutoCloseable {
     /** Repairs the image, starts a broker on it, and reads everything. */
     Served boot(Path image) throws Exception {
         boolean fileEmptied = copyData(fileSystem, image, root, dataInImage, data);
+        List<String> zeroedSegments = notesForZeroedSegments();
         String address =
                 brokers.start(
                         "--data-dir=" + data,
@@ -85,7 +89,10 @@ final class Reboots implements AutoCloseable {
         Served served =
                 fileEmptied
                         ? readDamaged(address)
-                        : new Served(KafkaClients.readEverything(address), false, notedLosses());
+                        : new Served(
+                                KafkaClients.readEverything(address),
+                                false,
+                                notedLossesExcept(zeroedSegments));
         brokers.stop();
         Folders.delete(data);
         return served;
@@ -116,6 +123,34 @@ final class Reboots implements AutoCloseable {
                     .containsAll(causes);
         }
         return new Served(values, true, losses.toString());
+    }
+
+    /**
+     * ext4 can commit a new file's size before its first blocks count as written. The broker cannot
+     * distinguish such a segment from one that a repair has emptied, so it reports a possible loss.
+     */
+    private List<String> notesForZeroedSegments() throws IOException {
+        List<String> notes = new ArrayList<>();
+        try (Stream<Path> files = Files.walk(data, 2)) {
+            for (Path segment : files.filter(file -> file.toString().endsWith(".log")).toList()) {
+                byte[] bytes = Files.readAllBytes(segment);
+                if (bytes.length > 0 && Arrays.equals(bytes, new byte[bytes.length])) {
+                    long baseOffset =
+                            Long.parseLong(segment.getFileName().toString().replace(".log", ""));
+                    notes.add(
+                            "the log of %s had a segment of zeros at offset %d"
+                                    .formatted(data.relativize(segment).getName(0), baseOffset));
+                }
+            }
+        }
+        return notes;
+    }
+
+    private String notedLossesExcept(List<String> expected) throws IOException {
+        return notedLosses()
+                .lines()
+                .filter(line -> expected.stream().noneMatch(line::endsWith))
+                .collect(Collectors.joining("\n"));
     }
 
     private String notedLosses() throws IOException {
