@@ -68,7 +68,9 @@ final class ProxyPort implements AutoCloseable {
         if (listening == null) {
             ServerSocket socket = new ServerSocket();
             socket.bind(known, MOST_WIRES);
-            Thread acceptor = Thread.ofVirtual().name("door-" + known).start(() -> accept(socket));
+            // Identifying a caller reads /proc, which would occupy a carrier of virtual threads.
+            Thread acceptor =
+                    Thread.ofPlatform().daemon().name("door-" + known).start(() -> accept(socket));
             listening = new Listening(socket, acceptor);
         }
     }
@@ -135,7 +137,7 @@ final class ProxyPort implements AutoCloseable {
                         () -> wires.remove(self[0]));
         self[0] = wire;
         wires.add(wire);
-        Thread.ofVirtual().name("wire-to-" + known).start(() -> wire.carry(own));
+        Thread.ofPlatform().daemon().name("wire-to-" + known).start(() -> wire.carry(own));
     }
 
     @Override

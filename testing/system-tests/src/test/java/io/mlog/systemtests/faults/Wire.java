@@ -8,9 +8,9 @@ import java.net.Socket;
 import java.util.concurrent.atomic.AtomicInteger;
 
 /**
- * One connection through a {@link ProxyPort}: two sockets, and two virtual threads that carry bytes
- * between them as the links of the two directions allow. The end of either side, an orderly one or
- * a reset, reaches the other in the same way.
+ * One connection through a {@link ProxyPort}: two sockets, and two threads that carry bytes between
+ * them as the links of the two directions allow. The end of either side, an orderly one or a reset,
+ * reaches the other in the same way.
  */
 final class Wire {
     private static final int PIECE_BYTES = 1 << 16;
@@ -59,7 +59,7 @@ final class Wire {
             reset();
             return;
         }
-        Thread.ofVirtual().name("wire-back").start(() -> copy(far, near, back));
+        Thread.ofPlatform().daemon().name("wire-back").start(() -> copy(far, near, back));
         copy(near, far, there);
     }
 

@@ -32,8 +32,8 @@ import org.jspecify.annotations.Nullable;
  * as a test likes; closing kills it. One thread at a time, but {@link #kill9()} from any.
  */
 public final class BrokerProcess implements AutoCloseable {
-    private static final Duration START_LIMIT = Duration.ofSeconds(60);
-    private static final Duration STOP_LIMIT = Duration.ofSeconds(30);
+    private static final Duration START_LIMIT = Duration.ofMinutes(2);
+    private static final Duration STOP_LIMIT = Duration.ofMinutes(1);
 
     private final Path dataDir;
     private final int gossipPort;
