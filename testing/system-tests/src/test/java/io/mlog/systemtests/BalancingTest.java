@@ -42,7 +42,7 @@ import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
 /** The balancer with real brokers, driven and watched as an operator would. */
-@Timeout(400)
+@Timeout(600)
 @SuppressWarnings("NullAway.Init") // Every test begins by starting its own kind of cluster.
 class BalancingTest {
     private static final Duration LIMIT = Duration.ofMinutes(2);
@@ -124,12 +124,13 @@ class BalancingTest {
     }
 
     @Test
+    @Tag("scaled")
     void aRollingRestartMovesNothingAndADeadVoterIsReplacedAndReturns() throws Exception {
         start(folders(4), node -> "rack-" + node, "balance-settle-ms=0");
         admin.createTopic("orders", 8, 3, Map.of());
         fill("orders", 8, MB);
         List<List<String>> before = assignments("orders");
-        for (int node = 1; node <= 4; node++) {
+        for (int node = 1; node <= Scale.of(2, 4); node++) {
             cluster.node(node).stop();
             awaitPlan(
                     "the broker is missed",

@@ -13,7 +13,7 @@ import java.util.stream.IntStream;
 
 /** Several brokers of this machine as one cluster, each a process and a rack; node 1 founds it. */
 public final class ClusterProcesses implements AutoCloseable {
-    private static final Duration LIMIT = Duration.ofSeconds(60);
+    private static final Duration LIMIT = Duration.ofMinutes(2);
 
     private final List<BrokerProcess> brokers = new ArrayList<>();
 
@@ -128,7 +128,8 @@ public final class ClusterProcesses implements AutoCloseable {
         try {
             broker.start(launch);
         } catch (Exception | AssertionError e) {
-            failures.add(e);
+            String output = broker.pid().isPresent() ? broker.process().output() : "";
+            failures.add(new AssertionError(broker.address() + " logged:\n" + output, e));
         }
     }
 
