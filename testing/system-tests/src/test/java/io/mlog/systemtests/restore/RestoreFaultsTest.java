@@ -17,7 +17,6 @@ import java.util.Arrays;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.TimeUnit;
-import java.util.stream.IntStream;
 import org.apache.kafka.clients.admin.NewTopic;
 import org.apache.kafka.clients.producer.ProducerRecord;
 import org.apache.kafka.common.config.ConfigResource;
@@ -49,15 +48,9 @@ class RestoreFaultsTest {
         try (BrokerProcess lost = original.configure(BrokerProcess.in(shared.resolve("lost")))) {
             lost.start();
             try (Shop shop = new Shop(lost.address())) {
-                shop.kafka
-                        .createTopics(
-                                IntStream.range(0, 50)
-                                        .mapToObj(i ->
-                                                new NewTopic("a" + i, 1, (short) 1)
-                                                        .configs(Shop.TIERED))
-                                        .toList())
-                        .all()
-                        .get();
+                for (int i = 0; i < 50; i++) {
+                    shop.mlog.createTopic("a" + i, 1, 1, Shop.TIERED);
+                }
                 try (var early =
                         KafkaClients.producer(
                                 lost.address(), Map.of("transactional.id", "early"))) {

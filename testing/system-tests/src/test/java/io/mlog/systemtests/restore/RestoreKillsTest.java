@@ -16,7 +16,6 @@ import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.IntStream;
-import org.apache.kafka.clients.admin.NewTopic;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.BeforeEach;
@@ -53,16 +52,9 @@ class RestoreKillsTest {
         BackupStore original = BackupStore.in(shared);
         try (ClusterProcesses lost = original.startCluster(shared.resolve("lost"), NODES);
                 Shop shop = new Shop(lost.addresses())) {
-            shop.kafka
-                    .createTopics(
-                            FIRST.stream()
-                                    .map(name ->
-                                            new NewTopic(name, 1, (short) NODES)
-                                                    .configs(Shop.TIERED))
-                                    .toList())
-                    .all()
-                    .get();
+            // On a busy machine, one request for all topics would time out.
             for (String topic : FIRST) {
+                shop.mlog.createTopic(topic, 1, NODES, Shop.TIERED);
                 shop.send(topic, topic, "v");
             }
             shop.fill((short) NODES);
