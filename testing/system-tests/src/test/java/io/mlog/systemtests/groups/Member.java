@@ -35,6 +35,7 @@ final class Member implements AutoCloseable {
     private final Thread thread;
     private volatile End end = End.NOT_YET;
     private final AtomicInteger rebalances = new AtomicInteger();
+    private boolean uncommitted;
 
     private enum End {
         NOT_YET,
@@ -112,13 +113,13 @@ final class Member implements AutoCloseable {
         records.forEach(record ->
                 processed.processed(
                         new TopicPartition(record.topic(), record.partition()), record.offset()));
-        if (records.count() > 0) {
+        uncommitted |= !records.isEmpty();
+        if (uncommitted) {
             try {
                 consumer.commitSync();
+                uncommitted = false;
             } catch (CommitFailedException | RebalanceInProgressException | RetriableException e) {
-                // The partitions are on their way to another member, or the coordinator is: what
-                // was
-                // not committed is processed again.
+                // The next poll repeats the commit, even if no further record arrives.
             }
         }
     }
