@@ -1,5 +1,6 @@
 # Run `make` for the list of targets. Nothing has to be set: bin/find-jdk finds a JDK 25 by itself.
 SHELL := /bin/sh
+MAKEFLAGS += --no-builtin-rules
 export JAVA_HOME := $(shell NEED_JAVAC=1 bin/find-jdk 2>/dev/null)
 # Maven's own libraries use what newer JDKs warn about; it lives too briefly for the optimising compiler.
 export MAVEN_OPTS := $(MAVEN_OPTS) -XX:TieredStopAtLevel=1 -XX:+UseSerialGC --enable-native-access=ALL-UNNAMED --sun-misc-unsafe-memory-access=allow
@@ -107,7 +108,7 @@ test-system: build ## run the tests with real processes and clients, and a longe
 test-one: build ## run one test class; CLASS=NAME [OPTS='MAVEN OPTIONS']
 	@$(call need,CLASS) scripts/run-tests test -Dtest='$(CLASS)' -Dsurefire.failIfNoSpecifiedTests=false -Dtest.excludedGroups= $(OPTS)
 
-test-slow: build ## run the slow tests; PART=NAME runs one of the parts in testing/slow-parts
+test-slow: build ## run the scaled tests at full size, and those that need large tools; [PART=PACKAGE|CLASS] [SCALE=0..1]
 	@scripts/test-slow $(PART)
 
 simulate: tools ## simulate clusters with injected faults; SEEDS=100000 sets the number of runs, SEED=N repeats one run
@@ -116,8 +117,8 @@ simulate: tools ## simulate clusters with injected faults; SEEDS=100000 sets the
 	  -Dtest.jvm='-Xmx1g -XX:+UseParallelGC' -Dtest.timeoutSeconds=0
 
 chaos: build ## inject faults into three brokers under load; DURATION=2m RECORDS=200000 [SEED=N] [FAULTS=Kill,FullDisk] [SECURE=1]
-	@scripts/run-tests test -pl testing/system-tests -am -Dtest='ChaosTest#nothingIsLostDoubledOrTakenBackForLong' -Dsurefire.failIfNoSpecifiedTests=false \
-	  -Dtest.excludedGroups= -Dtest.timeoutSeconds=0 $(if $(DURATION),-Dmlog.chaos.duration=$(DURATION)) $(if $(SEED),-Dmlog.chaos.seed=$(SEED)) \
+	@scripts/run-tests test -pl testing/system-tests -am -Dtest=ChaosTest -Dmlog.scale=1 -Dsurefire.failIfNoSpecifiedTests=false \
+	  -Dtest.excludedGroups= -Dtest.timeoutSeconds=0 $(if $(DURATION),-Dmlog.chaos.duration=$(DURATION)) -Dmlog.seed=$(or $(SEED),$$(date +%s)) \
 	  $(if $(RECORDS),-Dmlog.chaos.records=$(RECORDS)) $(if $(FAULTS),-Dmlog.chaos.faults=$(FAULTS)) $(if $(SECURE),-Dmlog.chaos.secure=true)
 
 test-coverage: build ## run the tests of make test and make test-system, and report the coverage of each module

@@ -108,9 +108,13 @@
     <argLine/>
     <!-- Test JVMs are many and short, on few cores; a module whose tests run long sets others. -->
     <test.jvm>-Xmx1g -XX:+UseSerialGC -XX:TieredStopAtLevel=1</test.jvm>
-    <test.excludedGroups>slow</test.excludedGroups>
+    <test.excludedGroups>tools</test.excludedGroups>
     <!-- Whether test classes of a module run side by side: concurrent or same_thread. -->
     <test.classes>same_thread</test.classes>
+    <!-- How many classes per CPU run side by side. -->
+    <test.classesPerCpu>2</test.classesPerCpu>
+    <test.executor>fork_join_pool</test.executor>
+    <test.methodTimeout>60 s</test.methodTimeout>
   </properties>
 
   <dependencyManagement>
@@ -320,8 +324,9 @@
               junit.jupiter.execution.parallel.enabled = true
               junit.jupiter.execution.parallel.mode.default = same_thread
               junit.jupiter.execution.parallel.mode.classes.default = ${test.classes}
-              junit.jupiter.execution.parallel.config.dynamic.factor = 2
-              junit.jupiter.execution.timeout.default = 60 s
+              junit.jupiter.execution.parallel.config.dynamic.factor = ${test.classesPerCpu}
+              junit.jupiter.execution.parallel.config.executor-service = ${test.executor}
+              junit.jupiter.execution.timeout.default = ${test.methodTimeout}
               junit.jupiter.execution.timeout.lifecycle.method.default = 300 s
               junit.jupiter.execution.timeout.thread.mode.default = SEPARATE_THREAD
             </configurationParameters>

@@ -9,7 +9,11 @@
   </parent>
   <artifactId>mlog-broker</artifactId>
   <name>mlog broker</name>
-  <description>Everything with a thread or a socket</description>
+  <description>The ports, security, replica fetchers and cluster membership, and the wiring of the other modules</description>
+  <properties>
+    <!-- All later modules wait for this one, so its tests use both CPUs. -->
+    <forkCount>2</forkCount>
+  </properties>
   <dependencies>
     <dependency>
       <groupId>io.mlog</groupId>

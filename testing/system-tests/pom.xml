@@ -12,6 +12,12 @@
   <description>Real processes, real clients, kill -9, full disks; the rules between the rooms</description>
   <properties>
     <test.timeoutSeconds>4500</test.timeoutSeconds>
+    <!-- These tests wait for much of their time. A fork-join pool would start another class whenever one waits. -->
+    <test.classes>concurrent</test.classes>
+    <test.classesPerCpu>1.5</test.classesPerCpu>
+    <test.executor>worker_thread_pool</test.executor>
+    <test.methodTimeout>300 s</test.methodTimeout>
+    <test.jvm>-Xmx2g -XX:+UseSerialGC -XX:TieredStopAtLevel=1 -XX:ReservedCodeCacheSize=160m</test.jvm>
     <!-- It has tests only, so there is no jar. -->
     <maven.install.skip>true</maven.install.skip>
   </properties>
@@ -109,7 +115,7 @@
       <id>system</id>
       <properties>
         <skipTests>false</skipTests>
-        <test.excludedGroups>slow,smoke</test.excludedGroups>
+        <test.excludedGroups>tools,smoke</test.excludedGroups>
       </properties>
     </profile>
   </profiles>
