@@ -42,6 +42,8 @@
     <module>api/client</module>
     <module>tools/console</module>
     <module>tools/rest</module>
+    <module>server/config</module>
+    <module>server/features</module>
     <module>server/broker</module>
     <module>tools/cli</module>
     <module>tools/embedded</module>
@@ -256,6 +258,8 @@
       <dependency><groupId>io.mlog</groupId><artifactId>mlog-rpc</artifactId><version>${project.version}</version></dependency>
       <dependency><groupId>io.mlog</groupId><artifactId>mlog-scale</artifactId><version>${project.version}</version></dependency>
       <dependency><groupId>io.mlog</groupId><artifactId>mlog-fixtures</artifactId><version>${project.version}</version></dependency>
+      <dependency><groupId>io.mlog</groupId><artifactId>mlog-config</artifactId><version>${project.version}</version></dependency>
+      <dependency><groupId>io.mlog</groupId><artifactId>mlog-features</artifactId><version>${project.version}</version></dependency>
       <dependency><groupId>io.mlog</groupId><artifactId>mlog-broker</artifactId><version>${project.version}</version></dependency>
       <dependency><groupId>io.mlog</groupId><artifactId>mlog-cli</artifactId><version>${project.version}</version></dependency>
       <dependency><groupId>io.mlog</groupId><artifactId>mlog-embedded</artifactId><version>${project.version}</version></dependency>

@@ -1,14 +1,14 @@
 package io.mlog.broker;
 
-import io.mlog.broker.config.BoundListener;
-import io.mlog.broker.config.BrokerConfig;
-import io.mlog.broker.config.Exposure;
-import io.mlog.broker.config.GossipPortMode;
-import io.mlog.broker.config.NamedListener;
-import io.mlog.broker.config.Settings;
 import io.mlog.broker.life.ClusterIds;
 import io.mlog.broker.net.GossipPort;
 import io.mlog.broker.net.ListenAddress;
+import io.mlog.config.BoundListener;
+import io.mlog.config.BrokerConfig;
+import io.mlog.config.Exposure;
+import io.mlog.config.GossipPortMode;
+import io.mlog.config.NamedListener;
+import io.mlog.config.Settings;
 import io.mlog.core.metadata.image.MetadataImage;
 import io.mlog.model.HostPort;
 import io.mlog.services.AdvertisedAddresses;

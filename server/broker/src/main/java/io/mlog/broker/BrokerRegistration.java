@@ -1,8 +1,5 @@
 package io.mlog.broker;
 
-import io.mlog.broker.client.BrokerClient;
-import io.mlog.broker.config.BrokerConfig;
-import io.mlog.broker.config.Exposure;
 import io.mlog.broker.http.Readiness;
 import io.mlog.broker.life.BrokerSession;
 import io.mlog.broker.life.ClusterDiscovery;
@@ -15,6 +12,8 @@ import io.mlog.broker.life.OldCopyCheck;
 import io.mlog.broker.life.RemovalCheck;
 import io.mlog.broker.life.UpgradeHold;
 import io.mlog.cluster.raft.files.BootstrapMark;
+import io.mlog.config.BrokerConfig;
+import io.mlog.config.Exposure;
 import io.mlog.core.membership.Member;
 import io.mlog.core.membership.MemberState;
 import io.mlog.core.metadata.command.CommandResult;
@@ -23,6 +22,7 @@ import io.mlog.core.metadata.command.MetadataLog;
 import io.mlog.core.metadata.image.BrokerImage;
 import io.mlog.core.metadata.quorum.MetadataQuorum;
 import io.mlog.core.metadata.quorum.VoterPlan;
+import io.mlog.features.client.BrokerClient;
 import io.mlog.model.ErrorCode;
 import io.mlog.model.HostPort;
 import io.mlog.model.MlogException;

@@ -1,8 +1,5 @@
 package io.mlog.broker;
 
-import io.mlog.broker.config.BoundListener;
-import io.mlog.broker.config.BrokerConfig;
-import io.mlog.broker.config.LiveConfig;
 import io.mlog.broker.disk.StorageLostException;
 import io.mlog.broker.findings.GroupFindingMetrics;
 import io.mlog.broker.http.HttpHandler;
@@ -17,8 +14,11 @@ import io.mlog.broker.net.ListenerServices;
 import io.mlog.broker.net.PeerSecurity;
 import io.mlog.broker.net.RequestServices;
 import io.mlog.broker.net.Sockets;
-import io.mlog.broker.schemas.RegistryRoutes;
 import io.mlog.broker.security.Security;
+import io.mlog.config.BoundListener;
+import io.mlog.config.BrokerConfig;
+import io.mlog.config.LiveConfig;
+import io.mlog.features.schemas.RegistryRoutes;
 import io.mlog.metrics.Metrics;
 import io.mlog.metrics.RequestMetrics;
 import io.mlog.model.HostPort;

@@ -1,12 +1,12 @@
 package io.mlog.broker;
 
-import io.mlog.broker.feature.FeatureContext;
 import io.mlog.core.metadata.command.MetadataCommand;
 import io.mlog.core.metadata.image.BrokerImage;
 import io.mlog.core.metadata.image.ConfigEdit;
 import io.mlog.core.metadata.image.ConfigOwner;
 import io.mlog.core.metadata.image.MetadataImage;
 import io.mlog.core.metadata.image.MetadataLevel;
+import io.mlog.features.FeatureContext;
 import io.mlog.model.HostPort;
 import io.mlog.services.AdvertisedAddresses;
 import io.mlog.services.Feature;

@@ -1,12 +1,12 @@
 package io.mlog.broker;
 
-import io.mlog.broker.config.BrokerConfig;
-import io.mlog.broker.config.BrokerConfigs;
-import io.mlog.broker.config.LiveConfig;
-import io.mlog.broker.config.TopicDefaultConfigs;
 import io.mlog.broker.life.ClusterMembers;
 import io.mlog.broker.life.LeadersQuorum;
 import io.mlog.broker.topics.ProducerIds;
+import io.mlog.config.BrokerConfig;
+import io.mlog.config.BrokerConfigs;
+import io.mlog.config.LiveConfig;
+import io.mlog.config.TopicDefaultConfigs;
 import io.mlog.core.membership.Member;
 import io.mlog.core.metadata.command.MetadataLog;
 import io.mlog.core.metadata.image.ResolvedConfig;

@@ -1,8 +1,8 @@
 package io.mlog.broker;
 
-import io.mlog.broker.config.NetworkConfig;
 import io.mlog.broker.net.ConnectionLimits;
 import io.mlog.broker.net.FileDescriptors;
+import io.mlog.config.NetworkConfig;
 import io.mlog.services.MemoryBudget;
 
 /** Computes the listener's bounds from the configuration. */

@@ -1,8 +1,8 @@
 package io.mlog.broker;
 
-import io.mlog.broker.config.NetworkConfig;
 import io.mlog.broker.http.HttpSite;
 import io.mlog.broker.net.KafkaService;
+import io.mlog.config.NetworkConfig;
 import io.mlog.kafka.KafkaApi;
 import io.mlog.kafka.api.KafkaConnection;
 import io.mlog.kafka.api.KafkaLimits;

@@ -1,13 +1,13 @@
 package io.mlog.broker;
 
-import io.mlog.broker.life.FencingRecordService;
-import io.mlog.broker.life.FencingRecordService.From;
 import io.mlog.core.membership.OtherCluster;
 import io.mlog.core.metadata.image.FromImage;
 import io.mlog.core.metadata.image.MetadataImage;
 import io.mlog.core.metadata.image.PartitionImage;
 import io.mlog.core.metadata.image.TopicImage;
 import io.mlog.core.replication.DiskTrust.Verdict;
+import io.mlog.features.FencingRecordService;
+import io.mlog.features.FencingRecordService.From;
 import io.mlog.metrics.Samples;
 import io.mlog.model.Plural;
 import io.mlog.model.TopicPartition;

@@ -1,11 +1,5 @@
 package io.mlog.broker;
 
-import io.mlog.broker.config.BrokerConfigs;
-import io.mlog.broker.config.Settings;
-import io.mlog.broker.config.StoredConfigs;
-import io.mlog.broker.config.TopicDefaultConfigs;
-import io.mlog.broker.feature.FeatureContext;
-import io.mlog.broker.groups.ConsumerGroups;
 import io.mlog.broker.life.LeadersQuorum;
 import io.mlog.broker.life.MetadataPropagation;
 import io.mlog.broker.life.RemoteCommittedOffsets;
@@ -16,7 +10,13 @@ import io.mlog.broker.topics.InitialTopics;
 import io.mlog.broker.topics.MetadataPlacement;
 import io.mlog.broker.topics.ProducerIds;
 import io.mlog.broker.topics.Reconciler;
+import io.mlog.broker.topics.StoredConfigs;
+import io.mlog.config.BrokerConfigs;
+import io.mlog.config.Settings;
+import io.mlog.config.TopicDefaultConfigs;
 import io.mlog.core.metadata.command.MetadataLog;
+import io.mlog.features.FeatureContext;
+import io.mlog.features.groups.ConsumerGroups;
 import io.mlog.model.Principals;
 import io.mlog.services.BalanceService;
 import io.mlog.services.Caller;

@@ -2,8 +2,8 @@ package io.mlog.broker;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.mlog.broker.config.BrokerConfig;
 import io.mlog.broker.net.GossipPort;
+import io.mlog.config.BrokerConfig;
 import java.util.Optional;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;

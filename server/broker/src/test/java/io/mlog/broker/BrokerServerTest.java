@@ -4,11 +4,11 @@ import static io.mlog.fixtures.Await.eventually;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import io.mlog.broker.config.BrokerConfig;
 import io.mlog.broker.disk.StorageLostException;
 import io.mlog.broker.life.ClusterServices;
 import io.mlog.broker.life.LibrariesInMemory;
 import io.mlog.broker.net.Sockets;
+import io.mlog.config.BrokerConfig;
 import io.mlog.core.metadata.command.CommandResult;
 import io.mlog.core.metadata.command.MetadataCommand;
 import io.mlog.core.metadata.command.MetadataLog;

@@ -2,9 +2,9 @@ package io.mlog.broker;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.mlog.broker.config.BrokerConfig;
 import io.mlog.broker.life.ClusterInMemory;
 import io.mlog.broker.net.Sockets;
+import io.mlog.config.BrokerConfig;
 import io.mlog.core.metadata.image.PartitionImage;
 import io.mlog.core.metadata.image.TopicImage;
 import io.mlog.fixtures.Await;

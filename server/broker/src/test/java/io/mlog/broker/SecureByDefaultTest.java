@@ -3,10 +3,10 @@ package io.mlog.broker;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import io.mlog.broker.config.BrokerConfig;
-import io.mlog.broker.config.ConfigRefusedException;
 import io.mlog.broker.life.ClusterInMemory;
 import io.mlog.broker.net.Sockets;
+import io.mlog.config.BrokerConfig;
+import io.mlog.config.ConfigRefusedException;
 import io.mlog.model.TopicId;
 import io.mlog.storage.DataDirectory;
 import io.mlog.storage.file.RealFileStore;

@@ -3,14 +3,14 @@ package io.mlog.broker;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.mlog.broker.life.FencingRecordService;
-import io.mlog.broker.life.FencingRecordService.From;
 import io.mlog.core.access.AccessImage;
 import io.mlog.core.metadata.image.MetadataImage;
 import io.mlog.core.metadata.image.PartitionImage;
 import io.mlog.core.metadata.image.TopicImage;
 import io.mlog.core.replication.DiskTrust.Verdict;
 import io.mlog.core.replication.PartitionView;
+import io.mlog.features.FencingRecordService;
+import io.mlog.features.FencingRecordService.From;
 import io.mlog.fixtures.ManualTimer;
 import io.mlog.metrics.Metrics;
 import io.mlog.model.TopicId;

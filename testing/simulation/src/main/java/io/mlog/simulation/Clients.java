@@ -1,7 +1,7 @@
 package io.mlog.simulation;
 
-import io.mlog.broker.transactions.StateTopic;
 import io.mlog.core.metadata.image.PartitionImage;
+import io.mlog.features.transactions.StateTopic;
 import io.mlog.model.ErrorCode;
 import io.mlog.partitions.Partition;
 import io.mlog.records.BatchHeader;

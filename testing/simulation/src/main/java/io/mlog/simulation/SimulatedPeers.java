@@ -1,7 +1,7 @@
 package io.mlog.simulation;
 
-import io.mlog.broker.transactions.TransactionPeers;
 import io.mlog.core.metadata.image.BrokerImage;
+import io.mlog.features.transactions.TransactionPeers;
 import io.mlog.model.MlogException;
 import io.mlog.services.Enlistment;
 import io.mlog.services.MarkerCommand;

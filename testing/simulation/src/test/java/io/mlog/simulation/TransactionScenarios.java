@@ -1,8 +1,8 @@
 package io.mlog.simulation;
 
-import io.mlog.broker.transactions.TransactionCoordinator;
 import io.mlog.core.metadata.image.MetadataImage;
 import io.mlog.core.transaction.TransactionVersion;
+import io.mlog.features.transactions.TransactionCoordinator;
 import io.mlog.model.Acks;
 import io.mlog.storage.memory.MemoryFileStore.Crash;
 import java.util.Map;

@@ -1,12 +1,12 @@
 package io.mlog.simulation;
 
-import io.mlog.broker.transactions.TransactionCoordinator;
 import io.mlog.core.metadata.image.MetadataImage;
 import io.mlog.core.transaction.Transaction;
 import io.mlog.core.transaction.TransactionRecords;
 import io.mlog.core.transaction.TransactionState;
 import io.mlog.core.transaction.TransactionVersion;
 import io.mlog.core.transaction.TransactionalProducer;
+import io.mlog.features.transactions.TransactionCoordinator;
 import io.mlog.partitions.Partition;
 import io.mlog.partitions.PartitionWriter;
 import io.mlog.records.Codec;

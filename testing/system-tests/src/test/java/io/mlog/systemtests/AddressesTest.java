@@ -5,7 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.mlog.broker.BrokerServer;
-import io.mlog.broker.config.BrokerConfig;
+import io.mlog.config.BrokerConfig;
 import io.mlog.fixtures.Await;
 import io.mlog.systemtests.harness.JsonRpc;
 import io.mlog.systemtests.harness.KafkaClients;

@@ -3,10 +3,10 @@ package io.mlog.systemtests;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import io.mlog.broker.config.Setting;
-import io.mlog.broker.config.Settings;
 import io.mlog.client.AdminClient;
 import io.mlog.client.ProducerClient;
+import io.mlog.config.Setting;
+import io.mlog.config.Settings;
 import io.mlog.protocol.AlterConfigs;
 import io.mlog.protocol.NewRecord;
 import io.mlog.systemtests.harness.BrokerProcess;

@@ -1,9 +1,9 @@
 package io.mlog.embedded;
 
 import io.mlog.broker.BrokerServer;
-import io.mlog.broker.config.BrokerConfig;
 import io.mlog.broker.life.ClusterInMemory;
 import io.mlog.broker.net.Sockets;
+import io.mlog.config.BrokerConfig;
 import io.mlog.core.access.AccessEdit;
 import io.mlog.model.MlogException;
 import io.mlog.services.Caller;

@@ -1,8 +1,8 @@
 package io.mlog.embedded;
 
-import io.mlog.broker.config.BrokerConfig;
-import io.mlog.broker.config.ConfigRefusedException;
-import io.mlog.broker.config.Settings;
+import io.mlog.config.BrokerConfig;
+import io.mlog.config.ConfigRefusedException;
+import io.mlog.config.Settings;
 import java.util.HashMap;
 import java.util.Map;
 import java.util.Set;

@@ -1,8 +1,5 @@
 package io.mlog.broker.disk;
 
-import io.mlog.broker.feature.FeatureContext;
-import io.mlog.broker.life.FencingRecordService;
-import io.mlog.broker.life.FencingRecordService.From;
 import io.mlog.broker.life.MetadataHeir;
 import io.mlog.broker.replica.Replication;
 import io.mlog.broker.topics.IsrProposalSender;
@@ -10,6 +7,9 @@ import io.mlog.core.metadata.command.MetadataLog;
 import io.mlog.core.metadata.quorum.MetadataQuorum;
 import io.mlog.core.replication.DiskTrust;
 import io.mlog.core.replication.DiskTrust.Verdict;
+import io.mlog.features.FeatureContext;
+import io.mlog.features.FencingRecordService;
+import io.mlog.features.FencingRecordService.From;
 import io.mlog.model.TopicPartition;
 import io.mlog.partitions.HostedPartitions;
 import io.mlog.partitions.IsrProposals;

@@ -1,6 +1,6 @@
 package io.mlog.broker.disk;
 
-import io.mlog.broker.feature.FeatureContext;
+import io.mlog.features.FeatureContext;
 import io.mlog.metrics.Samples;
 import io.mlog.model.MlogException;
 import io.mlog.services.Feature;

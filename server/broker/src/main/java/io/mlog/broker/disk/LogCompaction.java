@@ -1,7 +1,7 @@
 package io.mlog.broker.disk;
 
-import io.mlog.broker.config.CompactionSettings;
-import io.mlog.broker.feature.FeatureContext;
+import io.mlog.config.CompactionSettings;
+import io.mlog.features.FeatureContext;
 import io.mlog.metrics.Samples;
 import io.mlog.partitions.compaction.CompactionLimits;
 import io.mlog.partitions.compaction.CompactionMetrics;

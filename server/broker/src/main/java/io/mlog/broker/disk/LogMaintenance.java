@@ -1,7 +1,7 @@
 package io.mlog.broker.disk;
 
-import io.mlog.broker.config.StorageConfig;
-import io.mlog.broker.feature.FeatureContext;
+import io.mlog.config.StorageConfig;
+import io.mlog.features.FeatureContext;
 import io.mlog.model.MlogException;
 import io.mlog.model.Plural;
 import io.mlog.model.TopicPartition;

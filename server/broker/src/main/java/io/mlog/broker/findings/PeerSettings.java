@@ -1,15 +1,15 @@
 package io.mlog.broker.findings;
 
-import io.mlog.broker.config.ClusterWideSettings;
-import io.mlog.broker.config.ConfigRefusedException;
-import io.mlog.broker.config.Setting;
-import io.mlog.broker.config.SettingValues;
-import io.mlog.broker.config.Settings;
-import io.mlog.broker.feature.FeatureContext;
+import io.mlog.config.ClusterWideSettings;
+import io.mlog.config.ConfigRefusedException;
+import io.mlog.config.Setting;
+import io.mlog.config.SettingValues;
+import io.mlog.config.Settings;
 import io.mlog.core.metadata.image.BrokerImage;
 import io.mlog.core.metadata.image.ConfigOwner;
 import io.mlog.core.metadata.image.MetadataImage;
 import io.mlog.core.metadata.image.TopicConfigs;
+import io.mlog.features.FeatureContext;
 import io.mlog.model.ErrorCode;
 import io.mlog.model.MlogException;
 import io.mlog.protocol.DescribeConfigs;

@@ -1,7 +1,7 @@
 package io.mlog.broker.findings;
 
-import io.mlog.broker.config.Setting;
-import io.mlog.broker.config.Setting.Trait;
+import io.mlog.config.Setting;
+import io.mlog.config.Setting.Trait;
 import io.mlog.services.FindingReport;
 import io.mlog.services.text.ShellWord;
 import java.util.ArrayList;

@@ -1,9 +1,9 @@
 package io.mlog.broker.http;
 
-import io.mlog.broker.config.BrokerConfig;
-import io.mlog.broker.config.Exposure;
-import io.mlog.broker.config.NamedListener;
-import io.mlog.broker.config.PublicUrl;
+import io.mlog.config.BrokerConfig;
+import io.mlog.config.Exposure;
+import io.mlog.config.NamedListener;
+import io.mlog.config.PublicUrl;
 import io.mlog.model.HostPort;
 import io.netty.util.NetUtil;
 import java.util.ArrayList;

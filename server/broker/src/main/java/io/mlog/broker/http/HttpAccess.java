@@ -1,10 +1,10 @@
 package io.mlog.broker.http;
 
-import io.mlog.broker.config.ConsoleMode;
-import io.mlog.broker.config.PublicUrl;
-import io.mlog.broker.config.SecurityConfig.Demand;
-import io.mlog.broker.config.SecurityConfig.HttpApi;
 import io.mlog.broker.security.Security;
+import io.mlog.config.ConsoleMode;
+import io.mlog.config.PublicUrl;
+import io.mlog.config.SecurityConfig.Demand;
+import io.mlog.config.SecurityConfig.HttpApi;
 import io.mlog.model.MlogException;
 import io.mlog.model.Operation;
 import io.mlog.model.Principals;

@@ -2,10 +2,10 @@ package io.mlog.broker.http;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
-import io.mlog.broker.config.SecurityConfig;
-import io.mlog.broker.config.SecurityConfig.Demand;
 import io.mlog.broker.security.Admission;
 import io.mlog.broker.security.Security;
+import io.mlog.config.SecurityConfig;
+import io.mlog.config.SecurityConfig.Demand;
 import io.mlog.model.Principals;
 import io.mlog.services.Caller;
 import io.mlog.services.Http.Response;

@@ -1,8 +1,8 @@
 package io.mlog.broker.http;
 
-import io.mlog.broker.config.BrokerConfig;
-import io.mlog.broker.config.ConsoleMode;
 import io.mlog.broker.security.Security;
+import io.mlog.config.BrokerConfig;
+import io.mlog.config.ConsoleMode;
 import io.mlog.metrics.Metrics;
 import io.mlog.services.BrokerService;
 import io.mlog.services.Frontends;

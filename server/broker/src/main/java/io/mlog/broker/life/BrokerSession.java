@@ -1,6 +1,5 @@
 package io.mlog.broker.life;
 
-import io.mlog.broker.life.FencingRecordService.From;
 import io.mlog.core.metadata.command.CommandResult;
 import io.mlog.core.metadata.command.MetadataCommand;
 import io.mlog.core.metadata.command.MetadataLog;
@@ -8,6 +7,8 @@ import io.mlog.core.metadata.image.BrokerImage;
 import io.mlog.core.metadata.image.MetadataImage;
 import io.mlog.core.metadata.quorum.MetadataQuorum;
 import io.mlog.core.replication.IsrMember;
+import io.mlog.features.FencingRecordService;
+import io.mlog.features.FencingRecordService.From;
 import io.mlog.model.TopicIdPartition;
 import io.mlog.services.Timer;
 import java.util.List;

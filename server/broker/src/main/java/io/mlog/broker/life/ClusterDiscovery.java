@@ -1,8 +1,8 @@
 package io.mlog.broker.life;
 
-import io.mlog.broker.config.ConfigRefusedException;
-import io.mlog.broker.config.NodeConfig;
 import io.mlog.broker.http.Readiness;
+import io.mlog.config.ConfigRefusedException;
+import io.mlog.config.NodeConfig;
 import io.mlog.core.membership.BootstrapRule;
 import io.mlog.core.membership.BootstrapRule.Step;
 import io.mlog.core.membership.Member;

@@ -1,11 +1,11 @@
 package io.mlog.broker.life;
 
-import io.mlog.broker.client.BrokerClient;
 import io.mlog.core.metadata.command.MetadataLog;
 import io.mlog.core.metadata.quorum.MetadataQuorum;
 import io.mlog.core.metadata.quorum.QuorumLeadership;
 import io.mlog.core.metadata.quorum.QuorumMember;
 import io.mlog.core.metadata.quorum.QuorumView;
+import io.mlog.features.client.BrokerClient;
 import io.mlog.model.ErrorCode;
 import io.mlog.model.HostPort;
 import io.mlog.model.MlogException;

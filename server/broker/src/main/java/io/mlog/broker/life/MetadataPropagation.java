@@ -1,8 +1,8 @@
 package io.mlog.broker.life;
 
-import io.mlog.broker.client.BrokerClient;
 import io.mlog.core.metadata.command.MetadataLog;
 import io.mlog.core.metadata.image.BrokerImage;
+import io.mlog.features.client.BrokerClient;
 import io.mlog.protocol.AwaitMetadata;
 import java.util.ArrayList;
 import java.util.List;

@@ -1,7 +1,5 @@
 package io.mlog.broker.life;
 
-import io.mlog.broker.config.NodeConfig;
-import io.mlog.broker.config.Secret;
 import io.mlog.broker.life.ClusterServices.OpenMetadata;
 import io.mlog.broker.life.ClusterServices.QuorumNode;
 import io.mlog.broker.net.GossipPort;
@@ -16,6 +14,8 @@ import io.mlog.cluster.raft.ReopeningMetadataLog;
 import io.mlog.cluster.raft.files.BootstrapMark;
 import io.mlog.cluster.raft.files.RecordedPeer;
 import io.mlog.cluster.raft.rpc.RaftPort;
+import io.mlog.config.NodeConfig;
+import io.mlog.config.Secret;
 import io.mlog.core.membership.Member;
 import io.mlog.core.membership.Membership;
 import io.mlog.core.membership.MembershipEvent;

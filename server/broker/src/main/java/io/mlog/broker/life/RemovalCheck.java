@@ -1,8 +1,8 @@
 package io.mlog.broker.life;
 
-import io.mlog.broker.client.BrokerClient;
 import io.mlog.core.membership.Member;
 import io.mlog.core.membership.MemberState;
+import io.mlog.features.client.BrokerClient;
 import io.mlog.protocol.DescribeCluster;
 import java.util.Optional;
 import java.util.concurrent.ExecutionException;

@@ -1,8 +1,8 @@
 package io.mlog.broker.life;
 
-import io.mlog.broker.config.BrokerConfig;
-import io.mlog.broker.config.LiveConfig;
-import io.mlog.broker.config.Settings;
+import io.mlog.config.BrokerConfig;
+import io.mlog.config.LiveConfig;
+import io.mlog.config.Settings;
 import io.mlog.core.metadata.command.MetadataCommand;
 import io.mlog.core.metadata.image.ConfigEdit;
 import io.mlog.core.metadata.image.ConfigOwner;

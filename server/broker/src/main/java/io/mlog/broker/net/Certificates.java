@@ -1,9 +1,9 @@
 package io.mlog.broker.net;
 
-import io.mlog.broker.config.ConfigRefusedException;
-import io.mlog.broker.config.SecurityConfig;
-import io.mlog.broker.config.SecurityConfig.Demand;
-import io.mlog.broker.config.SecuritySettings;
+import io.mlog.config.ConfigRefusedException;
+import io.mlog.config.SecurityConfig;
+import io.mlog.config.SecurityConfig.Demand;
+import io.mlog.config.SecuritySettings;
 import io.mlog.metrics.MetricSource;
 import io.mlog.metrics.Samples;
 import io.mlog.services.SecurityReport;

@@ -1,6 +1,6 @@
 package io.mlog.broker.net;
 
-import io.mlog.broker.config.ConnectionRules;
+import io.mlog.config.ConnectionRules;
 import io.netty.channel.Channel;
 import io.netty.channel.ChannelHandlerContext;
 import io.netty.channel.ChannelInboundHandlerAdapter;

@@ -1,9 +1,9 @@
 package io.mlog.broker.net;
 
-import io.mlog.broker.client.BrokerClient;
-import io.mlog.broker.client.Lane;
-import io.mlog.broker.client.PeerRequest;
-import io.mlog.broker.client.Route;
+import io.mlog.features.client.BrokerClient;
+import io.mlog.features.client.Lane;
+import io.mlog.features.client.PeerRequest;
+import io.mlog.features.client.Route;
 import io.mlog.metrics.MetricSource;
 import io.mlog.metrics.Samples;
 import io.mlog.model.ErrorCode;

@@ -1,7 +1,7 @@
 package io.mlog.broker.net;
 
-import io.mlog.broker.client.Lane;
-import io.mlog.broker.client.PeerRequest;
+import io.mlog.features.client.Lane;
+import io.mlog.features.client.PeerRequest;
 import io.mlog.model.HostPort;
 import io.netty.bootstrap.Bootstrap;
 import io.netty.channel.ChannelOption;

@@ -1,6 +1,6 @@
 package io.mlog.broker.net;
 
-import io.mlog.broker.client.Lane;
+import io.mlog.features.client.Lane;
 import io.mlog.kafka.api.PeerLoginCodec;
 import io.mlog.model.ErrorCode;
 import io.mlog.model.MlogException;

@@ -1,6 +1,6 @@
 package io.mlog.broker.net;
 
-import io.mlog.broker.client.Lane;
+import io.mlog.features.client.Lane;
 import io.mlog.model.HostPort;
 import java.io.IOException;
 import java.nio.ByteBuffer;

@@ -1,10 +1,10 @@
 package io.mlog.broker.net;
 
-import io.mlog.broker.config.BrokerConfig;
-import io.mlog.broker.config.ConnectionRules;
-import io.mlog.broker.config.Secret;
-import io.mlog.broker.config.SecurityConfig.Demand;
 import io.mlog.cluster.net.RateLimitedLog;
+import io.mlog.config.BrokerConfig;
+import io.mlog.config.ConnectionRules;
+import io.mlog.config.Secret;
+import io.mlog.config.SecurityConfig.Demand;
 import io.mlog.model.ErrorCode;
 import io.mlog.model.HostPort;
 import io.mlog.model.MlogException;

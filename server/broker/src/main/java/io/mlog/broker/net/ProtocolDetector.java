@@ -1,6 +1,6 @@
 package io.mlog.broker.net;
 
-import io.mlog.broker.config.SecurityConfig.Demand;
+import io.mlog.config.SecurityConfig.Demand;
 import io.netty.buffer.ByteBuf;
 import io.netty.buffer.ByteBufUtil;
 import io.netty.channel.Channel;

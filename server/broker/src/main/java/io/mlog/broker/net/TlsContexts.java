@@ -1,6 +1,6 @@
 package io.mlog.broker.net;
 
-import io.mlog.broker.config.SecurityConfig.Demand;
+import io.mlog.config.SecurityConfig.Demand;
 import io.netty.buffer.ByteBufAllocator;
 import io.netty.channel.embedded.EmbeddedChannel;
 import io.netty.handler.ssl.ClientAuth;

@@ -1,8 +1,8 @@
 package io.mlog.broker.net;
 
-import io.mlog.broker.config.SecurityConfig;
-import io.mlog.broker.config.SettingFile;
-import io.mlog.broker.config.TrustedCertificates;
+import io.mlog.config.SecurityConfig;
+import io.mlog.config.SettingFile;
+import io.mlog.config.TrustedCertificates;
 import io.mlog.protocol.tls.CertifiedKey;
 import io.mlog.protocol.tls.KeyFile;
 import java.io.IOException;
@@ -27,7 +27,7 @@ record TlsFiles(List<X509Certificate> chain, PrivateKey key, List<X509Certificat
     /**
      * Reads them. Blocks.
      *
-     * @throws io.mlog.broker.config.ConfigRefusedException naming the file and what to do
+     * @throws io.mlog.config.ConfigRefusedException naming the file and what to do
      */
     static TlsFiles read(SecurityConfig.TlsConfig config) {
         String password = config.keyPassword().text();

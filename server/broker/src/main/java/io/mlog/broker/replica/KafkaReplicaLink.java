@@ -1,8 +1,8 @@
 package io.mlog.broker.replica;
 
-import io.mlog.broker.client.Lane;
 import io.mlog.broker.net.NetworkBrokerClient;
 import io.mlog.broker.net.PeerPipeline;
+import io.mlog.features.client.Lane;
 import io.mlog.kafka.records.ReplicaFetchCodec;
 import io.mlog.kafka.records.ReplicaFetchCodec.MalformedAnswerException;
 import io.mlog.model.HostPort;

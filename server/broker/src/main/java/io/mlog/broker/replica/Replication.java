@@ -1,12 +1,12 @@
 package io.mlog.broker.replica;
 
-import io.mlog.broker.client.Lane;
-import io.mlog.broker.config.BrokerConfig;
-import io.mlog.broker.config.ReplicationConfig;
-import io.mlog.broker.feature.FeatureContext;
 import io.mlog.broker.net.NetworkBrokerClient;
+import io.mlog.config.BrokerConfig;
+import io.mlog.config.ReplicationConfig;
 import io.mlog.core.metadata.image.MetadataImage;
 import io.mlog.core.replication.IsrMember;
+import io.mlog.features.FeatureContext;
+import io.mlog.features.client.Lane;
 import io.mlog.metrics.Samples;
 import io.mlog.partitions.FollowerListener;
 import io.mlog.partitions.ReplicaSessions;

@@ -1,7 +1,7 @@
 package io.mlog.broker.security;
 
-import io.mlog.broker.config.ConnectionRules;
-import io.mlog.broker.config.SecurityConfig.Demand;
+import io.mlog.config.ConnectionRules;
+import io.mlog.config.SecurityConfig.Demand;
 import io.mlog.kafka.security.PrincipalMapping;
 import io.mlog.model.Principals;
 import java.util.Optional;

@@ -1,7 +1,7 @@
 package io.mlog.broker.security;
 
-import io.mlog.broker.config.SecurityConfig;
-import io.mlog.broker.config.SecurityConfig.Demand;
+import io.mlog.config.SecurityConfig;
+import io.mlog.config.SecurityConfig.Demand;
 import io.mlog.core.access.AccessImage;
 import io.mlog.core.access.AclRules;
 import io.mlog.model.Acl;

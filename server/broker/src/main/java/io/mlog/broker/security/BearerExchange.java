@@ -1,9 +1,9 @@
 package io.mlog.broker.security;
 
-import io.mlog.broker.config.ConfigRefusedException;
-import io.mlog.broker.config.SecurityConfig;
-import io.mlog.broker.config.SecuritySettings;
-import io.mlog.broker.config.SettingFile;
+import io.mlog.config.ConfigRefusedException;
+import io.mlog.config.SecurityConfig;
+import io.mlog.config.SecuritySettings;
+import io.mlog.config.SettingFile;
 import io.mlog.model.Principals;
 import java.nio.file.Path;
 import java.util.List;

@@ -1,7 +1,7 @@
 package io.mlog.broker.security;
 
-import io.mlog.broker.config.SettingFile;
-import io.mlog.broker.config.TrustedCertificates;
+import io.mlog.config.SettingFile;
+import io.mlog.config.TrustedCertificates;
 import java.io.IOException;
 import java.security.cert.X509Certificate;
 import java.util.List;

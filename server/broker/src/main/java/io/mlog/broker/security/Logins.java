@@ -2,8 +2,8 @@ package io.mlog.broker.security;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
-import io.mlog.broker.config.SecurityConfig;
-import io.mlog.broker.config.SecurityConfig.Demand;
+import io.mlog.config.SecurityConfig;
+import io.mlog.config.SecurityConfig.Demand;
 import io.mlog.core.access.AccessEdit;
 import io.mlog.core.access.Credential;
 import io.mlog.core.access.GuessingPace;

@@ -2,7 +2,7 @@ package io.mlog.broker.security;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
-import io.mlog.broker.config.Secret;
+import io.mlog.config.Secret;
 import io.mlog.core.access.AccessImage;
 import io.mlog.core.access.Credential;
 import io.mlog.model.ScramMechanism;

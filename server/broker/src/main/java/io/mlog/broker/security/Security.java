@@ -1,8 +1,8 @@
 package io.mlog.broker.security;
 
-import io.mlog.broker.config.BrokerConfig;
-import io.mlog.broker.config.ConfigRefusedException;
-import io.mlog.broker.config.SecurityConfig;
+import io.mlog.config.BrokerConfig;
+import io.mlog.config.ConfigRefusedException;
+import io.mlog.config.SecurityConfig;
 import io.mlog.core.access.AccessImage;
 import io.mlog.kafka.security.PrincipalMapping;
 import io.mlog.metrics.MetricSource;
@@ -44,8 +44,7 @@ public final class Security implements Callers, MetricSource, AutoCloseable {
     /**
      * Knows no user and no ACL until it {@link #follow follows} the metadata.
      *
-     * @throws io.mlog.broker.config.ConfigRefusedException when a file of the settings cannot be
-     *     used
+     * @throws io.mlog.config.ConfigRefusedException when a file of the settings cannot be used
      */
     public Security(BrokerConfig broker, Workers workers) {
         this.config = broker.security();

@@ -2,7 +2,7 @@ package io.mlog.broker.security;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
-import io.mlog.broker.config.SecurityConfig;
+import io.mlog.config.SecurityConfig;
 import io.mlog.core.access.AccessEdit;
 import io.mlog.core.access.AccessImage;
 import io.mlog.core.access.Credential;
@@ -104,7 +104,7 @@ public final class StoredAccess implements SecurityService {
      *
      * @param timer runs further attempts, while the metadata cannot take users or cannot be written
      * @return completes with the first attempt
-     * @throws io.mlog.broker.config.ConfigRefusedException when the file has no password
+     * @throws io.mlog.config.ConfigRefusedException when the file has no password
      */
     public CompletableFuture<Void> createFirstUser(Caller self, Timer timer) {
         if (config.firstUser().isEmpty() || !log.image().access().users().isEmpty()) {

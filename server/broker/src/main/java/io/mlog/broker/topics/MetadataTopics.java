@@ -1,6 +1,5 @@
 package io.mlog.broker.topics;
 
-import io.mlog.broker.tiering.TieringNotices;
 import io.mlog.core.metadata.MetadataMachine;
 import io.mlog.core.metadata.command.CommandResult;
 import io.mlog.core.metadata.command.MetadataCommand;
@@ -9,6 +8,7 @@ import io.mlog.core.metadata.image.ConfigEdit;
 import io.mlog.core.metadata.image.MetadataImage;
 import io.mlog.core.metadata.image.TopicConfigs;
 import io.mlog.core.metadata.image.TopicImage;
+import io.mlog.features.tiering.TieringNotices;
 import io.mlog.model.ErrorCode;
 import io.mlog.model.MlogException;
 import io.mlog.model.TopicId;

@@ -10,10 +10,10 @@ import static io.mlog.core.metadata.image.TopicConfigs.REMOTE_STORAGE_ENABLE;
 import static io.mlog.core.metadata.image.TopicConfigs.RETENTION_BYTES;
 import static io.mlog.core.metadata.image.TopicConfigs.RETENTION_MS;
 
-import io.mlog.broker.config.RemoteSettings;
-import io.mlog.broker.config.SchemaSettings;
-import io.mlog.broker.config.SettingValues;
-import io.mlog.broker.config.TieringDefaults;
+import io.mlog.config.RemoteSettings;
+import io.mlog.config.SchemaSettings;
+import io.mlog.config.SettingValues;
+import io.mlog.config.TieringDefaults;
 import io.mlog.core.metadata.image.MetadataImage;
 import io.mlog.core.metadata.image.MetadataLevel;
 import io.mlog.core.metadata.image.TopicConfigs;

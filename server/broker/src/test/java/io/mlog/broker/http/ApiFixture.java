@@ -2,13 +2,13 @@ package io.mlog.broker.http;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
-import io.mlog.broker.config.BrokerConfig;
-import io.mlog.broker.schemas.RegistryRoutes;
 import io.mlog.broker.security.Peer;
 import io.mlog.broker.security.Security;
+import io.mlog.config.BrokerConfig;
 import io.mlog.core.access.AccessEdit;
 import io.mlog.core.access.AccessImage;
 import io.mlog.core.access.Credential;
+import io.mlog.features.schemas.RegistryRoutes;
 import io.mlog.fixtures.FakeBroker;
 import io.mlog.fixtures.FakeRecords;
 import io.mlog.fixtures.FakeTopics;

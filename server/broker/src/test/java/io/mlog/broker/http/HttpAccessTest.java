@@ -3,8 +3,8 @@ package io.mlog.broker.http;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.mlog.broker.schemas.RegistryRoutes;
 import io.mlog.broker.security.Peer;
+import io.mlog.features.schemas.RegistryRoutes;
 import io.mlog.fixtures.Await;
 import io.mlog.services.AdvertisedAddresses;
 import java.nio.file.Files;

@@ -3,9 +3,9 @@ package io.mlog.broker.http;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.mlog.broker.config.BrokerConfig;
-import io.mlog.broker.schemas.RegistryRoutes;
 import io.mlog.broker.security.Security;
+import io.mlog.config.BrokerConfig;
+import io.mlog.features.schemas.RegistryRoutes;
 import io.mlog.fixtures.Unused;
 import io.mlog.metrics.Metrics;
 import io.mlog.metrics.RequestMetrics;

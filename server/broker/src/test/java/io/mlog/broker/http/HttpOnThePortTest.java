@@ -2,7 +2,6 @@ package io.mlog.broker.http;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.mlog.broker.config.BrokerConfig;
 import io.mlog.broker.net.ConnectionLimits;
 import io.mlog.broker.net.Leaks;
 import io.mlog.broker.net.ListenAddress;
@@ -11,6 +10,7 @@ import io.mlog.broker.net.ListenerServices;
 import io.mlog.broker.net.Peer;
 import io.mlog.broker.net.Sockets;
 import io.mlog.broker.security.Security;
+import io.mlog.config.BrokerConfig;
 import io.mlog.fixtures.Unused;
 import io.mlog.metrics.Metrics;
 import io.mlog.metrics.RequestMetrics;

@@ -2,9 +2,9 @@ package io.mlog.broker.life;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.mlog.broker.config.BrokerConfig;
-import io.mlog.broker.config.LiveConfig;
-import io.mlog.broker.config.Settings;
+import io.mlog.config.BrokerConfig;
+import io.mlog.config.LiveConfig;
+import io.mlog.config.Settings;
 import io.mlog.core.metadata.MetadataMachine;
 import io.mlog.core.metadata.command.CommandResult;
 import io.mlog.core.metadata.command.MetadataCommand;

@@ -5,11 +5,11 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.catchThrowable;
 import static org.assertj.core.api.InstanceOfAssertFactories.type;
 
-import io.mlog.broker.client.Lane;
-import io.mlog.broker.client.PeerRequest;
-import io.mlog.broker.client.Route;
-import io.mlog.broker.config.BrokerConfig;
+import io.mlog.config.BrokerConfig;
 import io.mlog.core.metadata.image.MetadataImage;
+import io.mlog.features.client.Lane;
+import io.mlog.features.client.PeerRequest;
+import io.mlog.features.client.Route;
 import io.mlog.model.ErrorCode;
 import io.mlog.model.HostPort;
 import io.mlog.model.MlogException;

@@ -2,8 +2,8 @@ package io.mlog.broker.net;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
-import io.mlog.broker.config.BrokerConfig;
 import io.mlog.broker.security.Security;
+import io.mlog.config.BrokerConfig;
 import io.mlog.fixtures.Unused;
 import io.mlog.metrics.Metrics;
 import io.mlog.metrics.RequestMetrics;

@@ -4,8 +4,8 @@ import static io.mlog.fixtures.Await.eventually;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import io.mlog.broker.config.BrokerConfig;
 import io.mlog.broker.security.Security;
+import io.mlog.config.BrokerConfig;
 import io.mlog.fixtures.Unused;
 import io.mlog.model.HostPort;
 import io.mlog.services.MemoryBudget;

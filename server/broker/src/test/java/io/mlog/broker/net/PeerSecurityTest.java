@@ -4,13 +4,13 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.mlog.broker.BrokerServer;
-import io.mlog.broker.client.Lane;
-import io.mlog.broker.client.PeerRequest;
-import io.mlog.broker.client.Route;
-import io.mlog.broker.config.BrokerConfig;
 import io.mlog.broker.life.ClusterInMemory;
 import io.mlog.broker.pki.Authority;
 import io.mlog.broker.pki.Validity;
+import io.mlog.config.BrokerConfig;
+import io.mlog.features.client.Lane;
+import io.mlog.features.client.PeerRequest;
+import io.mlog.features.client.Route;
 import io.mlog.protocol.DescribeCluster;
 import io.mlog.storage.file.RealFileStore;
 import java.io.IOException;

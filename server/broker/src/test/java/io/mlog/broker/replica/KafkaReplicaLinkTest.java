@@ -3,12 +3,12 @@ package io.mlog.broker.replica;
 import static io.mlog.fixtures.Await.eventually;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.mlog.broker.client.Lane;
-import io.mlog.broker.config.BrokerConfig;
 import io.mlog.broker.net.Leaks;
 import io.mlog.broker.net.NetworkBrokerClient;
 import io.mlog.broker.net.PeerSecurity;
 import io.mlog.broker.net.Sockets;
+import io.mlog.config.BrokerConfig;
+import io.mlog.features.client.Lane;
 import io.mlog.model.ErrorCode;
 import io.mlog.model.HostPort;
 import io.mlog.model.TopicId;

@@ -3,8 +3,8 @@ package io.mlog.broker.replica;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import io.mlog.broker.config.BrokerConfig;
-import io.mlog.broker.config.ReplicationConfig;
+import io.mlog.config.BrokerConfig;
+import io.mlog.config.ReplicationConfig;
 import io.mlog.core.metadata.image.AssignmentOrigin;
 import io.mlog.core.metadata.image.BalanceGoal;
 import io.mlog.core.metadata.image.PartitionImage;

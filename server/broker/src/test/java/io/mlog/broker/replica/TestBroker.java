@@ -2,8 +2,6 @@ package io.mlog.broker.replica;
 
 import static java.util.Objects.requireNonNull;
 
-import io.mlog.broker.client.Lane;
-import io.mlog.broker.config.BrokerConfig;
 import io.mlog.broker.net.ConnectionLimits;
 import io.mlog.broker.net.ListenAddress;
 import io.mlog.broker.net.Listener;
@@ -13,6 +11,7 @@ import io.mlog.broker.net.PeerSecurity;
 import io.mlog.broker.net.RequestServices;
 import io.mlog.broker.net.Sockets;
 import io.mlog.broker.security.Security;
+import io.mlog.config.BrokerConfig;
 import io.mlog.core.metadata.image.BrokerImage;
 import io.mlog.core.metadata.image.MetadataImage;
 import io.mlog.core.metadata.image.PartitionImage;
@@ -22,6 +21,7 @@ import io.mlog.core.replication.HighWatermark.Durability;
 import io.mlog.core.replication.IsrLimits;
 import io.mlog.core.replication.IsrMember;
 import io.mlog.core.replication.PartitionView;
+import io.mlog.features.client.Lane;
 import io.mlog.fixtures.FakeBroker;
 import io.mlog.fixtures.FakeTopics;
 import io.mlog.fixtures.TestSettings;

@@ -5,7 +5,7 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import io.mlog.broker.config.BrokerConfig;
+import io.mlog.config.BrokerConfig;
 import io.mlog.core.access.AccessImage;
 import io.mlog.fixtures.Unused;
 import io.mlog.model.ScramMechanism;

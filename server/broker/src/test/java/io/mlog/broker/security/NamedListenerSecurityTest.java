@@ -3,9 +3,9 @@ package io.mlog.broker.security;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import io.mlog.broker.config.BrokerConfig;
-import io.mlog.broker.config.JaasOptions;
-import io.mlog.broker.config.Secret;
+import io.mlog.config.BrokerConfig;
+import io.mlog.config.JaasOptions;
+import io.mlog.config.Secret;
 import io.mlog.fixtures.Unused;
 import io.mlog.model.Operation;
 import io.mlog.model.Principals;

@@ -3,9 +3,9 @@ package io.mlog.broker.security;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.mlog.broker.BrokerServer;
-import io.mlog.broker.config.BrokerConfig;
 import io.mlog.broker.life.LibrariesInMemory;
 import io.mlog.broker.net.Sockets;
+import io.mlog.config.BrokerConfig;
 import io.mlog.core.metadata.image.TopicImage;
 import io.mlog.fixtures.LogLines;
 import io.mlog.storage.file.RealFileStore;

@@ -3,10 +3,10 @@ package io.mlog.broker.security;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import io.mlog.broker.config.BrokerConfig;
-import io.mlog.broker.config.ConfigRefusedException;
-import io.mlog.broker.config.SettingFile;
 import io.mlog.broker.net.Certificates;
+import io.mlog.config.BrokerConfig;
+import io.mlog.config.ConfigRefusedException;
+import io.mlog.config.SettingFile;
 import io.mlog.fixtures.LogLines;
 import io.netty.handler.ssl.OpenSslContext;
 import java.io.IOException;

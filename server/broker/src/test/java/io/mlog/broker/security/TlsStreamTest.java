@@ -2,7 +2,6 @@ package io.mlog.broker.security;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.mlog.broker.config.BrokerConfig;
 import io.mlog.broker.net.Certificates;
 import io.mlog.broker.net.ConnectionLimits;
 import io.mlog.broker.net.HttpProtocol;
@@ -11,6 +10,7 @@ import io.mlog.broker.net.Listener;
 import io.mlog.broker.net.ListenerServices;
 import io.mlog.broker.net.RequestServices;
 import io.mlog.broker.net.Sockets;
+import io.mlog.config.BrokerConfig;
 import io.mlog.fixtures.Unused;
 import io.mlog.kafka.api.KafkaReply;
 import io.mlog.kafka.api.ReplyPart;

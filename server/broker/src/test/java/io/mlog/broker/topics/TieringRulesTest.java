@@ -3,9 +3,9 @@ package io.mlog.broker.topics;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import io.mlog.broker.config.BrokerConfig;
-import io.mlog.broker.config.LiveConfig;
-import io.mlog.broker.config.TopicDefaultConfigs;
+import io.mlog.config.BrokerConfig;
+import io.mlog.config.LiveConfig;
+import io.mlog.config.TopicDefaultConfigs;
 import io.mlog.core.metadata.image.MetadataLevel;
 import io.mlog.model.ErrorCode;
 import io.mlog.model.InternalTopics;

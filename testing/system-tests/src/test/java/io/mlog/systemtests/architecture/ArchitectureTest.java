@@ -96,7 +96,30 @@ final class ArchitectureTest {
                     Map.entry("kafka", List.of("model", "records", "core", "services")),
                     Map.entry("cluster", List.of("model", "core")),
                     Map.entry("client", List.of("model", "protocol")),
-                    Map.entry("rest", List.of("model", "services", "protocol", "client")),
+                    Map.entry(
+                            "rest", List.of("model", "services", "protocol", "client", "console")),
+                    Map.entry(
+                            "config", List.of("model", "storage", "core", "services", "protocol")),
+                    Map.entry(
+                            "features",
+                            List.of(
+                                    "model",
+                                    "records",
+                                    "storage",
+                                    "core",
+                                    "metrics",
+                                    "services",
+                                    "partitions",
+                                    "tiering",
+                                    "groups",
+                                    "protocol",
+                                    "kafka",
+                                    "shares",
+                                    "inspection",
+                                    "schemas",
+                                    "rpc",
+                                    "cluster",
+                                    "config")),
                     Map.entry("console", List.of("model", "services", "protocol", "client")),
                     Map.entry(
                             "broker",
@@ -116,7 +139,9 @@ final class ArchitectureTest {
                                     "rpc",
                                     "schemas",
                                     "shares",
-                                    "tiering")),
+                                    "tiering",
+                                    "config",
+                                    "features")),
                     Map.entry(
                             "cli",
                             List.of(
@@ -130,10 +155,13 @@ final class ArchitectureTest {
                                     "console",
                                     "rest",
                                     "tiering",
+                                    "config",
+                                    "features",
                                     "broker",
                                     "protocol")),
                     Map.entry(
-                            "embedded", List.of("model", "core", "services", "storage", "broker")),
+                            "embedded",
+                            List.of("model", "core", "services", "storage", "config", "broker")),
                     Map.entry("test", List.of()),
                     Map.entry(
                             "simulation",
@@ -145,6 +173,8 @@ final class ArchitectureTest {
                                     "services",
                                     "partitions",
                                     "tiering",
+                                    "config",
+                                    "features",
                                     "broker")));
 
     private static final JavaClasses CLASSES =
@@ -199,6 +229,33 @@ final class ArchitectureTest {
     }
 
     @Test
+    void featuresCreateNoThreadPoolAndNoSocket() {
+        RuntimeRules.FEATURES_USE_THE_RUNTIME.check(CLASSES);
+    }
+
+    @Test
+    void onlyWorkersCreatesTheBrokersExecutors() {
+        RuntimeRules.ONE_EXECUTOR_FACTORY.check(CLASSES);
+    }
+
+    @TestFactory
+    Stream<DynamicTest> ruleForFeaturesRejectsEachWayToGetAThreadOrSocket() {
+        return Stream.of(RuntimeRules.Violations.class.getDeclaredClasses())
+                .map(type ->
+                        DynamicTest.dynamicTest(
+                                type.getSimpleName(),
+                                () ->
+                                        assertThat(
+                                                        RuntimeRules.FEATURES_USE_THE_RUNTIME
+                                                                .evaluate(
+                                                                        new ClassFileImporter()
+                                                                                .importClasses(
+                                                                                        type))
+                                                                .hasViolation())
+                                                .isTrue()));
+    }
+
+    @Test
     void coreAsksNoClockAndNoDice() {
         noClasses()
                 .that()
@@ -227,7 +284,7 @@ final class ArchitectureTest {
                 .that(
                         resideInAPackage("io.mlog..")
                                 .and(resideOutsideOfPackage("io.mlog.storage.."))
-                                .and(resideOutsideOfPackage("io.mlog.broker.config.."))
+                                .and(resideOutsideOfPackage("io.mlog.config.."))
                                 .and(resideOutsideOfPackage("io.mlog.cluster.raft.."))
                                 .and(resideOutsideOfPackage("io.mlog.cli.."))
                                 .and(not(name("io.mlog.embedded.TestCertificates")))
@@ -307,7 +364,7 @@ final class ArchitectureTest {
         noClasses()
                 .should()
                 .dependOnClassesThat()
-                .resideInAPackage("io.mlog.fixtures..")
+                .resideInAnyPackage("io.mlog.fixtures..", "io.mlog.scale..")
                 .check(CLASSES);
     }
 

@@ -2,11 +2,11 @@ package io.mlog.systemtests.deployment;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.mlog.broker.config.BrokerConfig;
-import io.mlog.broker.config.BucketConfig;
-import io.mlog.broker.config.RemoteSettings;
-import io.mlog.broker.config.SettingValues;
-import io.mlog.broker.config.StoreUrl;
+import io.mlog.config.BrokerConfig;
+import io.mlog.config.BucketConfig;
+import io.mlog.config.RemoteSettings;
+import io.mlog.config.SettingValues;
+import io.mlog.config.StoreUrl;
 import io.mlog.fixtures.Await;
 import io.mlog.storage.remote.Bucket;
 import io.mlog.systemtests.harness.Checkout;

@@ -1,7 +1,7 @@
 package io.mlog.systemtests.disk;
 
 import io.mlog.broker.BrokerServer;
-import io.mlog.broker.config.BrokerConfig;
+import io.mlog.config.BrokerConfig;
 import io.mlog.storage.file.FileStore;
 import java.io.IOException;
 import java.nio.file.Path;

@@ -1,7 +1,7 @@
 package io.mlog.systemtests.harness;
 
-import io.mlog.broker.config.BrokerConfig;
-import io.mlog.broker.tiering.ObjectStores;
+import io.mlog.config.BrokerConfig;
+import io.mlog.features.tiering.ObjectStores;
 import io.mlog.fixtures.Await;
 import io.mlog.storage.file.RealFileStore;
 import io.mlog.storage.remote.ObjectStore;

@@ -2,7 +2,7 @@ package io.mlog.systemtests.house;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.mlog.broker.config.Settings;
+import io.mlog.config.Settings;
 import io.mlog.systemtests.harness.BrokerProcess;
 import io.mlog.systemtests.harness.Commands;
 import io.mlog.systemtests.harness.JavaKafkaSpeaker;

@@ -1,7 +1,7 @@
 package io.mlog.systemtests.power;
 
 import io.mlog.broker.BrokerServer;
-import io.mlog.broker.config.BrokerConfig;
+import io.mlog.config.BrokerConfig;
 import io.mlog.systemtests.harness.Child;
 import io.mlog.systemtests.harness.Launch;
 import java.io.BufferedReader;

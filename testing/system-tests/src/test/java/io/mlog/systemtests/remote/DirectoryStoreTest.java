@@ -3,8 +3,8 @@ package io.mlog.systemtests.remote;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import io.mlog.broker.config.BrokerConfig;
-import io.mlog.broker.tiering.ObjectStores;
+import io.mlog.config.BrokerConfig;
+import io.mlog.features.tiering.ObjectStores;
 import io.mlog.storage.file.RealFileStore;
 import io.mlog.storage.remote.ObjectStore;
 import java.io.IOException;

@@ -4,7 +4,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.mlog.broker.BrokerServer;
-import io.mlog.broker.config.BrokerConfig;
 import io.mlog.broker.life.ClusterInMemory;
 import io.mlog.broker.net.Certificates;
 import io.mlog.broker.net.Listener;
@@ -13,6 +12,7 @@ import io.mlog.client.AdminClient;
 import io.mlog.client.ClientSettings;
 import io.mlog.client.ConnectionConfig;
 import io.mlog.client.Tls;
+import io.mlog.config.BrokerConfig;
 import io.mlog.fixtures.Await;
 import io.mlog.fixtures.LogLines;
 import io.mlog.model.Acl;

@@ -1,8 +1,8 @@
 package io.mlog.cli.completion;
 
-import io.mlog.broker.config.Setting;
-import io.mlog.broker.config.Settings;
-import io.mlog.broker.config.ValueKind;
+import io.mlog.config.Setting;
+import io.mlog.config.Settings;
+import io.mlog.config.ValueKind;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Locale;

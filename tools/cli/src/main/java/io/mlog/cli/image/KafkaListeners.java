@@ -1,9 +1,9 @@
 package io.mlog.cli.image;
 
-import io.mlog.broker.config.ListenerEntry;
-import io.mlog.broker.config.ListenerProtocol;
-import io.mlog.broker.config.SecuritySettings;
-import io.mlog.broker.config.Settings;
+import io.mlog.config.ListenerEntry;
+import io.mlog.config.ListenerProtocol;
+import io.mlog.config.SecuritySettings;
+import io.mlog.config.Settings;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.LinkedHashMap;

@@ -1,6 +1,6 @@
 package io.mlog.cli.image;
 
-import io.mlog.broker.config.Settings;
+import io.mlog.config.Settings;
 import io.mlog.model.HostPort;
 import java.util.LinkedHashMap;
 import java.util.List;

@@ -2,14 +2,14 @@ package io.mlog.cli.image;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
-import io.mlog.broker.config.ConfigRefusedException;
-import io.mlog.broker.config.JaasOptions;
-import io.mlog.broker.config.ListenerProtocol;
-import io.mlog.broker.config.Secret;
-import io.mlog.broker.config.SecuritySettings;
-import io.mlog.broker.config.Setting;
-import io.mlog.broker.config.SettingFile;
-import io.mlog.broker.config.Settings;
+import io.mlog.config.ConfigRefusedException;
+import io.mlog.config.JaasOptions;
+import io.mlog.config.ListenerProtocol;
+import io.mlog.config.Secret;
+import io.mlog.config.SecuritySettings;
+import io.mlog.config.Setting;
+import io.mlog.config.SettingFile;
+import io.mlog.config.Settings;
 import io.mlog.model.ScramMechanism;
 import java.nio.file.Path;
 import java.security.SecureRandom;

@@ -1,9 +1,9 @@
 package io.mlog.cli.image;
 
-import io.mlog.broker.config.ConfigRefusedException;
-import io.mlog.broker.config.Setting;
-import io.mlog.broker.config.Settings;
-import io.mlog.broker.config.TieringDefaults;
+import io.mlog.config.ConfigRefusedException;
+import io.mlog.config.Setting;
+import io.mlog.config.Settings;
+import io.mlog.config.TieringDefaults;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;

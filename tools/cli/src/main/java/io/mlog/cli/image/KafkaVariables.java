@@ -1,6 +1,6 @@
 package io.mlog.cli.image;
 
-import io.mlog.broker.config.ConfigRefusedException;
+import io.mlog.config.ConfigRefusedException;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;

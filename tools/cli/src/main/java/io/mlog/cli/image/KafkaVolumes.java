@@ -1,7 +1,7 @@
 package io.mlog.cli.image;
 
-import io.mlog.broker.config.ConfigRefusedException;
-import io.mlog.broker.config.Settings;
+import io.mlog.config.ConfigRefusedException;
+import io.mlog.config.Settings;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;

@@ -1,6 +1,6 @@
 package io.mlog.cli.image;
 
-import io.mlog.broker.config.Setting;
+import io.mlog.config.Setting;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;

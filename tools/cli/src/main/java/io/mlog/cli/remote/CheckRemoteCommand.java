@@ -1,12 +1,12 @@
 package io.mlog.cli.remote;
 
-import io.mlog.broker.config.BrokerConfig;
-import io.mlog.broker.config.ConfigRefusedException;
-import io.mlog.broker.config.RemoteSettings;
-import io.mlog.broker.config.SettingValues;
-import io.mlog.broker.config.StoreUrl;
-import io.mlog.broker.tiering.ObjectStores;
 import io.mlog.cli.terminal.Printable;
+import io.mlog.config.BrokerConfig;
+import io.mlog.config.ConfigRefusedException;
+import io.mlog.config.RemoteSettings;
+import io.mlog.config.SettingValues;
+import io.mlog.config.StoreUrl;
+import io.mlog.features.tiering.ObjectStores;
 import io.mlog.storage.file.RealFileStore;
 import io.mlog.storage.remote.ObjectStore;
 import java.io.IOException;

@@ -1,7 +1,7 @@
 package io.mlog.cli.remote;
 
-import io.mlog.broker.config.StoreUrl;
 import io.mlog.cli.terminal.Printable;
+import io.mlog.config.StoreUrl;
 import java.util.Set;
 import java.util.stream.Collectors;
 

@@ -1,9 +1,9 @@
 package io.mlog.cli.security;
 
-import io.mlog.broker.config.Secret;
-import io.mlog.broker.config.SecuritySettings;
-import io.mlog.broker.config.SettingValues;
-import io.mlog.broker.config.Settings;
+import io.mlog.config.Secret;
+import io.mlog.config.SecuritySettings;
+import io.mlog.config.SettingValues;
+import io.mlog.config.Settings;
 import java.io.IOException;
 import java.io.PrintWriter;
 import java.nio.file.Files;

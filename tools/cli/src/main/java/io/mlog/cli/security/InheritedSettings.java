@@ -1,8 +1,8 @@
 package io.mlog.cli.security;
 
-import io.mlog.broker.config.ClusterWideSettings;
-import io.mlog.broker.config.ConfigFile;
-import io.mlog.broker.config.Setting;
+import io.mlog.config.ClusterWideSettings;
+import io.mlog.config.ConfigFile;
+import io.mlog.config.Setting;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;

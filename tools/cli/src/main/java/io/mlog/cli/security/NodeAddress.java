@@ -1,8 +1,8 @@
 package io.mlog.cli.security;
 
-import io.mlog.broker.config.SettingValues;
-import io.mlog.broker.config.Settings;
 import io.mlog.broker.pki.Authority;
+import io.mlog.config.SettingValues;
+import io.mlog.config.Settings;
 import io.mlog.model.HostPort;
 import java.util.List;
 import java.util.Locale;

@@ -1,10 +1,10 @@
 package io.mlog.cli.security;
 
-import io.mlog.broker.config.ConfigFile;
-import io.mlog.broker.config.FlagWords;
-import io.mlog.broker.config.SettingValues;
 import io.mlog.broker.pki.Authority;
 import io.mlog.broker.pki.Identity;
+import io.mlog.config.ConfigFile;
+import io.mlog.config.FlagWords;
+import io.mlog.config.SettingValues;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;

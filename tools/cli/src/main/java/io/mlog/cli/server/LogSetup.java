@@ -9,9 +9,9 @@ import ch.qos.logback.core.ConsoleAppender;
 import ch.qos.logback.core.encoder.Encoder;
 import ch.qos.logback.core.encoder.LayoutWrappingEncoder;
 import ch.qos.logback.core.spi.ContextAwareBase;
-import io.mlog.broker.config.LogFormat;
-import io.mlog.broker.config.LogLevel;
 import io.mlog.broker.security.AuditLog;
+import io.mlog.config.LogFormat;
+import io.mlog.config.LogLevel;
 import org.slf4j.LoggerFactory;
 
 /**

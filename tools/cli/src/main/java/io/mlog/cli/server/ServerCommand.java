@@ -2,13 +2,13 @@ package io.mlog.cli.server;
 
 import io.mlog.broker.BrokerServer;
 import io.mlog.broker.Version;
-import io.mlog.broker.config.BrokerConfig;
-import io.mlog.broker.config.ConfigRefusedException;
 import io.mlog.cli.image.KafkaTranslation;
 import io.mlog.cli.terminal.Failure;
 import io.mlog.cli.terminal.FileOwner;
 import io.mlog.cli.terminal.ProcessAge;
 import io.mlog.cli.terminal.ProcessEnd;
+import io.mlog.config.BrokerConfig;
+import io.mlog.config.ConfigRefusedException;
 import io.mlog.services.Frontends;
 import java.nio.file.Path;
 import java.security.Security;
@@ -25,7 +25,7 @@ import picocli.CommandLine.Unmatched;
 
 /**
  * Runs a broker until it is told to stop. Its flags are the table of {@link
- * io.mlog.broker.config.Settings}, which is why they are not declared here.
+ * io.mlog.config.Settings}, which is why they are not declared here.
  *
  * <p>SIGTERM and SIGINT stop it cleanly and end the process with 0; a start that fails ends with
  * one line on stderr and 1, a configuration that is refused with 2.

@@ -1,7 +1,7 @@
 package io.mlog.cli.server;
 
-import io.mlog.broker.config.Setting;
-import io.mlog.broker.config.Settings;
+import io.mlog.config.Setting;
+import io.mlog.config.Settings;
 
 /** The text of {@code mlog server --help}, made from the table of settings. */
 final class ServerHelp {

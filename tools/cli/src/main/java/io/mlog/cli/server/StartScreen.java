@@ -1,11 +1,11 @@
 package io.mlog.cli.server;
 
-import io.mlog.broker.config.BoundListener;
-import io.mlog.broker.config.BrokerConfig;
-import io.mlog.broker.config.ConnectionRules;
-import io.mlog.broker.config.NodeConfig;
-import io.mlog.broker.config.SecurityConfig;
-import io.mlog.broker.config.SecurityConfig.Demand;
+import io.mlog.config.BoundListener;
+import io.mlog.config.BrokerConfig;
+import io.mlog.config.ConnectionRules;
+import io.mlog.config.NodeConfig;
+import io.mlog.config.SecurityConfig;
+import io.mlog.config.SecurityConfig.Demand;
 import io.mlog.core.replication.HighWatermark.Durability;
 import io.mlog.model.HostPort;
 import java.nio.file.Path;

@@ -1,14 +1,14 @@
 package io.mlog.cli.terminal;
 
-import io.mlog.broker.config.BrokerConfig;
-import io.mlog.broker.config.ConfigRefusedException;
-import io.mlog.broker.config.Secret;
-import io.mlog.broker.config.SecurityConfig;
-import io.mlog.broker.config.SecurityConfig.Demand;
-import io.mlog.broker.config.Settings;
 import io.mlog.client.ClientSettings;
 import io.mlog.client.ConnectionConfig;
 import io.mlog.client.Login;
+import io.mlog.config.BrokerConfig;
+import io.mlog.config.ConfigRefusedException;
+import io.mlog.config.Secret;
+import io.mlog.config.SecurityConfig;
+import io.mlog.config.SecurityConfig.Demand;
+import io.mlog.config.Settings;
 import io.mlog.model.HostPort;
 import java.util.HashMap;
 import java.util.List;

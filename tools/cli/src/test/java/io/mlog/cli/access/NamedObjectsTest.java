@@ -3,8 +3,8 @@ package io.mlog.cli.access;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.mlog.broker.BrokerServer;
-import io.mlog.broker.config.BrokerConfig;
 import io.mlog.cli.InProcess;
+import io.mlog.config.BrokerConfig;
 import java.io.IOException;
 import java.io.PrintWriter;
 import java.io.StringWriter;

@@ -3,10 +3,10 @@ package io.mlog.cli.image;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import io.mlog.broker.config.BrokerConfig;
-import io.mlog.broker.config.ConfigRefusedException;
-import io.mlog.broker.config.Secret;
-import io.mlog.broker.config.Settings;
+import io.mlog.config.BrokerConfig;
+import io.mlog.config.ConfigRefusedException;
+import io.mlog.config.Secret;
+import io.mlog.config.Settings;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;

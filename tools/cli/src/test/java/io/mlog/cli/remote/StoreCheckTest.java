@@ -2,8 +2,8 @@ package io.mlog.cli.remote;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.mlog.broker.config.StoreUrl;
 import io.mlog.cli.remote.StoreCheck.Step;
+import io.mlog.config.StoreUrl;
 import io.mlog.storage.file.RealFileStore;
 import io.mlog.storage.remote.DirectoryObjectStore;
 import io.mlog.storage.remote.ObjectStore;

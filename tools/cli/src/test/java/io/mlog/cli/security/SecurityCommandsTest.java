@@ -2,10 +2,10 @@ package io.mlog.cli.security;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.mlog.broker.config.BrokerConfig;
-import io.mlog.broker.config.NodeConfig;
 import io.mlog.broker.pki.Identity;
 import io.mlog.cli.InProcess;
+import io.mlog.config.BrokerConfig;
+import io.mlog.config.NodeConfig;
 import io.mlog.model.HostPort;
 import java.io.IOException;
 import java.io.PrintWriter;

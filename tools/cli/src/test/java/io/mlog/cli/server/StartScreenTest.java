@@ -2,7 +2,7 @@ package io.mlog.cli.server;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.mlog.broker.config.BrokerConfig;
+import io.mlog.config.BrokerConfig;
 import io.mlog.model.HostPort;
 import java.nio.file.Path;
 import java.time.Duration;

@@ -1,9 +1,0 @@
-package io.mlog.broker.config;
-
-/** Whether the gossip port also serves clients. */
-public enum GossipPortMode {
-    /** On loopback, and in clusters that were bootstrapped with this behavior. */
-    AUTO,
-    ON,
-    OFF
-}

@@ -1,9 +1,0 @@
-package io.mlog.broker.config;
-
-/** The format of a log event; either way it is one line. */
-public enum LogFormat {
-    /** For people. */
-    TEXT,
-    /** A JSON object. */
-    JSON
-}

@@ -1,8 +1,0 @@
-/**
- * The configuration: one table of settings, the three sources of values, and one checked record per
- * component. Everything in the broker may import it; it imports only {@code model}.
- */
-@NullMarked
-package io.mlog.broker.config;
-
-import org.jspecify.annotations.NullMarked;

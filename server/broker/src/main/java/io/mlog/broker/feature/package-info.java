@@ -1,8 +1,0 @@
-/**
- * How a {@link io.mlog.services.Feature} is connected to a broker. Imported by the wiring and by
- * the packages of features.
- */
-@NullMarked
-package io.mlog.broker.feature;
-
-import org.jspecify.annotations.NullMarked;

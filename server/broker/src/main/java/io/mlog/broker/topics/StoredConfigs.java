@@ -1,0 +1,166 @@
+package io.mlog.broker.topics;
+
+import io.mlog.config.BrokerConfigs;
+import io.mlog.config.Settings;
+import io.mlog.core.metadata.MetadataMachine;
+import io.mlog.core.metadata.command.CommandResult;
+import io.mlog.core.metadata.command.MetadataCommand.SetConfigs;
+import io.mlog.core.metadata.command.MetadataLog;
+import io.mlog.core.metadata.image.ConfigEdit;
+import io.mlog.core.metadata.image.ConfigOwner;
+import io.mlog.core.metadata.image.MetadataImage;
+import io.mlog.core.metadata.image.MetadataLevel;
+import io.mlog.groups.embed.GroupConfigTable;
+import io.mlog.groups.embed.OwnGroupConfigs;
+import io.mlog.model.ErrorCode;
+import io.mlog.model.MlogException;
+import io.mlog.services.ConfigChange;
+import io.mlog.services.ConfigChange.Operation;
+import io.mlog.services.ConfigEntry;
+import io.mlog.services.ConfigService;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.concurrent.CompletableFuture;
+import java.util.function.LongFunction;
+import java.util.function.Supplier;
+
+/**
+ * The configs that the metadata keeps for brokers and groups: checks a change, submits it, and
+ * answers once this broker acts on it. Holds no state; any thread.
+ */
+public final class StoredConfigs implements ConfigService {
+    private static final int MOST_DEFAULT_REPLICAS = 3;
+
+    private final int brokerId;
+    private final MetadataLog log;
+    private final LongFunction<CompletableFuture<MetadataImage>> actedOn;
+    private final BrokerConfigs brokers;
+    private final Supplier<GroupConfigTable> groups;
+
+    /**
+     * @param actedOn completes once this broker has acted on the command of that index
+     * @param groups what groups can be configured with; made when it is first asked for
+     */
+    public StoredConfigs(
+            int brokerId,
+            MetadataLog log,
+            LongFunction<CompletableFuture<MetadataImage>> actedOn,
+            BrokerConfigs brokers,
+            Supplier<GroupConfigTable> groups) {
+        this.brokerId = brokerId;
+        this.log = log;
+        this.actedOn = actedOn;
+        this.brokers = brokers;
+        this.groups = groups;
+    }
+
+    @Override
+    public boolean isSetting(String name) {
+        return Settings.named(name).isPresent();
+    }
+
+    @Override
+    public List<ConfigEntry> describe(ConfigOwner owner) {
+        MetadataImage image = log.image();
+        Map<String, String> stored = image.configs(owner);
+        if (owner.kind() == ConfigOwner.Kind.GROUP) {
+            return groups.get().describe(stored);
+        }
+        if (owner.equals(ConfigOwner.ALL_BROKERS)) {
+            return BrokerConfigs.setForAll(stored);
+        }
+        if (!owner.equals(ConfigOwner.broker(brokerId))) {
+            throw new MlogException(
+                    ErrorCode.INVALID_REQUEST,
+                    "this is broker %d; send the request for the configuration of broker '%s' to that broker"
+                            .formatted(brokerId, owner.name()));
+        }
+        return brokers.inForce(
+                stored,
+                image.configs(ConfigOwner.ALL_BROKERS),
+                Math.clamp(image.brokers().size(), 1, MOST_DEFAULT_REPLICAS));
+    }
+
+    @Override
+    public CompletableFuture<Void> change(
+            ConfigOwner owner, List<ConfigChange> changes, boolean replace, boolean validateOnly) {
+        MetadataImage image = log.image();
+        SetConfigs command;
+        try {
+            command = new SetConfigs(owner, replace, edits(owner, changes));
+            if (owner.kind() == ConfigOwner.Kind.GROUP) {
+                groups.get().check(after(command, image.configs(owner)));
+            }
+        } catch (MlogException refusal) {
+            return CompletableFuture.failedFuture(refusal);
+        }
+        if (image.level() < MetadataLevel.CONFIGS_OF_OTHERS && onlyTakesAway(command)) {
+            return CompletableFuture.completedFuture(null);
+        }
+        // An older broker could not read the command, so it is rejected without entering the log.
+        if (validateOnly || image.level() < MetadataLevel.CONFIGS_OF_OTHERS) {
+            return CompletableFuture.completedFuture(
+                            MetadataMachine.preview(image, command, log.admission()))
+                    .thenAccept(StoredConfigs::done);
+        }
+        return log.submit(command)
+                .thenApply(StoredConfigs::done)
+                .thenCompose(done -> actedOn.apply(done.index()))
+                .thenApply(acted -> null);
+    }
+
+    /** Metadata that keeps no such configs refuses the command, and has nothing to take away. */
+    private static boolean onlyTakesAway(SetConfigs command) {
+        return command.edits().stream().allMatch(ConfigEdit.Reset.class::isInstance);
+    }
+
+    private List<ConfigEdit> edits(ConfigOwner owner, List<ConfigChange> changes) {
+        return changes.stream().map(change -> edit(owner, change)).toList();
+    }
+
+    private ConfigEdit edit(ConfigOwner owner, ConfigChange change) {
+        boolean group = owner.kind() == ConfigOwner.Kind.GROUP;
+        String name = group ? change.name() : BrokerConfigs.storedName(change.name());
+        if (change.operation() == Operation.DELETE) {
+            return new ConfigEdit.Reset(name);
+        }
+        String value = Objects.requireNonNull(change.value());
+        if (change.operation() != Operation.SET) {
+            throw new MlogException(
+                    ErrorCode.INVALID_CONFIG,
+                    "%s is not a list: it can be set or deleted, not appended to or subtracted from"
+                            .formatted(change.name()));
+        }
+        if (group
+                && log.image().level() < MetadataLevel.SAFEGUARDS
+                && OwnGroupConfigs.contains(name)) {
+            throw new MlogException(
+                    ErrorCode.INVALID_CONFIG,
+                    "%s needs metadata version %d: finish the upgrade of the cluster first"
+                            .formatted(name, MetadataLevel.SAFEGUARDS));
+        }
+        return new ConfigEdit.Put(
+                name, group ? value : brokers.checked(owner, change.name(), value));
+    }
+
+    private static Map<String, String> after(SetConfigs command, Map<String, String> before) {
+        Map<String, String> after = new HashMap<>(command.replace() ? Map.of() : before);
+        for (ConfigEdit edit : command.edits()) {
+            if (edit instanceof ConfigEdit.Put(var name, var value)) {
+                after.put(name, value);
+            } else {
+                after.remove(edit.name());
+            }
+        }
+        return after;
+    }
+
+    private static CommandResult.Done done(CommandResult result) {
+        return switch (result) {
+            case CommandResult.Done done -> done;
+            case CommandResult.Refused refused -> throw refused.toException();
+        };
+    }
+}

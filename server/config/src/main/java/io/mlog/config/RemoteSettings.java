@@ -1,0 +1,142 @@
+package io.mlog.config;
+
+import static io.mlog.config.Setting.Trait.CLUSTER_WIDE;
+import static io.mlog.config.Setting.Trait.INHERITED;
+import static io.mlog.config.Setting.Trait.INHERITED_FILE;
+import static io.mlog.config.SettingForms.choice;
+import static io.mlog.config.SettingForms.number;
+
+import java.net.URI;
+import java.util.List;
+import java.util.Optional;
+import java.util.concurrent.TimeUnit;
+import java.util.regex.Pattern;
+
+/** The part of the table of {@link Settings} about tiered storage. */
+public final class RemoteSettings {
+    /** Where the credentials for a bucket come from. */
+    public enum Credentials {
+        KEYS,
+        CHAIN
+    }
+
+    public static final Setting<StoreUrl> STORE =
+            new Setting<>(
+                            "remote-store",
+                            new ValueKind.Store(),
+                            Optional.empty(),
+                            "Where tiered topics and the cluster's backup are stored. Use the same on every broker.")
+                    .with(CLUSTER_WIDE);
+    public static final Setting<URI> ENDPOINT =
+            new Setting<>(
+                            "remote-endpoint",
+                            new ValueKind.Endpoint(),
+                            Optional.empty(),
+                            "The server of an S3-compatible store. Without it, the bucket is in Amazon S3.")
+                    .with(INHERITED);
+    public static final Setting<String> REGION =
+            new Setting<>(
+                            "remote-region",
+                            new ValueKind.Name(
+                                    Pattern.compile("[A-Za-z0-9][A-Za-z0-9_-]{0,62}"),
+                                    "the name of a region, such as eu-west-1",
+                                    "REGION"),
+                            Optional.empty(),
+                            "The bucket's region. Required for Amazon S3; with remote-endpoint it defaults to us-east-1.")
+                    .with(INHERITED);
+    public static final Setting<String> CA =
+            file(
+                            "remote-ca",
+                            "The CA certificates to trust for the store, instead of the system's.")
+                    .with(INHERITED_FILE);
+    public static final Setting<Credentials> CREDENTIALS =
+            choice(
+                            "remote-credentials",
+                            Credentials.KEYS,
+                            Credentials.class,
+                            "keys uses remote-access-key and remote-secret-key. chain uses the AWS SDK's default credential chain, which includes IAM roles.")
+                    .with(INHERITED);
+    public static final Setting<Secret> ACCESS_KEY =
+            key("remote-access-key", "The access key ID for the bucket.").with(INHERITED);
+    public static final Setting<Secret> SECRET_KEY =
+            key(
+                            "remote-secret-key",
+                            "The secret access key. It is rejected as a flag, because the process list shows flags.")
+                    .with(INHERITED);
+    public static final Setting<String> SECRET_KEY_FILE =
+            file(
+                            "remote-secret-key-file",
+                            "A file that contains the secret access key, instead of remote-secret-key.")
+                    .with(INHERITED_FILE);
+    public static final Setting<Long> UPLOAD_MS =
+            number(
+                            "remote-upload-ms",
+                            600_000,
+                            100,
+                            TimeUnit.DAYS.toMillis(7),
+                            "ms",
+                            "Time within which a committed record of a tiered topic is uploaded.")
+                    .with(CLUSTER_WIDE);
+    public static final Setting<Long> UPLOAD_BYTES_PER_SECOND =
+            number(
+                    "remote-upload-bytes-per-second",
+                    256L << 20,
+                    1L << 20,
+                    1L << 40,
+                    "bytes per second",
+                    "Limit for the average rate of this broker's uploads.");
+    public static final Setting<Long> CACHE_BYTES =
+            number(
+                    "remote-cache-bytes",
+                    1L << 30,
+                    16L << 20,
+                    1L << 44,
+                    "bytes",
+                    "Disk space for records that were read from the remote store.");
+    public static final Setting<Long> DELETE_DELAY_MS =
+            number(
+                            "remote-delete-delay-ms",
+                            3_600_000,
+                            200,
+                            TimeUnit.DAYS.toMillis(7),
+                            "ms",
+                            "Time for which unused objects and earlier backups of the metadata stay in the remote store. The controller's value applies.")
+                    .with(CLUSTER_WIDE);
+
+    static final List<Setting<?>> ALL =
+            List.of(
+                    STORE,
+                    ENDPOINT,
+                    REGION,
+                    CA,
+                    CREDENTIALS,
+                    ACCESS_KEY,
+                    SECRET_KEY,
+                    SECRET_KEY_FILE,
+                    UPLOAD_MS,
+                    UPLOAD_BYTES_PER_SECOND,
+                    CACHE_BYTES,
+                    DELETE_DELAY_MS);
+
+    private RemoteSettings() {}
+
+    private static Setting<String> file(String name, String meaning) {
+        return new Setting<>(
+                name,
+                new ValueKind.Name(Pattern.compile("\\P{Cc}+"), "the path of a file", "FILE"),
+                Optional.empty(),
+                meaning);
+    }
+
+    /** A key that comes from a file, such as a Kubernetes Secret, often ends with a line break. */
+    private static Setting<Secret> key(String name, String meaning) {
+        return new Setting<>(
+                name,
+                new ValueKind.Hidden(
+                        Pattern.compile("(?!['\"])[!-~]{1,1024}\\s*"),
+                        "1 to 1024 visible ASCII characters, not in quotes",
+                        "KEY"),
+                Optional.empty(),
+                meaning);
+    }
+}

@@ -1,0 +1,192 @@
+package io.mlog.config;
+
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+
+/**
+ * The values of all settings, resolved: what was set while the broker runs wins over a flag, a flag
+ * over the environment, the environment over the file, the file over the default. Every value was
+ * checked. Immutable.
+ */
+public final class SettingValues {
+    /** Where a value comes from, strongest first. */
+    public enum Source {
+        /** The metadata, for this broker. */
+        THIS_BROKER,
+        /** The metadata, for all brokers. */
+        ALL_BROKERS,
+        FLAG,
+        ENVIRONMENT,
+        FILE,
+        DEFAULT
+    }
+
+    /** A value as it was typed, with its place. */
+    private record Given(String typed, boolean isSecret, Source source, String origin) {
+        String text() {
+            return isSecret ? typed : Quotes.without(typed);
+        }
+
+        boolean isQuoted() {
+            return !Quotes.without(typed).equals(typed);
+        }
+    }
+
+    private final Map<String, Given> given;
+    private final List<String> warnings;
+    private final Path fileFolder;
+
+    private SettingValues(Map<String, Given> given, List<String> warnings, Path fileFolder) {
+        this.fileFolder = fileFolder;
+        this.given = Map.copyOf(given);
+        this.warnings = List.copyOf(warnings);
+    }
+
+    /**
+     * Resolves the settings.
+     *
+     * @param flags the words of the command line
+     * @param environment the process's variables; only those that begin with {@code MLOG_} are read
+     * @param file the configuration file's entries
+     * @throws ConfigRefusedException for an unknown name or a value that is not allowed
+     */
+    public static SettingValues resolve(
+            FlagWords flags, Map<String, String> environment, ConfigFile file) {
+        Map<String, Given> given = new LinkedHashMap<>();
+        Variables variables = new Variables(environment);
+        for (Setting<?> setting : Settings.all()) {
+            Optional<Given> found =
+                    fromFlag(setting, flags)
+                            .or(() -> fromEnvironment(setting, variables))
+                            .or(() -> fromFile(setting, file));
+            found.ifPresent(value -> given.put(setting.name(), value));
+        }
+        checkAll(given);
+        List<String> warnings = new ArrayList<>(variables.warnings());
+        warnings.addAll(quotedSecrets(given));
+        return new SettingValues(given, warnings, file.folder());
+    }
+
+    /**
+     * The same with another value of one setting.
+     *
+     * @throws ConfigRefusedException for a value that is not allowed
+     */
+    SettingValues with(Setting<?> setting, String text, Source source) {
+        String origin =
+                source == Source.THIS_BROKER
+                        ? "the dynamic setting for this broker"
+                        : "the dynamic setting for all brokers";
+        var _ = setting.parse(text, origin);
+        Map<String, Given> changed = new LinkedHashMap<>(given);
+        changed.put(setting.name(), given(setting, text, source, origin));
+        return new SettingValues(changed, warnings, fileFolder);
+    }
+
+    /** The value of a setting that has a default. */
+    public <T> T of(Setting<T> setting) {
+        return find(setting)
+                .orElseThrow(
+                        () -> new IllegalStateException(setting.name() + " has no default value"));
+    }
+
+    /** The value of a setting; empty when it was not given and has no default. */
+    public <T> Optional<T> find(Setting<T> setting) {
+        Given value = given.get(setting.name());
+        if (value != null) {
+            return Optional.of(setting.parse(value.text(), value.origin()));
+        }
+        return setting.defaultText().map(text -> setting.parse(text, "its default"));
+    }
+
+    /** The value as text, for display; a secret is hidden. */
+    public <T> Optional<String> textOf(Setting<T> setting) {
+        ValueKind<T> kind = setting.kind();
+        return find(setting).map(value -> kind.isSecret() ? "(secret)" : kind.format(value));
+    }
+
+    /** The value of a whole number setting whose range lies within that of an int. */
+    public int intOf(Setting<Long> setting) {
+        return Math.toIntExact(of(setting));
+    }
+
+    /** The value as it was typed, when that was in quotes. */
+    Optional<String> quotedTextOf(Setting<?> setting) {
+        return Optional.ofNullable(given.get(setting.name()))
+                .filter(Given::isQuoted)
+                .map(Given::typed);
+    }
+
+    /**
+     * A file that a setting names. In the configuration file a relative path begins beside that, so
+     * that a node's folder can move.
+     */
+    SettingFile fileOf(Setting<?> setting, String path) {
+        return new SettingFile(
+                setting.name(),
+                sourceOf(setting) == Source.FILE ? fileFolder.resolve(path) : Path.of(path));
+    }
+
+    /** Where a setting's value comes from. */
+    public Source sourceOf(Setting<?> setting) {
+        Given value = given.get(setting.name());
+        return value == null ? Source.DEFAULT : value.source();
+    }
+
+    /** Likely mistakes that do not stop a start, one line each. */
+    public List<String> warnings() {
+        return warnings;
+    }
+
+    private static Optional<Given> fromFlag(Setting<?> setting, FlagWords flags) {
+        return flags.value(setting)
+                .map(text -> given(setting, text, Source.FLAG, "the flag " + setting.flag()));
+    }
+
+    private static Optional<Given> fromEnvironment(Setting<?> setting, Variables variables) {
+        return variables
+                .value(setting)
+                .map(text ->
+                        given(
+                                setting,
+                                text,
+                                Source.ENVIRONMENT,
+                                "the environment variable " + setting.variable()));
+    }
+
+    private static Optional<Given> fromFile(Setting<?> setting, ConfigFile file) {
+        return file.entry(setting)
+                .map(entry -> given(setting, entry.text(), Source.FILE, entry.origin()));
+    }
+
+    private static Given given(Setting<?> setting, String typed, Source source, String origin) {
+        return new Given(typed, setting.kind().isSecret(), source, origin);
+    }
+
+    private static void checkAll(Map<String, Given> given) {
+        for (Setting<?> setting : Settings.all()) {
+            Given value = given.get(setting.name());
+            if (value != null) {
+                var _ = setting.parse(value.text(), value.origin());
+            }
+        }
+    }
+
+    /** Quotes belong to a secret: taking them away would part nodes that share it. */
+    private static List<String> quotedSecrets(Map<String, Given> given) {
+        List<String> warnings = new ArrayList<>();
+        for (Setting<?> setting : Settings.all()) {
+            Given value = given.get(setting.name());
+            if (value != null && setting.kind().isSecret() && value.isQuoted()) {
+                warnings.add(
+                        "%s (from %s) is in quotes, which are part of the value: use the quotes on every broker or on none"
+                                .formatted(setting.name(), value.origin()));
+            }
+        }
+        return warnings;
+    }
+}

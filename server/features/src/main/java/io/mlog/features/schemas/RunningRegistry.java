@@ -1,0 +1,43 @@
+package io.mlog.features.schemas;
+
+import io.mlog.features.FeatureContext;
+import io.mlog.schemas.SchemaRegistry;
+import io.mlog.schemas.log.Worker;
+import io.mlog.services.Caller;
+import io.mlog.services.GroupService;
+import io.mlog.services.Workers.OnFailure;
+import java.util.concurrent.ExecutorService;
+
+/** The schema registry with its thread. */
+record RunningRegistry(SchemaRegistry registry, ExecutorService thread) {
+
+    /** The client ID of the registry's requests in quotas. */
+    private static final String CLIENT_ID = "schema-registry";
+
+    static RunningRegistry start(FeatureContext broker, GroupService groups) {
+        ExecutorService thread =
+                broker.workers().limitedByCallers("mlog-schemas", 1, OnFailure.LOG);
+        SchemaRegistry.Quota quota =
+                new SchemaRegistry.Quota() {
+                    @Override
+                    public long charge(Caller caller, long workNanos) {
+                        return broker.callers().chargeTime(caller, CLIENT_ID, workNanos);
+                    }
+
+                    @Override
+                    public long nanoTime() {
+                        return System.nanoTime();
+                    }
+                };
+        SchemasTopic topic = new SchemasTopic(broker, broker.topics(), groups, thread);
+        return new RunningRegistry(
+                new SchemaRegistry(
+                        topic, new Worker(thread, broker.timer()), broker.memory(), quota),
+                thread);
+    }
+
+    /** Does not interrupt the thread, which would close a segment that it reads. */
+    void close() {
+        thread.shutdown();
+    }
+}

@@ -1,0 +1,434 @@
+package io.mlog.features.schemas;
+
+import io.mlog.config.SchemaSettings;
+import io.mlog.core.metadata.command.CommandResult;
+import io.mlog.core.metadata.command.MetadataCommand;
+import io.mlog.core.metadata.image.BrokerImage;
+import io.mlog.core.metadata.image.MetadataImage;
+import io.mlog.core.metadata.image.MetadataLevel;
+import io.mlog.core.metadata.image.PartitionImage;
+import io.mlog.core.metadata.image.SchemaIds;
+import io.mlog.core.metadata.image.TopicConfigs;
+import io.mlog.core.metadata.image.TopicImage;
+import io.mlog.core.metadata.image.TopicSettings;
+import io.mlog.features.FeatureContext;
+import io.mlog.features.FencingRecordService;
+import io.mlog.features.InternalTopicCreation;
+import io.mlog.features.client.Lane;
+import io.mlog.features.client.Route;
+import io.mlog.model.ErrorCode;
+import io.mlog.model.HostPort;
+import io.mlog.model.InternalTopic;
+import io.mlog.model.InternalTopics;
+import io.mlog.model.MlogException;
+import io.mlog.model.TopicId;
+import io.mlog.model.TopicPartition;
+import io.mlog.partitions.Partition;
+import io.mlog.protocol.Authenticate;
+import io.mlog.protocol.Bytes;
+import io.mlog.protocol.CallSchemaRegistry;
+import io.mlog.protocol.DescribeGroup;
+import io.mlog.protocol.FetchBatch;
+import io.mlog.protocol.FetchedRecord;
+import io.mlog.protocol.ListOffsets;
+import io.mlog.protocol.NewRecord;
+import io.mlog.records.LogRecord;
+import io.mlog.records.RecordBatchBuilder;
+import io.mlog.records.RecordsCheck;
+import io.mlog.records.Room;
+import io.mlog.schemas.log.RegistryLog;
+import io.mlog.services.CommittedReader;
+import io.mlog.services.GroupService;
+import io.mlog.services.Isolation;
+import io.mlog.services.NewTopic;
+import io.mlog.services.OffsetFound;
+import io.mlog.services.OffsetWanted;
+import io.mlog.services.RegistryApi;
+import io.mlog.services.TopicService;
+import io.mlog.services.WorkMemory;
+import java.nio.ByteBuffer;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionException;
+import java.util.concurrent.Executor;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The registry's topic: read and written here while this broker leads it, otherwise at its leader.
+ */
+final class SchemasTopic implements RegistryLog {
+    /** The group in which Confluent's registry and Karapace elect their writer, by default. */
+    private static final String OTHER_REGISTRY = "schema-registry";
+
+    private static final int PAGE_BYTES = 512 << 10;
+    private static final int PAGE_RECORDS = 2000;
+    private static final long MEMORY_WAIT_MS = 1000;
+    private static final int READ_TIMEOUT_MS = 2000;
+    private static final int COMMIT_TIMEOUT_MS = 5000;
+
+    private static final int MAX_BATCH_BYTES =
+            Integer.parseInt(InternalTopic.SCHEMAS.configs().get(TopicConfigs.MAX_MESSAGE_BYTES));
+    private static final int MAX_RESPONSE_BYTES = 16 << 20;
+    private static final Lane READS = Lane.json("registry-reads", MAX_RESPONSE_BYTES).withRetries();
+    private static final Lane CHANGES = Lane.json("registry-changes", MAX_RESPONSE_BYTES);
+
+    private final FeatureContext broker;
+    private final TopicService topics;
+    private final GroupService groups;
+    private final TopicPartition partition;
+    private final Route leader;
+    private final Executor thread;
+    private final InternalTopicCreation creation;
+
+    /**
+     * @param thread may wait for the disk
+     */
+    SchemasTopic(FeatureContext broker, TopicService topics, GroupService groups, Executor thread) {
+        this.broker = broker;
+        this.topics = topics;
+        this.groups = groups;
+        partition =
+                new TopicPartition(broker.config().settings().of(SchemaSettings.SCHEMAS_TOPIC), 0);
+        leader = Route.toLeader(topics::metadata, partition);
+        this.thread = thread;
+
+        creation =
+                new InternalTopicCreation(
+                        topics,
+                        NewTopic.internal(
+                                InternalTopic.SCHEMAS,
+                                topic(),
+                                broker.config().groups().offsetsReplicas()));
+    }
+
+    @Override
+    public String topic() {
+        return partition.topic();
+    }
+
+    @Override
+    public CompletableFuture<Page> read(long offset) {
+        CompletableFuture<MetadataImage> image =
+                topics.metadata().topic(topic()).isPresent()
+                        ? CompletableFuture.completedFuture(topics.metadata())
+                        : topics.caughtUp();
+        return image.thenCompose(known -> {
+            requireMetadata();
+            TopicImage topic = known.topic(topic()).orElse(null);
+            if (topic == null) {
+                return CompletableFuture.completedFuture(Page.NO_TOPIC);
+            }
+            CompletableFuture<FetchBatch.Response> fetched =
+                    leads()
+                            ? readLocally(offset)
+                            : broker.client()
+                                    .call(
+                                            READS,
+                                            leader,
+                                            new FetchBatch.Request(
+                                                    topic(),
+                                                    0,
+                                                    offset,
+                                                    PAGE_RECORDS,
+                                                    PAGE_BYTES,
+                                                    0,
+                                                    false),
+                                            READ_TIMEOUT_MS);
+            return fetched.thenApply(some -> page(some, offset, topic.id()));
+        });
+    }
+
+    private CompletableFuture<FetchBatch.Response> readLocally(long offset) {
+        CommittedReader reader =
+                new CommittedReader(
+                        broker.records(),
+                        new WorkMemory(broker.memory(), MEMORY_WAIT_MS),
+                        RecordsCheck.MAX_DECOMPRESSED_BYTES,
+                        () -> READ_TIMEOUT_MS);
+        return reader.fetchAsync(
+                        partition, TopicId.ZERO, offset, Isolation.READ_COMMITTED, PAGE_BYTES)
+                .thenApplyAsync(
+                        fetched -> {
+                            PageBuilder page = new PageBuilder(offset);
+                            reader.visit(fetched, page);
+                            return new FetchBatch.Response(
+                                    page.records,
+                                    page.nextOffset,
+                                    fetched.highWatermark(),
+                                    fetched.logStartOffset());
+                        },
+                        thread);
+    }
+
+    /** Copies keys and values until a page is full. */
+    private static final class PageBuilder implements CommittedReader.Visitor {
+        private final List<FetchedRecord> records = new ArrayList<>();
+        private long nextOffset;
+        private long bytes;
+
+        PageBuilder(long offset) {
+            nextOffset = offset;
+        }
+
+        @Override
+        public boolean visit(CommittedReader.Batch batch) {
+            while (records.size() < PAGE_RECORDS && bytes < PAGE_BYTES) {
+                LogRecord record = batch.nextFrom(nextOffset);
+                if (record == null) {
+                    nextOffset = Math.max(nextOffset, batch.endOffset());
+                    return true;
+                }
+                records.add(
+                        new FetchedRecord(
+                                record.offset(),
+                                record.timestampMs(),
+                                copy(record.key(), batch.memory()),
+                                copy(record.value(), batch.memory()),
+                                List.of()));
+                nextOffset = record.offset() + 1;
+            }
+            return false;
+        }
+
+        /** The records before a failure are returned. The next page then fails at its start. */
+        @Override
+        public boolean failed(long endOffset, MlogException failure) {
+            if (records.isEmpty()) {
+                throw failure;
+            }
+            return false;
+        }
+
+        private @Nullable Bytes copy(@Nullable ByteBuffer view, Room memory) {
+            if (view == null) {
+                return null;
+            }
+            memory.take(view.remaining());
+            byte[] copy = new byte[view.remaining()];
+            view.get(view.position(), copy);
+            bytes += copy.length;
+            return Bytes.of(copy);
+        }
+    }
+
+    /**
+     * An isolated broker may have been replaced as the leader, or may miss the topic's creation.
+     */
+    private void requireMetadata() {
+        if (broker.records().isCutOff(FencingRecordService.From.METADATA)) {
+            throw new MlogException(
+                    ErrorCode.NOT_LEADER, "this broker has lost contact with the controller");
+        }
+    }
+
+    /** A page that does not advance has reached an open transaction. */
+    private static Page page(FetchBatch.Response fetched, long offset, TopicId topicId) {
+        if (fetched.highWatermark() < offset) {
+            throw new MlogException(
+                    ErrorCode.OFFSET_NOT_AVAILABLE,
+                    "the new leader does not know its high watermark yet");
+        }
+        return new Page(
+                fetched.topicId().orElse(topicId),
+                fetched.entries(),
+                fetched.nextOffset(),
+                fetched.nextOffset() >= fetched.highWatermark() || fetched.nextOffset() == offset);
+    }
+
+    @Override
+    public CompletableFuture<Long> startOffset() {
+        return CompletableFuture.completedFuture(partition)
+                .thenCompose(_ ->
+                        leads()
+                                ? broker.records()
+                                        .findOffset(partition, new OffsetWanted.Earliest())
+                                        .thenApply(OffsetFound::offset)
+                                : broker.client()
+                                        .call(
+                                                READS,
+                                                leader,
+                                                new ListOffsets.Request(
+                                                        topic(),
+                                                        0,
+                                                        new ListOffsets.At.Earliest(),
+                                                        false),
+                                                READ_TIMEOUT_MS)
+                                        .thenApply(found -> found.offset().orElse(0)));
+    }
+
+    @Override
+    public CompletableFuture<Void> prepareChange() {
+        if (broker.config().settings().of(SchemaSettings.SCHEMA_REGISTRY)
+                != SchemaSettings.Mode.AUTO) {
+            return CompletableFuture.failedFuture(
+                    notPermitted(
+                            "the schema registry is read-only on this broker (schema-registry=read)"));
+        }
+        return creation.topic()
+                .thenAccept(topic -> {
+                    TopicSettings settings = TopicSettings.of(topic, Map.of());
+                    if (topic.partitions().size() != 1 || settings.delete()) {
+                        throw notPermitted(
+                                "the topic %s must have one partition and cleanup.policy=compact to store schemas: correct it, or name another in the setting schemas-topic"
+                                        .formatted(topic()));
+                    }
+                });
+    }
+
+    @Override
+    public int highestReserved(String context) {
+        return broker.log().image().schemaIds().highest(context);
+    }
+
+    @Override
+    public CompletableFuture<Void> reserve(Map<String, Integer> highestIds) {
+        // Merging limits the size of the command.
+        return submit(
+                new MetadataCommand.RaiseSchemaIds(
+                        SchemaIds.NONE.with(new SchemaIds(0, highestIds))));
+    }
+
+    @Override
+    public Map<String, Integer> storedIds() {
+        return broker.log().image().schemaIds().stored();
+    }
+
+    @Override
+    public CompletableFuture<Void> setStoredIds(Map<String, Integer> ids) {
+        Map<String, Integer> limited = SchemaIds.NONE.withStored(ids).stored();
+        return limited.equals(storedIds())
+                ? CompletableFuture.completedFuture(null)
+                : submit(new MetadataCommand.SetStoredSchemaIds(limited));
+    }
+
+    private CompletableFuture<Void> submit(MetadataCommand command) {
+        if (broker.log().image().level() < MetadataLevel.SAFEGUARDS) {
+            return CompletableFuture.completedFuture(null);
+        }
+        return broker.log()
+                .submit(command)
+                .thenAccept(result -> {
+                    if (result instanceof CommandResult.Refused refused) {
+                        throw refused.toException();
+                    }
+                });
+    }
+
+    @Override
+    public boolean leads() {
+        return leaderId() == broker.self().brokerId();
+    }
+
+    private int leaderId() {
+        return topics.metadata().partition(partition).map(PartitionImage::leader).orElse(-1);
+    }
+
+    private HostPort addressOf(int brokerId) {
+        BrokerImage other = topics.metadata().brokers().get(brokerId);
+        if (other == null) {
+            throw new MlogException(
+                    ErrorCode.COORDINATOR_NOT_AVAILABLE,
+                    "broker " + brokerId + " is not registered");
+        }
+        return other.rpcAddress();
+    }
+
+    @Override
+    public CompletableFuture<Void> requireNoOtherWriter() {
+        // Asking for a coordinator would create the topic of the groups.
+        if (topics.metadata().topic(InternalTopics.CONSUMER_OFFSETS).isEmpty()) {
+            return CompletableFuture.completedFuture(null);
+        }
+        return groups.coordinatorOf(OTHER_REGISTRY)
+                .thenCompose(this::hasMembers)
+                .thenAccept(active -> {
+                    if (active) {
+                        throw notPermitted(
+                                "another schema registry is running, since the group '%s' has members: send changes to that registry, or stop it"
+                                        .formatted(OTHER_REGISTRY));
+                    }
+                });
+    }
+
+    private CompletableFuture<Boolean> hasMembers(int coordinator) {
+        if (coordinator == broker.self().brokerId()) {
+            return groups.describe(OTHER_REGISTRY)
+                    .thenApply(
+                            group -> group.filter(known -> !known.members().isEmpty()).isPresent());
+        }
+        return broker.client()
+                .call(
+                        READS,
+                        () -> addressOf(coordinator),
+                        new DescribeGroup.Request(OTHER_REGISTRY),
+                        READ_TIMEOUT_MS)
+                .thenApply(group -> !group.members().isEmpty())
+                .exceptionallyCompose(failure ->
+                        MlogException.causeOf(failure) instanceof MlogException refusal
+                                        && refusal.code() == ErrorCode.GROUP_ID_NOT_FOUND
+                                ? CompletableFuture.completedFuture(false)
+                                : CompletableFuture.failedFuture(failure));
+    }
+
+    @Override
+    public CompletableFuture<Void> append(
+            TopicId topicId, long endOffset, List<NewRecord> records) {
+        requireMetadata();
+        Partition hosted = broker.hosted().find(partition);
+        if (hosted == null || !hosted.topicId().equals(topicId)) {
+            throw new MlogException(
+                    ErrorCode.NOT_LEADER, "this broker has no current replica of " + partition);
+        }
+        RecordBatchBuilder batch = new RecordBatchBuilder(1024, MAX_BATCH_BYTES);
+        long nowMs = System.currentTimeMillis();
+        for (NewRecord record : records) {
+            if (!batch.append(nowMs, view(record.key()), view(record.value()), List.of())) {
+                throw new MlogException(
+                        ErrorCode.MESSAGE_TOO_LARGE,
+                        "the change needs more than %d bytes of records: use a smaller schema, or delete versions one by one"
+                                .formatted(MAX_BATCH_BYTES));
+            }
+        }
+        return hosted.writer().appendAt(endOffset, batch.build(), COMMIT_TIMEOUT_MS);
+    }
+
+    static @Nullable ByteBuffer view(@Nullable Bytes bytes) {
+        return bytes == null ? null : bytes.asByteBuffer();
+    }
+
+    @Override
+    public CompletableFuture<RegistryApi.Response> forward(RegistryApi.Request request) {
+        Authenticate.OnBehalfOf caller =
+                new Authenticate.OnBehalfOf(request.caller().principal(), request.host());
+        // Without a leader this throws, so the caller knows that nothing was sent.
+        Route current = Route.to(leader.address());
+        return broker.client()
+                .call(
+                        CHANGES,
+                        current,
+                        new CallSchemaRegistry.Request(
+                                request.method(),
+                                request.uri(),
+                                request.body(),
+                                Optional.of(caller)),
+                        FORWARD_TIMEOUT_MS)
+                .handle((response, failure) -> {
+                    if (failure == null) {
+                        return new RegistryApi.Response(response.status(), response.body());
+                    }
+                    throw MlogException.causeOf(failure) instanceof MlogException refusal
+                                    && refusal.code() == ErrorCode.UNKNOWN_TYPE
+                            ? notPermitted(
+                                    "the leader of %s runs a release without a schema registry: upgrade every broker"
+                                            .formatted(topic()))
+                            : new CompletionException(failure);
+                });
+    }
+
+    private static MlogException notPermitted(String why) {
+        return new MlogException(ErrorCode.POLICY_VIOLATION, why);
+    }
+}

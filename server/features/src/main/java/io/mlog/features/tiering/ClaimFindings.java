@@ -1,0 +1,74 @@
+package io.mlog.features.tiering;
+
+import io.mlog.model.Plural;
+import io.mlog.services.FindingReport;
+import io.mlog.services.text.ByteSize;
+import io.mlog.tiering.backup.ClaimReport;
+import java.time.Duration;
+import java.util.List;
+import java.util.Map;
+import java.util.TreeMap;
+
+/** Describes the objects that the controller keeps for other clusters. */
+final class ClaimFindings {
+    private ClaimFindings() {}
+
+    /** Only one finding is shown for each cause, so it names all clusters. */
+    static void report(List<ClaimReport> claims, long nowMs, FindingReport report) {
+        Map<String, String> byCause = new TreeMap<>();
+        for (ClaimReport claim : claims) {
+            String command =
+                    claim instanceof ClaimReport.AwaitingUpgrade
+                            ? "mlog cluster finish-upgrade"
+                            : "mlog remote release --cluster=%s --yes".formatted(claim.cluster());
+            String sentence = "%s, run %s.".formatted(describe(claim, nowMs), command);
+            byCause.merge(causeOf(claim), sentence, (earlier, next) -> earlier + " " + next);
+        }
+        byCause.forEach(
+                (cause, sentence) -> report.cluster(FindingReport.Level.WARNING, cause, sentence));
+    }
+
+    private static String causeOf(ClaimReport claim) {
+        return switch (claim) {
+            case ClaimReport.Used _, ClaimReport.Unreadable _ -> "OBJECTS_CLAIMED";
+            case ClaimReport.Returned _, ClaimReport.AwaitingUpgrade _, ClaimReport.Unrestored _ ->
+                    "TAKE_OVER_HELD";
+        };
+    }
+
+    private static String describe(ClaimReport claim, long nowMs) {
+        return switch (claim) {
+            case ClaimReport.Used used ->
+                    "Cluster %s claims %s in the remote store for %s restore that began %s, so those objects are not deleted. If that cluster may lose their records"
+                            .formatted(
+                                    used.cluster(),
+                                    ByteSize.of(used.bytes()),
+                                    used.restoring() ? "an unfinished" : "a",
+                                    used.claimedMs().isPresent()
+                                            ? ago(nowMs - used.claimedMs().getAsLong())
+                                            : "at an unknown time");
+            case ClaimReport.Unreadable unreadable ->
+                    "Unused objects stay in the remote store, because the claim of cluster %s cannot be read (%s). If that cluster needs none of them"
+                            .formatted(unreadable.cluster(), unreadable.problem());
+            case ClaimReport.Returned returned ->
+                    "Cluster %s was taken over, but has run since the restored backup, so none of its objects are deleted. If it is permanently stopped and its newer records may be deleted"
+                            .formatted(returned.cluster());
+            case ClaimReport.AwaitingUpgrade waiting ->
+                    "The take-over deletes no objects of cluster %s while the metadata version is held. If you no longer need a rollback"
+                            .formatted(waiting.cluster());
+            case ClaimReport.Unrestored unrestored ->
+                    "The take-over keeps %s of cluster %s with records that were left out, or uploaded after the restored backup. To permanently delete those records"
+                            .formatted(
+                                    Plural.of(unrestored.partitions(), "partition"),
+                                    unrestored.cluster());
+        };
+    }
+
+    private static String ago(long ms) {
+        Duration age = Duration.ofMillis(Math.max(0, ms));
+        if (age.toDays() > 1) {
+            return age.toDays() + " days ago";
+        }
+        return age.toHours() > 1 ? age.toHours() + " hours ago" : age.toMinutes() + " min ago";
+    }
+}

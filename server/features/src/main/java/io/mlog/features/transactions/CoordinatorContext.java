@@ -1,0 +1,30 @@
+package io.mlog.features.transactions;
+
+import io.mlog.core.transaction.TransactionLimits;
+import io.mlog.services.MemoryBudget;
+import io.mlog.services.ProducerIdentity;
+import io.mlog.services.Timer;
+import java.time.InstantSource;
+import java.util.concurrent.CompletableFuture;
+import java.util.function.Supplier;
+
+/**
+ * What the coordinator of a broker works with.
+ *
+ * @param timer its one thread owns the coordinator's state, and may wait for a read from the disk
+ * @param producerIds gives ids that nobody had before
+ */
+public record CoordinatorContext(
+        int brokerId,
+        TransactionLimits limits,
+        MemoryBudget memory,
+        Timer timer,
+        InstantSource clock,
+        Supplier<CompletableFuture<ProducerIdentity>> producerIds,
+        MarkerWriter markers,
+        TransactionPeers peers) {
+    /** Runs {@code task} on the owner, soon. */
+    void execute(Runnable task) {
+        timer.after(0, task);
+    }
+}
