@@ -215,7 +215,12 @@ public final class DiskPartitionStore implements PartitionStore {
                                 + promised);
             }
         } else if (alone && found != null && found.report.cutEmptiedSegment()) {
-            losses.add("the log of " + name + " had a segment of zeros at offset " + end);
+            losses.add(
+                    "the log of "
+                            + name
+                            + " had a segment of zeros at offset "
+                            + end
+                            + "; it contained fsynced records only if a file system repair has emptied it");
         }
         return end < promised || directory.hadCorruptJournal();
     }

@@ -138,7 +138,7 @@ final class Reboots implements AutoCloseable {
                     long baseOffset =
                             Long.parseLong(segment.getFileName().toString().replace(".log", ""));
                     notes.add(
-                            "the log of %s had a segment of zeros at offset %d"
+                            "the log of %s had a segment of zeros at offset %d;"
                                     .formatted(data.relativize(segment).getName(0), baseOffset));
                 }
             }
@@ -149,7 +149,7 @@ final class Reboots implements AutoCloseable {
     private String notedLossesExcept(List<String> expected) throws IOException {
         return notedLosses()
                 .lines()
-                .filter(line -> expected.stream().noneMatch(line::endsWith))
+                .filter(line -> expected.stream().noneMatch(line::contains))
                 .collect(Collectors.joining("\n"));
     }
 
