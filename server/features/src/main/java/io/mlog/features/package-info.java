@@ -1,6 +1,5 @@
 /**
- * How a {@link io.mlog.services.Feature} is connected to a broker. Imported by the wiring and by
- * the packages of features.
+ * What a {@link io.mlog.services.Feature} gets from the broker. Its subpackages are the features.
  */
 @NullMarked
 package io.mlog.features;

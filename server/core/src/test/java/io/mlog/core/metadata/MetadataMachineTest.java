@@ -22,6 +22,7 @@ import io.mlog.core.metadata.image.MetadataImage;
 import io.mlog.core.metadata.image.MetadataLevel;
 import io.mlog.core.metadata.image.PartitionImage;
 import io.mlog.core.metadata.image.TopicImage;
+import io.mlog.model.ErrorCode;
 import io.mlog.model.TopicId;
 import io.mlog.model.TopicPartition;
 import java.util.List;
@@ -144,10 +145,9 @@ class MetadataMachineTest {
         assertThat(cluster.refused(new CreateCluster("c-2")).message()).contains("c-1", "c-2");
         assertThat(cluster.image().clusterId()).isEqualTo("c-1");
         assertThat(cluster.image().level()).isEqualTo(MetadataLevel.NEWEST);
-        assertThat(
-                        Commands.from(MetadataImage.EMPTY)
-                                .refused(Commands.broker("node-1", 1, null))
-                                .message())
+        var early = Commands.from(MetadataImage.EMPTY).refused(Commands.broker("node-1", 1, null));
+        assertThat(early.code()).isEqualTo(ErrorCode.NOT_READY);
+        assertThat(early.message())
                 .as("released brokers match this wording")
                 .endsWith("the cluster has not been founded");
     }

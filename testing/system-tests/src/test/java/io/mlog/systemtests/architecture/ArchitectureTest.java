@@ -323,10 +323,7 @@ final class ArchitectureTest {
                         "io.mlog.shares.state.."),
                 onlyIn("org.apache.kafka.server..", "io.mlog.groups..", "io.mlog.shares.."),
                 onlyIn("kafka..", "io.mlog.shares.delivery.."),
-                onlyIn(
-                        "org.apache.kafka.storage..",
-                        "io.mlog.groups.embed..",
-                        "io.mlog.shares.state.."),
+                onlyIn("org.apache.kafka.storage..", "io.mlog.groups.embed.."),
                 onlyIn("com.yammer.metrics..", "io.mlog.groups.embed.."),
                 onlyIn("org.apache.ratis..", "io.mlog.cluster.raft.."),
                 onlyIn("io.scalecube..", "io.mlog.cluster.gossip.."),
