@@ -15,15 +15,17 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
+import java.util.stream.Stream;
 import org.apache.kafka.clients.admin.Admin;
 import org.apache.kafka.clients.admin.ListTopicsOptions;
 import org.apache.kafka.clients.admin.TopicListing;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
-import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.MethodSource;
 
 /** The rows of the client matrix on three brokers: at rest, and while they are restarted. */
 @Tag("scaled")
@@ -61,8 +63,22 @@ class ClusterMatrixTest {
         cluster.close();
     }
 
-    @Test
-    void everyClientDoesTheSameOnThreeBrokers() throws Exception {
+    /** In CI, {@link RestoredMatrixTest} covers three brokers that are not restarted. */
+    static Stream<Matrix.Cluster> environments() {
+        return Stream.of(Matrix.Cluster.RESTARTING, Matrix.Cluster.STABLE).limit(Scale.of(1, 2));
+    }
+
+    @ParameterizedTest
+    @MethodSource("environments")
+    void everyClientDoesTheSameOnThreeBrokers(Matrix.Cluster environment) throws Exception {
+        if (environment == Matrix.Cluster.RESTARTING) {
+            runDuringRestartsUnderLoad();
+        } else {
+            runAtRest();
+        }
+    }
+
+    private void runAtRest() throws Exception {
         try (Scene scene = new Scene(cluster.addresses(), NODES, folder.resolve("rows"));
                 MatrixRun run =
                         MatrixRun.start(
@@ -71,8 +87,7 @@ class ClusterMatrixTest {
         }
     }
 
-    @Test
-    void everyClientGoesOnWhileBrokersAreRestartedUnderLoad() throws Exception {
+    private void runDuringRestartsUnderLoad() throws Exception {
         try (ObservedTopic load = ObservedTopic.create(cluster, LOAD, NODES);
                 Scene scene = new Scene(cluster.addresses(), NODES, folder.resolve("rows"))) {
             SteadyWriter writer = load.write(new KafkaSink(cluster.addresses(), LOAD), EVERY);

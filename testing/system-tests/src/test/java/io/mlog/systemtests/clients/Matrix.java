@@ -73,7 +73,9 @@ final class Matrix {
                 .toList();
     }
 
-    /** All chosen rows at full scale. In CI, the clusters divide the rows of the cheap clients. */
+    /**
+     * All chosen rows at full scale. In CI, a different third of the cheap clients' rows for each.
+     */
     static List<Row> chosenFor(Cluster cluster) {
         if (IS_FULL) {
             return chosen();
