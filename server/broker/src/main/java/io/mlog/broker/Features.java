@@ -80,7 +80,7 @@ final class Features {
 
     /** Tells the features that the broker is about to serve requests. */
     void serve() {
-        all.reversed().forEach(feature -> feature.entered(Phase.SERVING));
+        all.forEach(feature -> feature.entered(Phase.SERVING));
     }
 
     /** Adds a phase to the stop. A feature that fails in it does not affect the others. */

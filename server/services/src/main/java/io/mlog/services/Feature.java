@@ -32,7 +32,10 @@ public interface Feature extends MetricSource, AutoCloseable {
         return List.of(this);
     }
 
-    /** Called in the reverse order of the features. May block. A failed start skips phases. */
+    /**
+     * May block. The phases of the stop reach the features in reverse order. A failed start skips
+     * phases.
+     */
     default void entered(Phase phase) {}
 
     /**
