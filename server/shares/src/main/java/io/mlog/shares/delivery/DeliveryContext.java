@@ -20,14 +20,16 @@ record DeliveryContext(
         Executor owner,
         DeliveryMemory memory,
         DeliveryTotals totals,
-        MissedRecords missed) {
-
-    long nowMs() {
+        MissedRecords missed)
+        implements Timer {
+    @Override
+    public long nowMs() {
         return broker.timer().nowMs();
     }
 
     /** Runs the task on the owner after that time. */
-    Timer.Cancellable after(long delayMs, Runnable task) {
+    @Override
+    public Cancellable after(long delayMs, Runnable task) {
         return broker.timer().after(delayMs, () -> owner.execute(task));
     }
 

@@ -4,6 +4,7 @@ import io.mlog.model.ErrorCode;
 import io.mlog.model.MlogException;
 import io.mlog.services.OffsetFound;
 import io.mlog.services.OffsetWanted;
+import io.mlog.services.Retry;
 import io.mlog.shares.state.StateException;
 import java.util.concurrent.CompletableFuture;
 import org.apache.kafka.common.message.ReadShareGroupStateResponseData.PartitionResult;
@@ -17,13 +18,11 @@ final class StateLoad {
     /** The state of a new subscription is being initialized. It also slows a client's retries. */
     private static final long UNINITIALIZED_RETRY_MS = 300;
 
-    private static final long BACKOFF_MS = 25;
+    private static final Retry RETRY = Retry.every(25);
 
     private final DeliveryContext context;
     private final Lead lead;
     private final ShareGroupAutoOffsetResetStrategy reset;
-    private final long startMs;
-    private final CompletableFuture<Loaded> result = new CompletableFuture<>();
 
     /**
      * The result.
@@ -37,50 +36,51 @@ final class StateLoad {
         this.context = context;
         this.lead = lead;
         this.reset = reset;
-        this.startMs = context.nowMs();
     }
 
     /** Starts to load. The future fails with {@link MlogException}; cancelling it ends retries. */
     static CompletableFuture<Loaded> start(
             DeliveryContext context, Lead lead, GroupSettings settings) {
         StateLoad load = new StateLoad(context, lead, settings.reset());
-        load.attempt();
-        return load.result;
-    }
-
-    private void attempt() {
-        if (result.isDone()) {
-            return;
-        }
+        CompletableFuture<Loaded> attempts =
+                RETRY.run(
+                        context,
+                        () ->
+                                context.store()
+                                        .read(lead.key(), lead.leaderEpoch())
+                                        .thenCompose(load::withStartOffset),
+                        (_, failure, elapsedMs) ->
+                                failure != null
+                                        && elapsedMs < timeoutMs(StateException.of(failure)));
+        CompletableFuture<Loaded> result = new CompletableFuture<>();
         context.whenDone(
-                context.store()
-                        .read(lead.key(), lead.leaderEpoch())
-                        .thenCompose(this::withStartOffset),
+                attempts,
                 (loaded, failure) -> {
                     if (failure == null) {
                         result.complete(loaded);
-                    } else {
-                        failed(StateException.of(failure));
+                    } else if (!result.isDone()) {
+                        result.completeExceptionally(load.error(StateException.of(failure)));
                     }
                 });
+        result.whenComplete((_, _) -> attempts.cancel(false));
+        return result;
     }
 
-    private void failed(StateException failure) {
-        boolean absent =
-                failure.error() == Errors.INVALID_REQUEST
-                        || failure.error() == Errors.UNKNOWN_TOPIC_OR_PARTITION;
-        long limitMs = absent ? UNINITIALIZED_RETRY_MS : failure.isRetriable() ? RETRY_MS : 0;
-        if (context.nowMs() - startMs < limitMs) {
-            context.after(BACKOFF_MS, this::attempt);
-        } else if (absent) {
-            result.completeExceptionally(
-                    new MlogException(
-                            ErrorCode.UNKNOWN_TOPIC_OR_PARTITION,
-                            lead
-                                    + " has no state yet: a member must subscribe to the topic first"));
-        } else {
-            result.completeExceptionally(unreadable(lead, failure));
-        }
+    private static long timeoutMs(StateException failure) {
+        return isAbsent(failure) ? UNINITIALIZED_RETRY_MS : failure.isRetriable() ? RETRY_MS : 0;
+    }
+
+    private static boolean isAbsent(StateException failure) {
+        return failure.error() == Errors.INVALID_REQUEST
+                || failure.error() == Errors.UNKNOWN_TOPIC_OR_PARTITION;
+    }
+
+    private MlogException error(StateException failure) {
+        return isAbsent(failure)
+                ? new MlogException(
+                        ErrorCode.UNKNOWN_TOPIC_OR_PARTITION,
+                        lead + " has no state yet: a member must subscribe to the topic first")
+                : unreadable(lead, failure);
     }
 
     /** Kafka's clients retry after this error, but report COORDINATOR_NOT_AVAILABLE. */
