@@ -437,7 +437,7 @@
       <properties><skipTests>true</skipTests></properties>
     </profile>
     <profile>
-      <!-- make check: compiles everything again with Error Prone and NullAway. scripts/check sets the JVM options that they need. -->
+      <!-- make check: compiles the main sources again with Error Prone and NullAway. scripts/check sets the JVM options that they need. -->
       <id>check</id>
       <properties>
         <!-- Nothing is run, so neither the broker of mlog-test nor the jars of the client tests are needed. -->

@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.mlog.fixtures.Await;
+import io.mlog.scale.Scale;
 import io.mlog.systemtests.harness.ClusterProcesses;
 import io.mlog.systemtests.harness.ClusterView;
 import io.mlog.systemtests.harness.Commands;
@@ -24,6 +25,7 @@ import java.util.Random;
 import org.apache.kafka.clients.admin.Admin;
 import org.apache.kafka.clients.producer.ProducerRecord;
 import org.apache.kafka.common.errors.TopicAuthorizationException;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
@@ -32,10 +34,11 @@ import org.junit.jupiter.api.io.TempDir;
  * Three brokers with the cluster key, TLS, logins and ACLs, and the procedures of docs/operations/
  * under load.
  */
+@Tag("scaled")
 @Timeout(1200)
 class SecureClusterTest {
     private static final Duration LIMIT = Duration.ofMinutes(2);
-    private static final Duration EVERY = Duration.ofMillis(100);
+    private static final Duration EVERY = Duration.ofMillis(Scale.of(400, 100));
     private static final List<Integer> NODES = List.of(1, 2, 3);
     private static final String TOPIC = "orders";
     private static final String NEW_KEY = "kG7sQ2mZ0xT4vB9nL1pR6wY8";

@@ -2,17 +2,16 @@ package io.mlog.systemtests.architecture;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import com.tngtech.archunit.core.domain.JavaClass;
-import com.tngtech.archunit.core.importer.ClassFileImporter;
-import com.tngtech.archunit.core.importer.ImportOption;
 import io.mlog.systemtests.harness.Checkout;
 import java.io.IOException;
 import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Set;
 import java.util.regex.MatchResult;
 import java.util.regex.Pattern;
-import java.util.stream.Collectors;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 
 /** Checks the class lists of docs/internals/code-tour.md against the code. */
@@ -23,13 +22,19 @@ class ReadingListTest {
 
     @Test
     void everyClassOnTheWayIsThereAndTheirNumberIsRight() throws IOException {
-        Set<String> classes =
-                new ClassFileImporter()
-                                .withImportOption(new ImportOption.DoNotIncludeTests())
-                                .importPackages("io.mlog")
-                                .stream()
-                                .map(JavaClass::getSimpleName)
-                                .collect(Collectors.toSet());
+        Set<String> classes = new HashSet<>();
+        for (Path module : Checkout.modules()) {
+            Path compiled = module.resolve("target/classes/io/mlog");
+            if (Files.isDirectory(compiled)) {
+                try (Stream<Path> files = Files.walk(compiled)) {
+                    files.forEach(file ->
+                            classes.add(
+                                    file.getFileName()
+                                            .toString()
+                                            .replaceAll(".*\\$|\\.class", "")));
+                }
+            }
+        }
         String page = Files.readString(Checkout.root().resolve("docs/internals/code-tour.md"));
         List<MatchResult> ways = WAY.matcher(page).results().toList();
         assertThat(ways).hasSize(2);

@@ -30,8 +30,14 @@ public record Launch(
     /** Whether tests run at their smallest size. */
     public static final boolean CI_SCALE = Scale.of(0, 1) == 0;
 
-    /** At CI scale a process ends before the work of the optimizing compiler pays off. */
-    static final String JVM_OPTIONS = CI_SCALE ? "-XX:TieredStopAtLevel=1" : "";
+    /**
+     * At CI scale a process ends before the optimizing compiler pays off. The other options save a
+     * tenth of a broker's start.
+     */
+    static final String JVM_OPTIONS =
+            CI_SCALE
+                    ? "-XX:TieredStopAtLevel=1 -XX:+UnlockDiagnosticVMOptions -XX:-BytecodeVerificationRemote -XX:ArchiveRelocationMode=0"
+                    : "";
 
     public Launch {
         command = List.copyOf(command);
