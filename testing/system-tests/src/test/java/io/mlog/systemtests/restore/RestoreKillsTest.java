@@ -1,5 +1,6 @@
 package io.mlog.systemtests.restore;
 
+import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.mlog.fixtures.Await;
@@ -82,10 +83,10 @@ class RestoreKillsTest {
 
     @Test
     void theControllerIsKilledWhileItCreatesTopicsAndTheNextWhileLeadersLoad() throws Exception {
-        Path manifest = blockOrders();
-        Path prices = setAside(pricesId, ".data");
-        try (Child command = startRestore()) {
-            awaitFirstTopics();
+        try (Child command = planRestore()) {
+            Path manifest = blockOrders();
+            Path prices = setAside(pricesId, ".data");
+            confirmAndAwaitFirstTopics(command);
             int first = controller();
             // Only a request of the command starts a job, which must not open the pipe again.
             command.signal("STOP");
@@ -108,9 +109,9 @@ class RestoreKillsTest {
 
     @Test
     void theJobOfADeposedControllerIsKilledAfterAnotherBrokerHasFinished() throws Exception {
-        Path manifest = blockOrders();
-        try (Child command = startRestore()) {
-            awaitFirstTopics();
+        try (Child command = planRestore()) {
+            Path manifest = blockOrders();
+            confirmAndAwaitFirstTopics(command);
             int deposed = controller();
             command.signal("STOP");
             cluster.node(deposed).process().signal("STOP");
@@ -151,11 +152,24 @@ class RestoreKillsTest {
         Files.move(directory.resolve(object.getFileName()), object, StandardCopyOption.ATOMIC_MOVE);
     }
 
-    private Child startRestore() throws Exception {
-        return Child.start(BackupStore.command(cluster.addresses(), store.url()).with("--yes"));
+    /** The plan reads the manifests too, so a test blocks one only when the command asks. */
+    private Child planRestore() throws Exception {
+        Child command =
+                Child.start(
+                        BackupStore.command(cluster.addresses(), store.url())
+                                .env("MLOG_JVM_OPTS", "-Dmlog.terminal=0"));
+        try {
+            command.out().awaitLine(LIMIT, "the plan", line -> line.contains(source));
+            return command;
+        } catch (AssertionError noPlan) {
+            command.close();
+            throw noPlan;
+        }
     }
 
-    private void awaitFirstTopics() throws Exception {
+    private void confirmAndAwaitFirstTopics(Child command) throws Exception {
+        command.stdin().write("y\n".getBytes(UTF_8));
+        command.stdin().flush();
         Await.until(LIMIT, "the first topics", () -> view.leader(1, "a0", 0).isPresent());
         assertThat(view.leader(1, "orders", 0)).isEmpty();
     }
