@@ -6,6 +6,7 @@ import io.mlog.fixtures.Await;
 import io.mlog.systemtests.harness.Checkout;
 import io.mlog.systemtests.harness.Child;
 import io.mlog.systemtests.harness.Commands;
+import io.mlog.systemtests.harness.KafkaConnection;
 import io.mlog.systemtests.harness.Launch;
 import io.mlog.systemtests.harness.Ports;
 import io.mlog.systemtests.harness.Tools;

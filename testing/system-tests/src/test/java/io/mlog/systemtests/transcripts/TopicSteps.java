@@ -3,6 +3,7 @@ package io.mlog.systemtests.transcripts;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
 import io.mlog.systemtests.harness.KafkaClients;
+import io.mlog.systemtests.harness.KafkaConnection;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.HashMap;

@@ -1,5 +1,6 @@
 package io.mlog.systemtests.transcripts;
 
+import io.mlog.systemtests.harness.KafkaConnection;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;

@@ -1,6 +1,5 @@
-package io.mlog.systemtests.transcripts;
+package io.mlog.systemtests.harness;
 
-import io.mlog.systemtests.harness.RawConnection;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.time.Duration;
@@ -11,22 +10,22 @@ import org.apache.kafka.common.requests.RequestHeader;
 import org.apache.kafka.common.requests.RequestUtils;
 
 /** Sends Kafka requests exactly as given, without the checks and retries of a client. */
-final class KafkaConnection implements AutoCloseable {
+public final class KafkaConnection implements AutoCloseable {
     private static final Duration LIMIT = Duration.ofSeconds(90);
 
     private final RawConnection socket;
     private int correlationId;
 
-    KafkaConnection(int port) throws IOException {
+    public KafkaConnection(int port) throws IOException {
         socket = RawConnection.to(port, LIMIT);
     }
 
-    <T extends ApiMessage> T call(ApiMessage request, int version, Class<T> response)
+    public <T extends ApiMessage> T call(ApiMessage request, int version, Class<T> response)
             throws IOException {
         return response.cast(receive(send(request, version)));
     }
 
-    RequestHeader send(ApiMessage request, int version) throws IOException {
+    public RequestHeader send(ApiMessage request, int version) throws IOException {
         RequestHeader header =
                 new RequestHeader(
                         ApiKeys.forId(request.apiKey()),
@@ -42,7 +41,7 @@ final class KafkaConnection implements AutoCloseable {
         return header;
     }
 
-    ApiMessage receive(RequestHeader sent) throws IOException {
+    public ApiMessage receive(RequestHeader sent) throws IOException {
         return AbstractResponse.parseResponse(ByteBuffer.wrap(socket.readFrame()), sent).data();
     }
 
