@@ -111,16 +111,26 @@ final class UpgradeApplications implements AutoCloseable {
 
     /** Makes each broker a leader and a coordinator again, and then uses every feature. */
     void useEveryBroker() throws Exception {
-        Await.until(LIMIT, "the preferred leaders", this::electPreferredLeaders);
-        assertThat(cluster.leader(2, SCHEMAS.topic())).isEqualTo(2);
-        assertThat(admin.describeTransactions(TRANSACTIONAL_IDS).all().get().values())
-                .extracting(TransactionDescription::coordinatorId)
-                .doesNotHaveDuplicates();
+        // Each broker learns of an election in its own time.
+        Await.until(
+                LIMIT,
+                "the preferred leaders, and a transaction coordinator on each broker",
+                () ->
+                        electPreferredLeaders()
+                                && cluster.leader(2, SCHEMAS.topic()) == 2
+                                && countCoordinators() == TRANSACTIONAL_IDS.size());
         for (int node = 1; node <= cluster.size(); node++) {
             exchangeRecords();
             registerSchema(cluster.node(node));
         }
         assertOffsetsAreStored();
+    }
+
+    private long countCoordinators() throws Exception {
+        return admin.describeTransactions(TRANSACTIONAL_IDS).all().get().values().stream()
+                .map(TransactionDescription::coordinatorId)
+                .distinct()
+                .count();
     }
 
     private boolean electPreferredLeaders() throws Exception {
