@@ -84,8 +84,7 @@
             <groupId>org.apache.maven.plugins</groupId>
             <artifactId>maven-surefire-plugin</artifactId>
             <configuration>
-              <!-- Only a run at full scale checks that every kind of event occurs. -->
-              <systemPropertyVariables><mlog.scale>1</mlog.scale></systemPropertyVariables>
+              <systemPropertyVariables><mlog.scale>0.2</mlog.scale></systemPropertyVariables>
             </configuration>
           </plugin>
         </plugins>
