@@ -17,6 +17,10 @@ final class ProducerTable {
     private static final int FIXED_BYTES = 352;
 
     private static final int BATCHES_MASK = 7;
+
+    /** Instead of the number of batches: one batch of one record, as short-lived producers send. */
+    private static final int ONE_RECORD = 7;
+
     private static final int HAS_EPOCH = 1 << 3;
     private static final int HAS_SEQUENCES = 1 << 4;
     private static final int HAS_TRANSACTIONS = 1 << 5;
@@ -153,9 +157,10 @@ final class ProducerTable {
         int baseSequence = entry.batches == 0 ? 0 : entry.baseSequences[0];
         boolean sequences = entry.firstSequence != 0 || baseSequence != 0;
         boolean transactions = entry.isInTransaction() || entry.markerOffset != ProducerEntry.NONE;
+        boolean oneRecord = entry.batches == 1 && entry.counts[0] == 1;
         Packer out = new Packer(48);
         out.oneByte(
-                entry.batches
+                (oneRecord ? ONE_RECORD : entry.batches)
                         | (entry.epoch != 0 ? HAS_EPOCH : 0)
                         | (sequences ? HAS_SEQUENCES : 0)
                         | (transactions ? HAS_TRANSACTIONS : 0)
@@ -169,7 +174,10 @@ final class ProducerTable {
         }
         long offset = 0;
         for (int i = 0; i < entry.batches; i++) {
-            out.unsigned(entry.counts[i]).unsigned(entry.baseOffsets[i] - offset);
+            if (!oneRecord) {
+                out.unsigned(entry.counts[i]);
+            }
+            out.unsigned(entry.baseOffsets[i] - offset);
             offset = entry.baseOffsets[i];
         }
         if (transactions) {
@@ -191,8 +199,9 @@ final class ProducerTable {
         entry.restart(epoch, sequences ? (int) in.signed() : 0);
         int sequence = sequences ? (int) in.signed() : 0;
         long offset = 0;
-        for (int left = flags & BATCHES_MASK; left > 0; left--) {
-            int count = (int) in.unsigned();
+        boolean oneRecord = (flags & BATCHES_MASK) == ONE_RECORD;
+        for (int left = oneRecord ? 1 : flags & BATCHES_MASK; left > 0; left--) {
+            int count = oneRecord ? 1 : (int) in.unsigned();
             offset += in.unsigned();
             entry.add(sequence, count, offset, lastAppendMs);
             sequence = entry.nextSequence();
