@@ -145,7 +145,8 @@ final class SecurityViews {
                                         nodes.computeIfAbsent(each, _ -> new ArrayList<>())
                                                 .add(node)));
         return nodes.entrySet().stream()
-                .map(each -> new Certificate(each.getKey(), each.getValue()))
+                .map(each ->
+                        new Certificate(each.getKey(), each.getValue().stream().sorted().toList()))
                 .sorted(comparingLong(each -> each.certificate.expiresMs()))
                 .toList();
     }

@@ -86,6 +86,9 @@ final class Absences {
     }
 
     static String names(Collection<PlannedBroker> brokers) {
-        return brokers.stream().map(each -> each.image.nodeId()).collect(Collectors.joining(", "));
+        return brokers.stream()
+                .map(each -> each.image.nodeId())
+                .sorted()
+                .collect(Collectors.joining(", "));
     }
 }
