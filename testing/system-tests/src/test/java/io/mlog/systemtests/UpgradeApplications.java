@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.mlog.client.AdminClient;
 import io.mlog.fixtures.Await;
+import io.mlog.model.InternalTopics;
 import io.mlog.protocol.AlterConfigs;
 import io.mlog.systemtests.harness.BrokerProcess;
 import io.mlog.systemtests.harness.ClusterProcesses;
@@ -23,6 +24,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.Future;
 import java.util.stream.Collectors;
+import java.util.stream.IntStream;
 import org.apache.kafka.clients.admin.Admin;
 import org.apache.kafka.clients.admin.ListShareGroupOffsetsSpec;
 import org.apache.kafka.clients.admin.NewPartitionReassignment;
@@ -33,6 +35,7 @@ import org.apache.kafka.clients.consumer.OffsetAndMetadata;
 import org.apache.kafka.clients.producer.KafkaProducer;
 import org.apache.kafka.clients.producer.ProducerRecord;
 import org.apache.kafka.common.ElectionType;
+import org.apache.kafka.common.Node;
 import org.apache.kafka.common.TopicPartition;
 
 /**
@@ -101,10 +104,24 @@ final class UpgradeApplications implements AutoCloseable {
         exchangeRecords();
         registerSchema(cluster.node(1));
         // The upgraded node 1 forwards to the old node 2, and later the old node 3 to the new one.
+        assign(SCHEMAS, 2, 1, 3);
+        // The partitions of the three transactional IDs.
+        assign(new TopicPartition(InternalTopics.TRANSACTION_STATE, 1), 1, 2, 3);
+        assign(new TopicPartition(InternalTopics.TRANSACTION_STATE, 2), 2, 3, 1);
+        assign(new TopicPartition(InternalTopics.TRANSACTION_STATE, 3), 3, 1, 2);
+    }
+
+    /** Broker IDs follow the order of joining, so they can differ from the node numbers. */
+    private void assign(TopicPartition partition, int... nodes) throws Exception {
+        Map<Integer, Integer> idsByPort =
+                admin.describeCluster().nodes().get().stream()
+                        .collect(Collectors.toMap(Node::port, Node::id));
+        List<Integer> replicas =
+                IntStream.of(nodes)
+                        .mapToObj(node -> idsByPort.get(cluster.node(node).rpcPort()))
+                        .toList();
         admin.alterPartitionReassignments(
-                        Map.of(
-                                SCHEMAS,
-                                Optional.of(new NewPartitionReassignment(List.of(2, 1, 3)))))
+                        Map.of(partition, Optional.of(new NewPartitionReassignment(replicas))))
                 .all()
                 .get();
     }
