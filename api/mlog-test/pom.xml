@@ -122,5 +122,14 @@
         <packing.java>${java.home}/bin/java</packing.java>
       </properties>
     </profile>
+    <profile>
+      <!-- These tests take long, so they are part of make test-system. -->
+      <id>quick</id>
+      <properties><skipTests>true</skipTests></properties>
+    </profile>
+    <profile>
+      <id>system</id>
+      <properties><skipTests>false</skipTests></properties>
+    </profile>
   </profiles>
 </project>

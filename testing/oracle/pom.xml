@@ -118,4 +118,15 @@
       </plugin>
     </plugins>
   </build>
+  <profiles>
+    <profile>
+      <!-- These tests take long, so they are part of make test-system. -->
+      <id>quick</id>
+      <properties><skipTests>true</skipTests></properties>
+    </profile>
+    <profile>
+      <id>system</id>
+      <properties><skipTests>false</skipTests></properties>
+    </profile>
+  </profiles>
 </project>
