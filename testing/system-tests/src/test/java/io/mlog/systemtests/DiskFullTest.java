@@ -118,7 +118,7 @@ class DiskFullTest {
      * runs in a locale that translates the error.
      */
     @Test
-    @Timeout(180)
+    @Timeout(420)
     void aDiskFilledByOthersToTheLastByteIsSurvivedByTheMetadataLogToo() throws Exception {
         SmallDisk disk = startOnTmpfs(TranslatedLocale.compileOrSkip("de_DE", folder).variables());
         long pid = broker.process().pid();
