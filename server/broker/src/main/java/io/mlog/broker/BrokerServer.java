@@ -24,6 +24,7 @@ import io.mlog.metrics.RequestMetrics;
 import io.mlog.model.HostPort;
 import io.mlog.rpc.JsonRpc;
 import io.mlog.rpc.NotReadyRpc;
+import io.mlog.services.BufferMemory;
 import io.mlog.services.Frontends;
 import io.mlog.services.MemoryBudget;
 import io.mlog.services.SecurityService;
@@ -102,12 +103,16 @@ public final class BrokerServer implements AutoCloseable {
 
     private BrokerServer(BrokerConfig config, Host host, Optional<Frontends.Factory> frontends)
             throws IOException {
-        memory = new MemoryBudget(MemoryBudget.forHeap(host.heapBytes()));
         live = new LiveConfig(config);
         bindHost = config.network().clientAddress().host();
         Optional<GossipPort> gossip = host.cluster().gossipPort();
         BrokerPorts.prepare(config, gossip);
         workers = undo.begun(new Workers(host.fatal()));
+        memory =
+                new MemoryBudget(
+                        MemoryBudget.forHeap(host.heapBytes()),
+                        BufferMemory.MAX_BYTES,
+                        workers.coalescing("mlog-memory", Workers.OnFailure.STOP_BROKER));
         security = undo.begun(new Security(config, workers));
         certificates =
                 config.security()

@@ -44,7 +44,11 @@ final class MemoryReport implements MetricSource {
         return problems;
     }
 
+    /** A cache is meant to fill, so only the state counts in a kind that has both. */
     private double ratio(MemoryKind kind) {
+        if (kind.isLongLived() && !kind.lends()) {
+            return budget.stateFullness(kind);
+        }
         double ratio = (double) budget.usedBytes(kind) / limitBytes(kind);
         return kind == MemoryKind.GROUPS
                 ? Math.max(ratio, fullestGroupPartition.getAsDouble())
@@ -53,8 +57,8 @@ final class MemoryReport implements MetricSource {
 
     /** Partitions are admitted against each broker's own budget. */
     private long limitBytes(MemoryKind kind) {
-        boolean ofCluster = kind.isLongLived() && kind != MemoryKind.PARTITIONS;
-        return Math.max(1, ofCluster ? budget.admissionBytes(kind) : budget.shareBytes(kind));
+        boolean ofCluster = kind.lends() && kind != MemoryKind.PARTITIONS;
+        return Math.max(1, ofCluster ? budget.admissionBytes(kind) : budget.limitBytes(kind));
     }
 
     @Override
@@ -68,7 +72,7 @@ final class MemoryReport implements MetricSource {
                     kind.label());
             samples.gauge(
                     "mlog_memory_limit_bytes",
-                    "Share of the memory budget, by kind.",
+                    "Share of the memory budget plus what can be borrowed, by kind.",
                     (double) limitBytes(kind),
                     "kind",
                     kind.label());

@@ -48,4 +48,13 @@ public interface Room {
                 "the operation needs %d bytes of memory, and the limit of this process is %d: raise its MLOG_HEAP, or use a Kafka client, which encodes and decompresses records itself"
                         .formatted(neededBytes, limitBytes));
     }
+
+    /**
+     * As {@link #take}, for a library's memory outside the heap, of which it already has {@code
+     * heldBytes}. Never waits.
+     */
+    default void takeOffHeap(long bytes, long heldBytes) {}
+
+    /** Releases such memory, which {@link #giveBackAll} does not. */
+    default void giveBackOffHeap(long bytes) {}
 }

@@ -1,11 +1,15 @@
 package io.mlog.services;
 
 import java.util.EnumMap;
+import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.concurrent.Executor;
 import java.util.concurrent.Semaphore;
 import java.util.concurrent.atomic.AtomicLong;
+import java.util.function.DoubleSupplier;
 import java.util.function.LongSupplier;
 
 /**
@@ -15,18 +19,42 @@ import java.util.function.LongSupplier;
  * <p>The budget only counts. The owner of a state reports it with {@link #add}, which never fails,
  * because replication, replay and failover must not be rejected. A leader compares with {@link
  * #admissionBytes} before it accepts new state from a client.
+ *
+ * <p>A kind that can evict may also borrow: see {@link #limitBytes} and {@link #onShortage}. Only
+ * half of the unused memory is lent, so a lender can grow at once while the borrowers evict.
  */
 public final class MemoryBudget {
     /** The rest of the heap is for the broker itself and for the garbage collector. */
     private static final int PERCENT_OF_HEAP = 60;
 
+    /**
+     * Loans are checked whenever a kind has grown by 256 KiB, which keeps the check off the hot
+     * path.
+     */
+    private static final int CHECK_SHIFT = 18;
+
+    /** A borrower can always get a tenth of the lendable memory, and never more than half. */
+    private static final int SMALLEST_PART = 10;
+
+    private static final MemoryKind[] KINDS = MemoryKind.values();
+
     private final long totalBytes;
+    private final BufferMemory buffers;
+    private final Executor evictions;
+    private final Map<MemoryKind, List<Runnable>> borrowers = new ConcurrentHashMap<>();
+    private final Map<MemoryKind, List<DoubleSupplier>> states = new ConcurrentHashMap<>();
     private final Map<MemoryKind, AtomicLong> usedBytes = new EnumMap<>(MemoryKind.class);
     private final Map<MemoryKind, LongSupplier> measured = new ConcurrentHashMap<>();
     private final Semaphore oversizedWork = new Semaphore(1, true);
     private volatile long smallestInClusterBytes;
 
+    /** A budget without a thread: borrowers evict on the thread that needs the memory. */
     public MemoryBudget(long totalBytes) {
+        this(totalBytes, BufferMemory.MAX_BYTES, Runnable::run);
+    }
+
+    /** {@code evictions} calls the borrowers. It may drop a task while another one waits. */
+    public MemoryBudget(long totalBytes, long offHeapBytes, Executor evictions) {
         if (totalBytes <= 0) {
             throw new IllegalArgumentException(
                     "the memory budget is " + totalBytes + " bytes; it must be positive");
@@ -36,6 +64,8 @@ public final class MemoryBudget {
         for (MemoryKind kind : MemoryKind.values()) {
             usedBytes.put(kind, new AtomicLong());
         }
+        this.evictions = evictions;
+        this.buffers = new BufferMemory(this, offHeapBytes);
     }
 
     /** The size of the budget of a broker with that heap. */
@@ -52,9 +82,80 @@ public final class MemoryBudget {
         return totalBytes;
     }
 
-    /** How much of that kind this broker has room for. */
+    /** The memory outside the heap. */
+    public BufferMemory buffers() {
+        return buffers;
+    }
+
+    /** How much of that kind this broker always has room for. */
     public long shareBytes(MemoryKind kind) {
-        return kind.shareOf(totalBytes);
+        long share = kind.shareOf(totalBytes);
+        return kind.isOffHeap() ? Math.min(share, buffers.maxShareBytes()) : share;
+    }
+
+    /** The kind's share and what it may borrow now. Takes no lock. */
+    public long limitBytes(MemoryKind kind) {
+        if (!borrowers.containsKey(kind)) {
+            return shareBytes(kind);
+        }
+        long lendable = lendableBytes();
+        long left = lendable - borrowedBytes() + excessBytes(kind);
+        return shareBytes(kind) + Math.max(lendable / SMALLEST_PART, Math.min(left, lendable / 2));
+    }
+
+    private long lendableBytes() {
+        long unused = -excessBytes(MemoryKind.WORK);
+        for (MemoryKind kind : KINDS) {
+            unused += kind.lends() ? shareBytes(kind) - usedBytes(kind) : 0;
+        }
+        return Math.max(0, unused / 2);
+    }
+
+    private long borrowedBytes() {
+        long bytes = 0;
+        for (MemoryKind kind : borrowers.keySet()) {
+            bytes += excessBytes(kind);
+        }
+        return bytes;
+    }
+
+    private long excessBytes(MemoryKind kind) {
+        return Math.max(0, usedBytes(kind) - shareBytes(kind));
+    }
+
+    /** Whether the kind has to evict. */
+    public boolean exceedsLimit(MemoryKind kind) {
+        return excessBytes(kind) > 0 && usedBytes(kind) > limitBytes(kind);
+    }
+
+    /**
+     * Lets the kind borrow. {@code evict} is called when the kind exceeds its limit, and must evict
+     * or schedule an eviction.
+     */
+    public void onShortage(MemoryKind kind, Runnable evict) {
+        if (kind.lends() || kind.isOffHeap() || kind == MemoryKind.WORK) {
+            throw new IllegalArgumentException(kind + " cannot borrow");
+        }
+        borrowers.computeIfAbsent(kind, _ -> new CopyOnWriteArrayList<>()).add(evict);
+    }
+
+    /** Asks the borrowers that exceed their limits to evict, and returns whether there are any. */
+    boolean recallLoans() {
+        for (MemoryKind kind : borrowers.keySet()) {
+            if (exceedsLimit(kind)) {
+                evictions.execute(this::evict);
+                return true;
+            }
+        }
+        return false;
+    }
+
+    private void evict() {
+        for (MemoryKind kind : KINDS) {
+            if (exceedsLimit(kind)) {
+                borrowers.getOrDefault(kind, List.of()).forEach(Runnable::run);
+            }
+        }
     }
 
     /**
@@ -72,7 +173,27 @@ public final class MemoryBudget {
 
     /** Counts memory that was taken or, if {@code bytes} is negative, released. */
     public void add(MemoryKind kind, long bytes) {
+        long after = Objects.requireNonNull(usedBytes.get(kind)).addAndGet(bytes);
+        if (after >> CHECK_SHIFT > (after - bytes) >> CHECK_SHIFT
+                && (kind.lends() || after > shareBytes(kind))) {
+            recallLoans();
+        }
+    }
+
+    /**
+     * Counts the bytes only if they fit into the kind's {@link #limitBytes}, and returns whether
+     * they did.
+     */
+    public boolean tryAdd(MemoryKind kind, long bytes) {
         Objects.requireNonNull(usedBytes.get(kind)).addAndGet(bytes);
+        if (exceedsLimit(kind)) {
+            add(kind, -bytes);
+            return false;
+        }
+        if (excessBytes(kind) > 0) {
+            recallLoans();
+        }
+        return true;
     }
 
     /** Counts the bytes only if they fit into the kind's share, and returns whether they did. */
@@ -84,7 +205,25 @@ public final class MemoryBudget {
         return false;
     }
 
-    /** For an owner that keeps its own count and does not call {@link #add}. */
+    /**
+     * Adds a part of a kind's long-lived state that has a limit of its own; 1 means at that limit.
+     */
+    public void measureState(MemoryKind kind, DoubleSupplier fullness) {
+        states.computeIfAbsent(kind, _ -> new CopyOnWriteArrayList<>()).add(fullness);
+    }
+
+    /** The fullest part that was passed to {@link #measureState}. */
+    public double stateFullness(MemoryKind kind) {
+        return states.getOrDefault(kind, List.of()).stream()
+                .mapToDouble(DoubleSupplier::getAsDouble)
+                .max()
+                .orElse(0);
+    }
+
+    /**
+     * For an owner that keeps its own count and does not call {@link #add}. The supplier must take
+     * no lock.
+     */
     public void measure(MemoryKind kind, LongSupplier bytes) {
         measured.put(kind, bytes);
     }
@@ -111,7 +250,7 @@ public final class MemoryBudget {
     long largestWorkBytes() {
         long free = totalBytes + totalBytes / 5;
         for (MemoryKind kind : MemoryKind.values()) {
-            free -= kind.isLongLived() ? usedBytes(kind) : 0;
+            free -= kind.lends() ? usedBytes(kind) : 0;
         }
         return Math.min(totalBytes, free);
     }

@@ -3,9 +3,9 @@ package io.mlog.services;
 import java.util.Locale;
 
 /**
- * What clients can make a broker hold, and the share of the {@link MemoryBudget} that each kind may
- * use. The shares on the heap add up to the whole budget, so a client that exhausts one kind does
- * not take memory from another. A new feature adds a kind here and lowers the other shares.
+ * What clients can make a broker hold, and the share of the {@link MemoryBudget} that is guaranteed
+ * to each kind. The shares on the heap add up to the whole budget. A new feature adds a kind here
+ * and lowers the other shares.
  */
 public enum MemoryKind {
     /** Topics and partitions in the metadata, and this broker's replicas with their segments. */
@@ -20,13 +20,10 @@ public enum MemoryKind {
     /** Transactional ids and their open transactions. */
     TRANSACTIONS(5, "transactional ids", "reuse transactional ids"),
 
-    /** The schema registry's texts, and the schemas that it keeps parsed. */
+    /** The schema registry's index, and its caches. */
     SCHEMAS(5, "schemas", "permanently delete unused subjects with 'mlog schema delete'"),
     /** The records in flight in share groups, the stored state of these, and share sessions. */
-    SHARE_GROUPS(
-            4,
-            "records in flight in share groups",
-            "lower share.partition.max.record.locks, delete unused share groups"),
+    SHARE_GROUPS(4, "share groups", "run fewer share groups at a time or on fewer partitions"),
     /** Fetch sessions of consumers. */
     FETCH_SESSIONS(2, "fetch sessions", "run fewer consumers"),
     /** Requests that wait for their response, and responses that wait for earlier ones. */
@@ -62,12 +59,27 @@ public enum MemoryKind {
     /** This kind's share of a budget of that size. */
     public long shareOf(long budgetBytes) {
         long share = budgetBytes / 100 * percent;
-        boolean offHeap = this == REQUEST_BUFFERS || this == RESPONSE_BUFFERS;
-        return offHeap ? Math.min(share, MOST_BUFFER_BYTES) : share;
+        return isOffHeap() ? Math.min(share, MOST_BUFFER_BYTES) : share;
     }
 
-    /** Whether this is state that stays until it is deleted or expires. */
+    /** Whether the memory is outside the heap, and so outside the budget. */
+    public boolean isOffHeap() {
+        return this == REQUEST_BUFFERS || this == RESPONSE_BUFFERS;
+    }
+
+    /**
+     * Whether it includes state that stays until it is deleted or expires. Such a kind is reported
+     * at 80 %.
+     */
     public boolean isLongLived() {
+        return lends() || this == SCHEMAS || this == SHARE_GROUPS;
+    }
+
+    /**
+     * Whether it consists only of replicated state, which never borrows, and lends what it does not
+     * use.
+     */
+    public boolean lends() {
         return this == PARTITIONS || this == GROUPS || this == PRODUCERS || this == TRANSACTIONS;
     }
 
@@ -83,6 +95,6 @@ public enum MemoryKind {
 
     /** What an operator can do when the share is nearly used up. */
     public String remedy() {
-        return remedy + ", or raise MLOG_HEAP";
+        return remedy + ", or " + (isOffHeap() ? BufferMemory.REMEDY : "raise MLOG_HEAP");
     }
 }

@@ -4,6 +4,7 @@ import io.mlog.model.ErrorCode;
 import io.mlog.model.MlogException;
 import io.mlog.records.Room;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.locks.LockSupport;
 
 /**
  * The memory of one piece of short-lived work, drawn from {@link MemoryKind#WORK}. Used by one
@@ -11,17 +12,21 @@ import java.util.concurrent.TimeUnit;
  * for an event loop.
  *
  * <p>Work that does not fit into the share waits until it is the only such work, and may then use
- * the part of the heap that is free. That work never waits for memory again, so waiting cannot
+ * the part of the heap that is free. That work never waits for other work again, so waiting cannot
  * deadlock.
  */
 public final class WorkMemory implements Room, AutoCloseable {
     /** Every thread may use this much without asking, so ordinary work touches no shared state. */
     private static final long FREE_BYTES = 2 << 20;
 
+    private static final long MAX_LOAN_WAIT_MS = 2_000;
+    private static final long LOAN_CHECK_MS = 5;
+
     private final MemoryBudget budget;
     private final long waitMs;
     private long takenBytes;
     private long countedBytes;
+    private long loanWaitMs;
     private boolean oversized;
 
     /**
@@ -57,6 +62,29 @@ public final class WorkMemory implements Room, AutoCloseable {
             budget.add(MemoryKind.WORK, more);
         }
         countedBytes = needed;
+        if (oversized) {
+            awaitLoans();
+        }
+    }
+
+    /** The wait is short and cannot fail, because a borrower may need this thread to evict. */
+    private void awaitLoans() {
+        while (loanWaitMs < Math.min(waitMs, MAX_LOAN_WAIT_MS) && budget.recallLoans()) {
+            LockSupport.parkNanos(TimeUnit.MILLISECONDS.toNanos(LOAN_CHECK_MS));
+            loanWaitMs += LOAN_CHECK_MS;
+        }
+    }
+
+    @Override
+    public void takeOffHeap(long bytes, long heldBytes) {
+        if (!budget.buffers().tryReserve(bytes)) {
+            throw budget.buffers().shortage("decompressing the batch", heldBytes + bytes);
+        }
+    }
+
+    @Override
+    public void giveBackOffHeap(long bytes) {
+        budget.buffers().release(bytes);
     }
 
     private void becomeOversized() {

@@ -1,5 +1,7 @@
 package io.mlog.systemtests.harness;
 
+import static org.assertj.core.api.Assertions.assertThat;
+
 import io.mlog.fixtures.Await;
 import io.mlog.systemtests.disk.DiskServer;
 import java.io.EOFException;
@@ -34,6 +36,8 @@ import org.jspecify.annotations.Nullable;
 public final class BrokerProcess implements AutoCloseable {
     private static final Duration START_LIMIT = Duration.ofMinutes(2);
     private static final Duration STOP_LIMIT = Duration.ofMinutes(1);
+
+    private static final long SMALL_CONTAINER_BYTES = 512 << 20;
 
     private final Path dataDir;
     private final int gossipPort;
@@ -74,6 +78,23 @@ public final class BrokerProcess implements AutoCloseable {
                 "MLOG_JVM_OPTS",
                 environment.getOrDefault("MLOG_JVM_OPTS", Launch.JVM_OPTIONS) + " " + options);
         return this;
+    }
+
+    /** Makes every later start see a machine with 512 MiB, which gives a heap of 256 MiB. */
+    public BrokerProcess inSmallContainer() {
+        return jvmOptions("-XX:MaxRAM=" + SMALL_CONTAINER_BYTES);
+    }
+
+    /**
+     * Asserts that the broker runs, and that its resident memory has always fitted that machine.
+     */
+    public void assertFitsSmallContainer() throws IOException {
+        assertThat(process().isAlive())
+                .as(() -> "running; its output:\n" + process().output())
+                .isTrue();
+        long peakBytes = ProcStat.peakRssBytes(process().pid());
+        System.out.printf("peak resident memory: %d MiB%n", peakBytes >> 20);
+        assertThat(peakBytes).as("peak resident memory").isLessThan(SMALL_CONTAINER_BYTES);
     }
 
     /** Lets every later start run on one of the disks of {@link DiskServer}. */

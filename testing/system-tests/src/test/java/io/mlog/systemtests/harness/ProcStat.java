@@ -22,7 +22,7 @@ public record ProcStat(long rssBytes, double cpuSeconds, int sockets) {
         Path proc = Path.of("/proc", Long.toString(pid));
         try (var files = Files.list(proc.resolve("fd"))) {
             return new ProcStat(
-                    rss(proc.resolve("status")),
+                    bytesOf("VmRSS", proc.resolve("status")),
                     cpu(Files.readString(proc.resolve("stat"))),
                     (int) files.filter(ProcStat::isSocket).count());
         }
@@ -36,13 +36,18 @@ public record ProcStat(long rssBytes, double cpuSeconds, int sockets) {
         }
     }
 
-    private static long rss(Path status) throws IOException {
+    /** The most resident memory that the process has had. */
+    public static long peakRssBytes(long pid) throws IOException {
+        return bytesOf("VmHWM", Path.of("/proc", Long.toString(pid), "status"));
+    }
+
+    private static long bytesOf(String field, Path status) throws IOException {
         for (String line : Files.readAllLines(status)) {
-            if (line.startsWith("VmRSS:")) {
+            if (line.startsWith(field + ":")) {
                 return Long.parseLong(line.replaceAll("[^0-9]", "")) * 1024;
             }
         }
-        throw new IOException("no VmRSS in " + status);
+        throw new IOException("no " + field + " in " + status);
     }
 
     /** The command's name may hold spaces, so fields count from behind its closing parenthesis. */
