@@ -15,6 +15,7 @@ import java.util.function.BooleanSupplier;
  * @param hasSession whether the sender authenticated with a session cookie
  * @param finished completes when the response is complete or the connection is closed
  * @param memoryIsScarce true while unread responses use too much memory
+ * @param isAuthenticated false once the credentials have changed or expired
  */
 public record HttpSender(
         Caller caller,
@@ -23,7 +24,8 @@ public record HttpSender(
         boolean mayChange,
         boolean hasSession,
         CompletableFuture<Void> finished,
-        BooleanSupplier memoryIsScarce) {
+        BooleanSupplier memoryIsScarce,
+        BooleanSupplier isAuthenticated) {
 
     /** The permissions that the console and the record routes check before they accept a body. */
     public enum Permission {

@@ -80,7 +80,8 @@ class AuthorizationTest {
                         true,
                         false,
                         new CompletableFuture<>(),
-                        () -> false);
+                        () -> false,
+                        () -> true);
         Request request =
                 new Request("POST", new RequestUri(uri), Map.of(), ByteBuffer.allocate(0), sender);
         try (ClientPool pool = new ClientPool(broker);

@@ -166,7 +166,8 @@ class ClientsTest {
                 true,
                 false,
                 new CompletableFuture<>(),
-                () -> false);
+                () -> false,
+                () -> true);
     }
 
     private AdminClient session(String user, String host) {

@@ -272,7 +272,8 @@ final class HttpExchange {
                         sender.mayChange(),
                         sender.who().session(),
                         finished,
-                        site.unread()::isScarce));
+                        site.unread()::isScarce,
+                        sender.who().isValid()));
     }
 
     /**
@@ -283,7 +284,7 @@ final class HttpExchange {
         boolean reads = request.method().name().equals("GET");
         boolean monitors =
                 route.api() instanceof Page page && (page.isProbe() || page.isMonitoring());
-        if (reads && !isAuthenticated()) {
+        if ((reads || response.status() == 401) && !isAuthenticated()) {
             challenge();
         } else if (reads && !monitors && !site.unread().admits(response.body().remaining())) {
             reject(503, "too many clients are not reading their responses; try again");

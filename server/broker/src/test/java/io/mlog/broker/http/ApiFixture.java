@@ -85,7 +85,8 @@ final class ApiFixture implements Frontends, Pages {
                                 mayChange,
                                 who.session(),
                                 new CompletableFuture<>(),
-                                () -> false);
+                                () -> false,
+                                () -> true);
                 yield site.handler(route.api(), head)
                         .call(
                                 new Request(
