@@ -414,6 +414,7 @@ final class BrokerStart {
         live.follow(image, broker.self().brokerId());
         given.memory().smallestInCluster(RegisteredBudgets.smallestBytes(image));
         given.security().published(image.access());
+        given.security().schemasTopic(SchemaSettings.topicInUse(live.now().settings()));
     }
 
     /**

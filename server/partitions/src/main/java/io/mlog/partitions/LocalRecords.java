@@ -8,6 +8,7 @@ import io.mlog.model.InternalTopics;
 import io.mlog.model.MlogException;
 import io.mlog.model.OffsetAndEpoch;
 import io.mlog.model.OffsetGap;
+import io.mlog.model.ResourceType;
 import io.mlog.model.TopicPartition;
 import io.mlog.partitions.flush.WakeUps;
 import io.mlog.records.BadRecords;
@@ -18,6 +19,7 @@ import io.mlog.records.Codec;
 import io.mlog.records.Recompression;
 import io.mlog.records.RecordsCheck;
 import io.mlog.records.Room;
+import io.mlog.services.Caller;
 import io.mlog.services.FetchCommand;
 import io.mlog.services.Isolation;
 import io.mlog.services.LogSummary;
@@ -30,6 +32,8 @@ import io.mlog.services.PartitionStatus;
 import io.mlog.services.ProduceCommand;
 import io.mlog.services.ProduceCommand.PartitionBatches;
 import io.mlog.services.RecordService;
+import io.mlog.services.RegistryAccess;
+import io.mlog.services.RegistryWrites;
 import io.mlog.services.Timer;
 import io.mlog.services.ValueValidation;
 import io.mlog.services.WaitingFetch;
@@ -43,6 +47,7 @@ import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
 import java.util.concurrent.RejectedExecutionException;
+import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Consumer;
 import java.util.function.IntPredicate;
 import org.jspecify.annotations.Nullable;
@@ -55,6 +60,8 @@ public final class LocalRecords implements RecordService {
     /** A produce request runs on an event loop, so it waits only briefly for memory. */
     static final long PRODUCE_WAIT_MS = 200;
 
+    private static final long ANY_OFFSET = -1;
+
     private final MemoryBudget memory;
     private final HostedPartitions partitions;
     private final Timer timer;
@@ -63,6 +70,7 @@ public final class LocalRecords implements RecordService {
     private final HeldBatches held;
     private final OffsetLookups lookups;
     private volatile @Nullable ValidatedBatches validated;
+    private volatile @Nullable RegistryWrites registry;
 
     /**
      * Serves {@code partitions}.
@@ -89,6 +97,11 @@ public final class LocalRecords implements RecordService {
         validated = new ValidatedBatches(validation, memory);
     }
 
+    /** Sets what checks the records that clients write to the schema registry's topic. */
+    public void authorizeBy(RegistryWrites writes) {
+        registry = writes;
+    }
+
     @Override
     public void produce(ProduceCommand command, Consumer<List<PartitionProduced>> done) {
         List<PartitionBatches> parts = command.partitions();
@@ -111,17 +124,35 @@ public final class LocalRecords implements RecordService {
                 return;
             }
             Optional<BadRecords> bad = check(part, partition.settings(), room);
+            RegistryWrites guard = guardOf(part, command.caller());
             if (bad.isPresent()) {
                 operation.settle(index, PartitionProduced.refused(part.partition(), bad.get()));
-            } else if (partition.settings().topic().validation() == TopicSettings.Validation.OFF) {
+            } else if (guard == null
+                    && partition.settings().topic().validation() == TopicSettings.Validation.OFF) {
                 ByteBuffer batches = compressed(part.batches(), partition.settings(), room);
-                append(command, part.partition(), batches, index, operation, partition);
+                append(command, part.partition(), batches, index, operation, partition, ANY_OFFSET);
             } else {
-                validate(command, part, index, operation, partition, room);
+                validate(command, part, index, operation, partition, room, guard);
             }
         } catch (MlogException refusal) {
             refuse(refusal, part.partition(), index, operation);
         }
+    }
+
+    /** Null unless the registry must authorize the records. */
+    private @Nullable RegistryWrites guardOf(PartitionBatches part, Caller caller) {
+        String topic = part.partition().topic();
+        if (!topic.equals(caller.schemasTopic())
+                || part.partition().partition() != 0
+                || RegistryAccess.controls(caller, topic)) {
+            return null;
+        }
+        if (BatchHeader.transactional(part.batches(), part.batches().position())) {
+            // An open transaction stops all changes of the registry.
+            RegistryAccess.requireControl(caller, topic, "write to it in a transaction");
+            return null;
+        }
+        return registry;
     }
 
     private static void refuse(
@@ -141,7 +172,8 @@ public final class LocalRecords implements RecordService {
             int index,
             ProduceOperation operation,
             Partition partition,
-            Room room) {
+            Room room,
+            @Nullable RegistryWrites guard) {
         ValidatedBatches gate = validated;
         if (gate == null) {
             throw new MlogException(
@@ -152,15 +184,16 @@ public final class LocalRecords implements RecordService {
         // A batch that waits must not keep the request's other batches.
         ProduceCommand terms =
                 new ProduceCommand(
-                        command.acks(), command.timeoutMs(), List.of(), command.transaction());
+                        command.acks(),
+                        command.timeoutMs(),
+                        List.of(),
+                        command.transaction(),
+                        command.caller());
         ByteBuffer header =
                 ByteBuffer.allocate(BatchHeader.SIZE)
                         .put(0, part.batches(), part.batches().position(), BatchHeader.SIZE);
-        gate.validate(
-                name,
-                partition.settings().topic().validation() == TopicSettings.Validation.FULL,
-                part.batches(),
-                room,
+        AtomicLong endOffset = new AtomicLong(ANY_OFFSET);
+        ValidatedBatches.Next next =
                 new ValidatedBatches.Next() {
                     @Override
                     public void valid(ByteBuffer batches, Room work) {
@@ -170,7 +203,8 @@ public final class LocalRecords implements RecordService {
                                 compressed(batches, partition.settings(), work),
                                 index,
                                 operation,
-                                partition);
+                                partition,
+                                endOffset.get());
                     }
 
                     @Override
@@ -183,7 +217,23 @@ public final class LocalRecords implements RecordService {
                         partition.writer().missed(header);
                         refuse(failure, name, index, operation);
                     }
-                });
+                };
+        if (guard == null) {
+            gate.validate(
+                    name,
+                    partition.settings().topic().validation() == TopicSettings.Validation.FULL,
+                    part.batches(),
+                    room,
+                    next);
+        } else {
+            gate.check(
+                    name,
+                    part.batches(),
+                    copy ->
+                            guard.authorize(terms.caller(), copy, partition.log()::logEndOffset)
+                                    .thenAccept(endOffset::set),
+                    next);
+        }
     }
 
     private Optional<BadRecords> check(
@@ -212,7 +262,9 @@ public final class LocalRecords implements RecordService {
             ByteBuffer batches,
             int index,
             ProduceOperation operation,
-            Partition partition) {
+            Partition partition,
+            long endOffset) {
+        Caller caller = command.caller();
         ProduceOperation.Uncommitted waiting =
                 command.acks() == Acks.ALL ? operation.new Uncommitted(index, name) : null;
         ProduceCommand.InTransaction transaction = command.transaction();
@@ -234,13 +286,23 @@ public final class LocalRecords implements RecordService {
                             transaction,
                             waiting,
                             command.timeoutMs(),
-                            result -> settle(result, name, index, operation, waiting)));
+                            result -> settle(result, name, index, operation, waiting, caller)));
+        } else if (endOffset != ANY_OFFSET) {
+            AppendOutcome result =
+                    partition.writer().appendAt(endOffset, batches, waiting, command.timeoutMs());
+            if (result instanceof AppendOutcome.Refused refused
+                    && refused.error() == ErrorCode.OFFSET_NOT_AVAILABLE) {
+                throw new MlogException(
+                        ErrorCode.NOT_ENOUGH_REPLICAS,
+                        "the schema registry changed while it checked the records; retry");
+            }
+            settle(result, name, index, operation, waiting, caller);
         } else {
             AppendOutcome result =
                     partition
                             .writer()
                             .append(batches, Origin.PRODUCER, waiting, command.timeoutMs());
-            settle(result, name, index, operation, waiting);
+            settle(result, name, index, operation, waiting, caller);
         }
     }
 
@@ -249,7 +311,8 @@ public final class LocalRecords implements RecordService {
             TopicPartition name,
             int index,
             ProduceOperation operation,
-            ProduceOperation.@Nullable Uncommitted waiting) {
+            ProduceOperation.@Nullable Uncommitted waiting,
+            Caller caller) {
         switch (result) {
             case AppendOutcome.Unconfirmed _ ->
                     throw new IllegalStateException(
@@ -258,6 +321,12 @@ public final class LocalRecords implements RecordService {
                                     + " was not verified with its transaction coordinator");
             case AppendOutcome.Refused refused -> refuse(refused, name, index, operation);
             case AppendOutcome.Appended appended -> {
+                if (name.topic().equals(caller.schemasTopic())) {
+                    caller.changed(
+                            "write offsets %d to %d"
+                                    .formatted(appended.baseOffset(), appended.lastOffset()),
+                            Caller.resource(ResourceType.TOPIC, name.topic()));
+                }
                 PartitionProduced outcome = produced(name, appended);
                 if (waiting == null || appended.committed()) {
                     operation.settle(index, outcome);

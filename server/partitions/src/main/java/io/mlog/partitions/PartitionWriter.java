@@ -122,20 +122,8 @@ public final class PartitionWriter implements CoordinatorLog {
     public CompletableFuture<Void> appendAt(long endOffset, ByteBuffer batches, long timeoutMs) {
         BatchCheck.sizes(batches, replica.settings().limits(1));
         CompletableFuture<Void> done = new CompletableFuture<>();
-        long now = replica.nowMs();
         AppendOutcome outcome =
-                append(leader ->
-                        replica.log().logEndOffset() == endOffset
-                                ? leader.append(
-                                        batches,
-                                        Origin.PRODUCER,
-                                        CommitWaiter.completing(done),
-                                        timeoutMs,
-                                        now)
-                                : new AppendOutcome.Refused(
-                                        ErrorCode.OFFSET_NOT_AVAILABLE,
-                                        "%s has uncommitted or unread records after offset %d"
-                                                .formatted(replica.name(), endOffset)));
+                appendAt(endOffset, batches, CommitWaiter.completing(done), timeoutMs);
         if (outcome instanceof AppendOutcome.Refused(ErrorCode error, String message)) {
             if (error != ErrorCode.NOT_ENOUGH_REPLICAS_AFTER_APPEND) {
                 throw new MlogException(error, message);
@@ -145,6 +133,22 @@ public final class PartitionWriter implements CoordinatorLog {
             done.complete(null);
         }
         return done;
+    }
+
+    /** Appends a producer's batches only if the log ends at {@code endOffset}. */
+    AppendOutcome appendAt(
+            long endOffset,
+            ByteBuffer batches,
+            @Nullable CommitWaiter whenCommitted,
+            long timeoutMs) {
+        long now = replica.nowMs();
+        return append(leader ->
+                replica.log().logEndOffset() == endOffset
+                        ? leader.append(batches, Origin.PRODUCER, whenCommitted, timeoutMs, now)
+                        : new AppendOutcome.Refused(
+                                ErrorCode.OFFSET_NOT_AVAILABLE,
+                                "%s has uncommitted or unread records after offset %d"
+                                        .formatted(replica.name(), endOffset)));
     }
 
     /** See {@link ProducerAdmission#missed}. */

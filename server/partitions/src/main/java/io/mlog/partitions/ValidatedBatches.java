@@ -17,6 +17,7 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
+import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -44,7 +45,11 @@ final class ValidatedBatches {
         void failed(MlogException failure);
     }
 
-    private record Line(TopicPartition partition, long producerId) {}
+    private record Line(TopicPartition partition, long producerId) {
+        static Line of(TopicPartition partition, ByteBuffer batches) {
+            return new Line(partition, BatchHeader.producerId(batches, batches.position()));
+        }
+    }
 
     private record Held(
             ByteBuffer batches, CompletableFuture<Optional<BadRecords>> result, Next next) {}
@@ -67,13 +72,45 @@ final class ValidatedBatches {
 
     private void begin(
             TopicPartition partition, boolean full, ByteBuffer batches, Room room, Next next) {
-        Line line = new Line(partition, BatchHeader.producerId(batches, batches.position()));
+        Line line = Line.of(partition, batches);
         ValueValidation.Verdict verdict =
                 validation.validateNow(partition.topic(), full, batches, room);
         if (verdict.bad().isPresent() || (verdict.decided() && !isWaiting(line))) {
             verdict.bad().ifPresentOrElse(next::invalid, () -> next.valid(batches, room));
             return;
         }
+        await(
+                line,
+                batches,
+                copy ->
+                        verdict.decided()
+                                ? CompletableFuture.completedFuture(verdict.bad())
+                                : validation.validateLater(partition.topic(), full, copy),
+                next);
+    }
+
+    /** As {@link #validate}, with another check, which fails to reject the batches. */
+    void check(
+            TopicPartition partition,
+            ByteBuffer batches,
+            Function<ByteBuffer, CompletableFuture<?>> check,
+            Next next) {
+        try {
+            await(
+                    Line.of(partition, batches),
+                    batches,
+                    copy -> check.apply(copy).thenApply(_ -> Optional.empty()),
+                    next);
+        } catch (MlogException refusal) {
+            next.failed(refusal);
+        }
+    }
+
+    private void await(
+            Line line,
+            ByteBuffer batches,
+            Function<ByteBuffer, CompletableFuture<Optional<BadRecords>>> check,
+            Next next) {
         Held held =
                 new Held(
                         ByteBuffer.allocate(batches.remaining()).put(batches.duplicate()).flip(),
@@ -81,12 +118,8 @@ final class ValidatedBatches {
                         next);
         boolean first = hold(line, held);
         var _ =
-                CompletableFuture.completedFuture(verdict)
-                        .thenCompose(now ->
-                                now.decided()
-                                        ? CompletableFuture.completedFuture(now.bad())
-                                        : validation.validateLater(
-                                                partition.topic(), full, held.batches))
+                CompletableFuture.completedFuture(held.batches)
+                        .thenCompose(check)
                         .handle((bad, failure) ->
                                 failure == null
                                         ? held.result.complete(bad)

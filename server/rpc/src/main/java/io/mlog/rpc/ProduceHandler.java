@@ -123,7 +123,9 @@ final class ProduceHandler {
                 new ProduceCommand(
                         order.acks,
                         order.timeoutMs,
-                        List.of(new ProduceCommand.PartitionBatches(partition, batch, 1)));
+                        List.of(new ProduceCommand.PartitionBatches(partition, batch, 1)),
+                        null,
+                        call.caller());
         services.records()
                 .produce(
                         command,

@@ -6,6 +6,7 @@ import io.mlog.model.Operation;
 import io.mlog.model.Principals;
 import io.mlog.model.ResourceType;
 import java.util.concurrent.CompletableFuture;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Whose request this is, and what they may do by the ACLs of this moment. Any thread; never blocks.
@@ -49,6 +50,21 @@ public interface Caller {
 
     /** What the rules say, also while they are only on trial. */
     boolean isGranted(Operation operation, ResourceType type, String name);
+
+    /** As {@link #isGranted}, but an ACL with a wildcard or a prefix is not enough. */
+    default boolean isGrantedByName(Operation operation, ResourceType type, String name) {
+        return isGranted(operation, type, name);
+    }
+
+    /** The IP address that the ACLs are matched against; empty if it is unknown. */
+    default String host() {
+        return "";
+    }
+
+    /** The topic to which {@link RegistryAccess} applies; null while the registry is off. */
+    default @Nullable String schemasTopic() {
+        return null;
+    }
 
     /** Whether the rules leave any topic to write to. */
     boolean isGrantedSomeTopic();

@@ -11,13 +11,24 @@ import org.jspecify.annotations.Nullable;
  *
  * @param timeoutMs for {@link Acks#ALL}: how long to wait for the high watermark, from the call on
  * @param transaction null for a producer without a transactional id
+ * @param caller the producer, whose WRITE permission on the topics has been checked
  */
 public record ProduceCommand(
         Acks acks,
         int timeoutMs,
         List<PartitionBatches> partitions,
-        @Nullable InTransaction transaction) {
-    /** Batches outside of a transaction. */
+        @Nullable InTransaction transaction,
+        Caller caller) {
+    /** Batches of the broker itself. */
+    public ProduceCommand(
+            Acks acks,
+            int timeoutMs,
+            List<PartitionBatches> partitions,
+            @Nullable InTransaction transaction) {
+        this(acks, timeoutMs, partitions, transaction, Caller.UNRESTRICTED);
+    }
+
+    /** The same outside of a transaction. */
     public ProduceCommand(Acks acks, int timeoutMs, List<PartitionBatches> partitions) {
         this(acks, timeoutMs, partitions, null);
     }

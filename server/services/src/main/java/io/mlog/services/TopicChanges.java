@@ -15,6 +15,7 @@ import java.util.concurrent.CompletableFuture;
 public record TopicChanges(TopicService topics, Caller caller) {
     public CompletableFuture<TopicImage> create(NewTopic topic, boolean validateOnly) {
         caller.requireClusterOrTopic(Operation.CREATE, topic.name());
+        RegistryAccess.requireUsable(caller, topic);
         return audited("create", topic.name(), validateOnly, topics.create(topic, validateOnly));
     }
 
@@ -23,8 +24,9 @@ public record TopicChanges(TopicService topics, Caller caller) {
      * another broker has just created.
      */
     public CompletableFuture<TopicImage> ensureExists(String name) {
-        if (caller.isGrantedOnCluster(Operation.CREATE)
-                || caller.isGranted(Operation.CREATE, ResourceType.TOPIC, name)) {
+        if (!name.equals(caller.schemasTopic())
+                && (caller.isGrantedOnCluster(Operation.CREATE)
+                        || caller.isGranted(Operation.CREATE, ResourceType.TOPIC, name))) {
             return createOnUse(name);
         }
         return topics.caughtUp()
@@ -36,6 +38,7 @@ public record TopicChanges(TopicService topics, Caller caller) {
 
     private CompletableFuture<TopicImage> createOnUse(String name) {
         caller.requireClusterOrTopic(Operation.CREATE, name);
+        RegistryAccess.requireUsable(caller, NewTopic.withDefaults(name));
         return audited("create on first use", name, false, topics.ensureExists(name));
     }
 

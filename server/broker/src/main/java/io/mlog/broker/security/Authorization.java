@@ -18,6 +18,7 @@ import java.util.Collection;
 import java.util.List;
 import java.util.Optional;
 import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
 
 /** Answers what callers may do, by the settings and the ACLs of the moment. Any thread. */
 final class Authorization {
@@ -26,6 +27,7 @@ final class Authorization {
     private final Supplier<AccessImage> access;
     private final AuditLog audit;
     private final RecentDenials denials = new RecentDenials();
+    private volatile @Nullable String schemasTopic;
     private volatile Indexed indexed = new Indexed(AccessImage.EMPTY, new AclRules(List.of()));
 
     /** Made at the first question after a change, so that replaying many changes makes none. */
@@ -36,6 +38,10 @@ final class Authorization {
         this.brokersNeedClusterKey = config.brokersNeedClusterKey();
         this.access = access;
         this.audit = audit;
+    }
+
+    void schemasTopic(Optional<String> topic) {
+        schemasTopic = topic.orElse(null);
     }
 
     Caller caller(String principal, String host) {
@@ -139,6 +145,23 @@ final class Authorization {
             return config.acls() == SecurityConfig.Acls.OFF
                     ? isOpenWithoutAcls(operation)
                     : rules().allow(asker, operation, type, name);
+        }
+
+        @Override
+        public boolean isGrantedByName(Operation operation, ResourceType type, String name) {
+            return (superUser || config.acls() == SecurityConfig.Acls.OFF)
+                    ? isGranted(operation, type, name)
+                    : rules().allowByName(asker, operation, type, name);
+        }
+
+        @Override
+        public String host() {
+            return host;
+        }
+
+        @Override
+        public @Nullable String schemasTopic() {
+            return schemasTopic;
         }
 
         @Override

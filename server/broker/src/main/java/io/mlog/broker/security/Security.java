@@ -2,6 +2,7 @@ package io.mlog.broker.security;
 
 import io.mlog.config.BrokerConfig;
 import io.mlog.config.ConfigRefusedException;
+import io.mlog.config.SchemaSettings;
 import io.mlog.config.SecurityConfig;
 import io.mlog.core.access.AccessImage;
 import io.mlog.kafka.security.PrincipalMapping;
@@ -55,6 +56,7 @@ public final class Security implements Callers, MetricSource, AutoCloseable {
                         .flatMap(SecurityConfig.TlsConfig::principalMappingRules)
                         .map(Security::mapping);
         this.authorization = new Authorization(config, this::access, audit);
+        schemasTopic(SchemaSettings.topicInUse(broker.settings()));
         this.logins =
                 new Logins(
                         config,
@@ -85,6 +87,11 @@ public final class Security implements Callers, MetricSource, AutoCloseable {
     /** From now on users, ACLs and quotas are those that {@code current} gives. */
     public void follow(Supplier<AccessImage> current) {
         access = current;
+    }
+
+    /** Sets the schema registry's topic; empty while the registry is off. */
+    public void schemasTopic(Optional<String> topic) {
+        authorization.schemasTopic(topic);
     }
 
     /** Takes note of deleted users; to be called with every image. */

@@ -136,6 +136,14 @@ public final class AclRules {
         return verdicts(asker, operation, type, name, false) == ALLOWED;
     }
 
+    /** Whether the operation is allowed, and by an ACL with exactly that name. */
+    public boolean allowByName(Asker asker, Operation operation, ResourceType type, String name) {
+        return allow(asker, operation, type, name)
+                && Stream.of(asker.principal(), Acl.ANY_USER)
+                        .map(principal -> names(principal, type).literal().get(name))
+                        .anyMatch(rules -> Names.of(rules, asker, operation) == ALLOWED);
+    }
+
     /** The ACL that decides: one that denies, or else one that allows. Empty if none applies. */
     public Optional<Acl> deciding(
             Asker asker, Operation operation, ResourceType type, String name) {

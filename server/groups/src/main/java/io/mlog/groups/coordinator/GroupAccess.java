@@ -2,6 +2,7 @@ package io.mlog.groups.coordinator;
 
 import io.mlog.model.Operation;
 import io.mlog.model.ResourceType;
+import io.mlog.services.RegistryAccess;
 import java.util.List;
 import java.util.stream.Stream;
 import org.apache.kafka.common.protocol.Errors;
@@ -31,7 +32,11 @@ final class GroupAccess {
         return switch (request) {
             case OffsetCommitRequest r -> member(caller, r.data().groupId());
             case HeartbeatRequest r -> member(caller, r.data().groupId());
-            case JoinGroupRequest r -> member(caller, r.data().groupId());
+            case JoinGroupRequest r ->
+                    RegistryAccess.allowsJoin(
+                                    caller.access(), r.data().groupId(), r.data().protocolType())
+                            ? member(caller, r.data().groupId())
+                            : Errors.GROUP_AUTHORIZATION_FAILED;
             case SyncGroupRequest r -> member(caller, r.data().groupId());
             case LeaveGroupRequest r -> member(caller, r.data().groupId());
             case ConsumerGroupHeartbeatRequest r ->

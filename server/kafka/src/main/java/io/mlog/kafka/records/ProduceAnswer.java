@@ -107,7 +107,8 @@ final class ProduceAnswer {
                 acks(acks).orElse(Acks.ALL),
                 timeoutMs,
                 batches,
-                transaction(request.transactionalId()));
+                transaction(request.transactionalId()),
+                call.caller());
     }
 
     private ProduceCommand.@Nullable InTransaction transaction(@Nullable String id) {

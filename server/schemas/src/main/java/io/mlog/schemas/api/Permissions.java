@@ -2,6 +2,7 @@ package io.mlog.schemas.api;
 
 import io.mlog.model.MlogException;
 import io.mlog.model.Operation;
+import io.mlog.model.Principals;
 import io.mlog.model.ResourceType;
 import io.mlog.schemas.state.RegistryException;
 import io.mlog.schemas.state.RegistryException.Code;
@@ -13,7 +14,9 @@ import io.mlog.services.Caller;
 import java.util.ArrayDeque;
 import java.util.Deque;
 import java.util.HashSet;
+import java.util.Optional;
 import java.util.Set;
+import java.util.function.Predicate;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
@@ -48,6 +51,33 @@ public final class Permissions {
         } catch (MlogException denied) {
             throw new RegistryException(Code.FORBIDDEN, denied.reason());
         }
+    }
+
+    /**
+     * A topic's validation also accepts the subjects TOPIC-NAME, so a new version in such a subject
+     * needs WRITE on that topic.
+     *
+     * @param topics whether a topic exists
+     */
+    void requireTopicThatAccepts(Subject subject, Predicate<String> topics) {
+        String topic = topicThatAccepts(subject).filter(topics).orElse(null);
+        if (topic != null && !caller.check(Operation.WRITE, ResourceType.TOPIC, topic)) {
+            throw new RegistryException(
+                    Code.FORBIDDEN,
+                    "the subject '%s' holds schemas for the topic %s (TopicRecordNameStrategy), which %s is not allowed to WRITE: use the subject '%1$s-value', or an administrator can run mlog acl add --user '%s' --operation write --topic %2$s"
+                            .formatted(
+                                    subject,
+                                    topic,
+                                    caller.principal(),
+                                    Principals.userOf(caller.principal())));
+        }
+    }
+
+    /** The topic whose validation accepts the subject's schemas. It need not exist. */
+    public static Optional<String> topicThatAccepts(Subject subject) {
+        String name = subject.name();
+        return Optional.of(name.substring(0, Math.max(0, name.lastIndexOf('-'))))
+                .filter(subject::isForValuesOf);
     }
 
     /** A caller that may read a schema may also read its references. */
