@@ -88,7 +88,7 @@ final class Envelope implements AutoCloseable {
 
     private static JsonParser parser(byte[] array, int offset, int length) {
         try {
-            return Json.FACTORY.createParser(array, offset, length);
+            return Json.parser(array, offset, length);
         } catch (IOException e) {
             throw new IllegalStateException("a parser of an array reads nothing yet", e);
         }

@@ -1,8 +1,8 @@
 package io.mlog.protocol;
 
-import com.fasterxml.jackson.core.JsonFactory;
 import com.fasterxml.jackson.core.JsonParser;
 import com.fasterxml.jackson.core.JsonToken;
+import com.fasterxml.jackson.core.exc.StreamConstraintsException;
 import java.io.IOException;
 import org.jspecify.annotations.Nullable;
 
@@ -11,9 +11,6 @@ import org.jspecify.annotations.Nullable;
  * dot in the path may also be part of a name. Immutable.
  */
 final class FieldMatcher {
-    /** Not that of the messages: records may be nested deeper and have longer names. */
-    private static final JsonFactory FACTORY =
-            JsonFactory.builder().disable(JsonFactory.Feature.INTERN_FIELD_NAMES).build();
 
     /** With a dot behind each name. */
     private final String path;
@@ -27,12 +24,16 @@ final class FieldMatcher {
     }
 
     boolean isIn(@Nullable Bytes json) {
-        if (json == null || !beginsAsStructure(json)) {
-            return false;
-        }
-        try (JsonParser parser = FACTORY.createParser(json.array(), json.offset(), json.length())) {
+        return json != null && beginsAsStructure(json) && isIn(json, false);
+    }
+
+    private boolean isIn(Bytes json, boolean large) {
+        try (JsonParser parser = Json.parser(json, large)) {
             parser.nextToken();
             return matches(parser, 0);
+        } catch (StreamConstraintsException limit) {
+            // Records may be nested deeper than messages, and have longer names.
+            return !large && isIn(json, true);
         } catch (IOException notJson) {
             return false;
         }

@@ -2,6 +2,7 @@ package io.mlog.protocol;
 
 import com.fasterxml.jackson.core.JsonFactory;
 import com.fasterxml.jackson.core.JsonGenerator;
+import com.fasterxml.jackson.core.JsonParser;
 import com.fasterxml.jackson.core.StreamReadConstraints;
 import java.io.IOException;
 import java.util.OptionalLong;
@@ -20,6 +21,10 @@ final class Json {
      */
     static final int MAX_STRING_CHARS = 64 << 20;
 
+    /** Above this number of remembered field names, the parsers start with an empty table. */
+    private static final int MAX_NAMES = 1000;
+
+    /** For generators. Use {@link #parser} to read. */
     static final JsonFactory FACTORY =
             JsonFactory.builder()
                     .streamReadConstraints(
@@ -45,7 +50,37 @@ final class Json {
                 }
             };
 
+    private static volatile Parsers parsers = new Parsers();
+
+    /** A factory keeps the field names that its parsers have seen, including unknown ones. */
+    private static final class Parsers extends JsonFactory {
+        private static final long serialVersionUID = 1L;
+
+        Parsers() {
+            super(FACTORY, null);
+        }
+
+        boolean isFull() {
+            return _byteSymbolCanonicalizer.size() + _rootCharSymbols.size() > MAX_NAMES;
+        }
+    }
+
     private Json() {}
+
+    /** A parser with the limits of our own messages. */
+    static JsonParser parser(byte[] array, int offset, int length) throws IOException {
+        if (parsers.isFull()) {
+            parsers = new Parsers();
+        }
+        return parsers.createParser(array, offset, length);
+    }
+
+    /** The same, or with {@code large} one of {@link #forOneDocument}. */
+    static JsonParser parser(Bytes json, boolean large) throws IOException {
+        return large
+                ? forOneDocument().createParser(json.array(), json.offset(), json.length())
+                : parser(json.array(), json.offset(), json.length());
+    }
 
     /**
      * A factory for one text that contains users' documents, which may exceed the limits of our own

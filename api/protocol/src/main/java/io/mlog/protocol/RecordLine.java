@@ -1,6 +1,5 @@
 package io.mlog.protocol;
 
-import com.fasterxml.jackson.core.JsonFactory;
 import com.fasterxml.jackson.core.JsonParser;
 import com.fasterxml.jackson.core.JsonProcessingException;
 import com.fasterxml.jackson.core.exc.StreamConstraintsException;
@@ -37,14 +36,14 @@ public record RecordLine(OptionalInt partition, NewRecord record) {
      */
     public static Optional<RecordLine> read(Bytes line) {
         try {
-            return read(line, Json.FACTORY);
+            return read(line, false);
         } catch (IOException e) {
             throw new IllegalStateException("reading from an array cannot fail", e);
         }
     }
 
-    private static Optional<RecordLine> read(Bytes line, JsonFactory factory) throws IOException {
-        try (JsonParser parser = factory.createParser(line.array(), line.offset(), line.length())) {
+    private static Optional<RecordLine> read(Bytes line, boolean large) throws IOException {
+        try (JsonParser parser = Json.parser(line, large)) {
             JsonReader in = new JsonReader(parser);
             if (isUtf16(line)) {
                 throw in.refuse("the line is encoded in UTF-16: convert the input to UTF-8");
@@ -52,9 +51,9 @@ public record RecordLine(OptionalInt partition, NewRecord record) {
             try {
                 return parser.nextToken() == null ? Optional.empty() : Optional.of(read(in));
             } catch (JsonProcessingException e) {
-                if (e instanceof StreamConstraintsException && factory.equals(Json.FACTORY)) {
+                if (e instanceof StreamConstraintsException && !large) {
                     // A decoded value may be nested deeply, or have long names and numbers.
-                    return read(line, Json.forOneDocument());
+                    return read(line, true);
                 }
                 throw in.notJson(e);
             }

@@ -7,6 +7,7 @@ public final class InvalidValueException extends RuntimeException {
 
     private final String field;
     private final String reason;
+    private final boolean tooLarge;
 
     /**
      * Records no stack trace, because the cause is the input.
@@ -15,9 +16,23 @@ public final class InvalidValueException extends RuntimeException {
      * @param reason such as {@code expected a string, but found 7}
      */
     public InvalidValueException(String field, String reason) {
+        this(field, reason, false);
+    }
+
+    private InvalidValueException(String field, String reason, boolean tooLarge) {
         super(null, null, false, false);
+        this.tooLarge = tooLarge;
         this.field = shortened(field, MAX_FIELD_CHARS);
         this.reason = shortened(reason, MAX_REASON_CHARS);
+    }
+
+    /** The result of a conversion would exceed the size that the caller allows. */
+    public static InvalidValueException tooLarge(String reason) {
+        return new InvalidValueException("", reason, true);
+    }
+
+    public boolean isTooLarge() {
+        return tooLarge;
     }
 
     private static String shortened(String text, int maxChars) {
@@ -30,7 +45,8 @@ public final class InvalidValueException extends RuntimeException {
     public InvalidValueException within(String step) {
         return new InvalidValueException(
                 field.isEmpty() || field.startsWith("[") ? step + field : step + "." + field,
-                reason);
+                reason,
+                tooLarge);
     }
 
     public String field() {

@@ -1,6 +1,7 @@
 package io.mlog.formats;
 
 import com.fasterxml.jackson.core.JsonFactory;
+import com.fasterxml.jackson.core.JsonFactoryBuilder;
 import com.fasterxml.jackson.core.JsonLocation;
 import com.fasterxml.jackson.core.JsonProcessingException;
 import com.fasterxml.jackson.core.StreamReadConstraints;
@@ -29,14 +30,14 @@ public final class JsonTrees {
 
     /** One level of a schema takes up to three levels of JSON. */
     private static JsonFactory factory(long maxTokens) {
-        return JsonFactory.builder()
-                .disable(JsonFactory.Feature.INTERN_FIELD_NAMES)
-                .streamReadConstraints(
-                        StreamReadConstraints.builder()
-                                .maxNestingDepth(3 * Limits.DEPTH)
-                                .maxTokenCount(maxTokens)
-                                .build())
-                .build();
+        return new BoundedNamesFactory(
+                new JsonFactoryBuilder()
+                        .disable(JsonFactory.Feature.INTERN_FIELD_NAMES)
+                        .streamReadConstraints(
+                                StreamReadConstraints.builder()
+                                        .maxNestingDepth(3 * Limits.DEPTH)
+                                        .maxTokenCount(maxTokens)
+                                        .build()));
     }
 
     /** The parser's complaint with its line and column, without the names of its classes. */

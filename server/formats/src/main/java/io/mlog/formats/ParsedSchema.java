@@ -52,11 +52,19 @@ public interface ParsedSchema {
     }
 
     /**
-     * Checks a whole payload. It runs on network threads, in time linear in the payload's size.
+     * Checks a whole payload. The time is linear in the payload's size.
      *
      * @throws InvalidValueException if the payload does not match
      */
     void validate(ByteBuffer indexes, ByteBuffer payload);
+
+    /**
+     * As {@link #validate}, for a network thread. Returns false if deciding would take too long.
+     */
+    default boolean validateQuickly(ByteBuffer indexes, ByteBuffer payload) {
+        validate(indexes, payload);
+        return true;
+    }
 
     /**
      * Returns a payload as compact JSON in UTF-8, on one line.

@@ -49,6 +49,7 @@ final class JsonBatchBuilder {
         }
         for (int i = 0; i < records.size(); i++) {
             if (!append(builder, records.get(i), nowMs)) {
+                builders.remove();
                 throw new MlogException(
                         ErrorCode.RECORD_LIST_TOO_LARGE,
                         "record "

@@ -31,16 +31,18 @@ final class PayloadWriter {
 
     /** The payload; the memory is used again by the next call. */
     ByteBuffer write(OptionalLong id, RpcResponse response) {
-        if (memory.capacity() > KEEP_BYTES) {
-            memory = new Memory();
-        }
+
         memory.reset();
         try {
             ResponseCodec.encode(id, response, memory);
         } catch (IOException e) {
             throw new IllegalStateException("writing to memory cannot fail", e);
         }
-        return memory.written();
+        ByteBuffer payload = memory.written();
+        if (memory.capacity() > KEEP_BYTES) {
+            memory = new Memory();
+        }
+        return payload;
     }
 
     private static final class Memory extends ByteArrayOutputStream {

@@ -13,8 +13,13 @@ import java.util.Optional;
 
 /** Reads the JSON in one request's body, without building trees. Invalid JSON throws a 400. */
 final class JsonValues {
+    /** A line with a new field name copies the factory's whole table of names. */
+    private static final int BYTES_PER_FACTORY = 256 << 10;
+
+    private long parsedBytes;
+
     /** Not shared between requests, because a factory keeps the field names that it has seen. */
-    private final JsonFactory factory =
+    private JsonFactory factory =
             JsonFactory.builder()
                     .disable(JsonFactory.Feature.INTERN_FIELD_NAMES)
                     .disable(JsonFactory.Feature.CHARSET_DETECTION)
@@ -29,6 +34,11 @@ final class JsonValues {
     /** Reads a text that must be exactly one JSON value. */
     <T> T read(Bytes text, Reading<T> reading) {
         Bytes json = withoutBom(text);
+        if (parsedBytes > BYTES_PER_FACTORY) {
+            factory = factory.copy();
+            parsedBytes = 0;
+        }
+        parsedBytes += json.length();
         try (JsonParser parser = factory.createParser(json.array(), json.offset(), json.length())) {
             if (parser.nextToken() == null) {
                 throw Problem.invalid("expected JSON, but the text is empty");

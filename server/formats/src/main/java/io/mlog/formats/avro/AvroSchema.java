@@ -106,7 +106,7 @@ public final class AvroSchema implements ParsedSchema {
             codec.print(payload, out, 0);
             requireEnd(payload);
         } catch (BoundedBytes.Full e) {
-            throw new InvalidValueException("", "the JSON is larger than " + maxBytes + " bytes");
+            throw InvalidValueException.tooLarge("the JSON is larger than " + maxBytes + " bytes");
         } catch (IOException e) {
             throw new InvalidValueException("", "cannot be written as JSON: " + e.getMessage());
         }
@@ -119,8 +119,8 @@ public final class AvroSchema implements ParsedSchema {
         try {
             out.write(codec, JsonValues.read(json), 0);
         } catch (BoundedBytes.Full e) {
-            throw new InvalidValueException(
-                    "", "the encoded record is larger than " + maxBytes + " bytes");
+            throw InvalidValueException.tooLarge(
+                    "the encoded record is larger than " + maxBytes + " bytes");
         } catch (Budget.Exhausted e) {
             throw new InvalidValueException(
                     "", "the document needs too many defaults or attempts at union branches");

@@ -1,6 +1,11 @@
 package io.mlog.formats.avro;
 
+import com.fasterxml.jackson.core.JsonParser;
 import io.mlog.formats.InvalidSchemaException;
+import io.mlog.formats.JsonTrees;
+import java.io.IOException;
+import java.lang.reflect.InvocationTargetException;
+import java.lang.reflect.Method;
 import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -21,6 +26,12 @@ final class NamedTypes extends ParseContext {
     /** Avro before 1.12 did not check namespaces, and many connectors put hyphens into them. */
     private static final Pattern NAMESPACE = Pattern.compile("[\\p{L}\\p{N}_.$-]*");
 
+    /**
+     * The library's public methods use a static JSON factory, which keeps and interns the names of
+     * all properties that it has seen. This method takes our parser.
+     */
+    private static final Method PARSE = parseMethod();
+
     private final Map<String, Schema> defined = new HashMap<>();
     private final Map<String, Schema> placeholders = new LinkedHashMap<>();
 
@@ -30,13 +41,26 @@ final class NamedTypes extends ParseContext {
     /** Adds the types of a text. Each name in it must be defined there or in an earlier text. */
     Schema parse(String text) {
         Schema schema;
-        try {
-            schema = new Schema.Parser(this).setValidateDefaults(false).parseInternal(text);
-        } catch (NumberFormatException e) {
+        try (JsonParser json = JsonTrees.STREAMS.createParser(text)) {
+            // The arguments reject trailing text, and leave the placeholders in place.
+            schema =
+                    (Schema)
+                            PARSE.invoke(
+                                    new Schema.Parser(this).setValidateDefaults(false),
+                                    json,
+                                    false,
+                                    false);
+        } catch (InvocationTargetException e) {
+            Throwable cause = e.getTargetException();
+            if (cause instanceof Error error) {
+                throw error;
+            }
             throw new InvalidSchemaException(
-                    "the default of a float or double is not a number: " + reason(e));
-        } catch (RuntimeException e) {
-            throw new InvalidSchemaException(reason(e));
+                    cause instanceof NumberFormatException
+                            ? "the default of a float or double is not a number: " + reason(cause)
+                            : reason(cause));
+        } catch (IOException | IllegalAccessException e) {
+            throw new IllegalStateException("Avro's parser cannot be called", e);
         }
         for (String name : placeholders.keySet()) {
             if (!defined.containsKey(name)) {
@@ -49,7 +73,19 @@ final class NamedTypes extends ParseContext {
         return schema;
     }
 
-    private static String reason(RuntimeException failure) {
+    private static Method parseMethod() {
+        try {
+            Method parse =
+                    Schema.Parser.class.getDeclaredMethod(
+                            "parse", JsonParser.class, boolean.class, boolean.class);
+            parse.setAccessible(true);
+            return parse;
+        } catch (NoSuchMethodException e) {
+            throw new IllegalStateException("this version of Avro is not supported", e);
+        }
+    }
+
+    private static String reason(Throwable failure) {
         return JsonValues.printable(String.valueOf(failure.getMessage()), 300);
     }
 

@@ -16,6 +16,8 @@ public final class JsonSchema implements ParsedSchema {
     private static final int STEPS_PER_RECORD = 5_000;
     private static final int STEPS_PER_BYTE = 50;
     private static final int MAX_STEPS = 3_000_000;
+    private static final int QUICK_STEPS = 100_000;
+    private static final int QUICK_BYTES = 16 << 10;
 
     /** Allows a record of the greatest depth, with a few references and unions on each level. */
     private static final int MAX_NESTED_SUBSCHEMAS = 5 * Limits.DEPTH;
@@ -117,18 +119,33 @@ public final class JsonSchema implements ParsedSchema {
     /** With a {@link #validationObstacle}, it checks only that the payload is JSON. */
     @Override
     public void validate(ByteBuffer indexes, ByteBuffer payload) {
+        validateWithin(MAX_STEPS, payload);
+    }
+
+    @Override
+    public boolean validateQuickly(ByteBuffer indexes, ByteBuffer payload) {
+        return payload.remaining() <= QUICK_BYTES && validateWithin(QUICK_STEPS, payload);
+    }
+
+    /** Returns false if the payload needs more steps, and is allowed more. */
+    private boolean validateWithin(long maxSteps, ByteBuffer payload) {
         long steps = Math.min(MAX_STEPS, STEPS_PER_RECORD + stepsPerByte * payload.remaining());
         JsonNode value = Payloads.tree(payload);
         if (obstacle.isPresent()) {
-            return;
+            return true;
         }
         try {
             Mismatch mismatch =
-                    new Validation(new Budget(steps, MAX_NESTED_SUBSCHEMAS)).check(root, value);
+                    new Validation(new Budget(Math.min(steps, maxSteps), MAX_NESTED_SUBSCHEMAS))
+                            .check(root, value);
             if (mismatch != null) {
                 throw mismatch.toException();
             }
+            return true;
         } catch (Budget.Exhausted limit) {
+            if (maxSteps < steps) {
+                return false;
+            }
             throw new InvalidValueException(
                     "",
                     "validation would take "

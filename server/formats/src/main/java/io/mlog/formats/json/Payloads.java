@@ -58,8 +58,8 @@ final class Payloads {
             do {
                 copyToken(in, out);
                 if ((long) bytes.size() + out.getOutputBuffered() > maxBytes) {
-                    throw new InvalidValueException(
-                            "", "the JSON is larger than " + maxBytes + " bytes");
+                    throw InvalidValueException.tooLarge(
+                            "the JSON is larger than " + maxBytes + " bytes");
                 }
             } while (!in.getParsingContext().inRoot());
             if (in.nextToken() != null) {

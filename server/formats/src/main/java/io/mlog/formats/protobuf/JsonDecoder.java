@@ -169,7 +169,7 @@ final class JsonDecoder {
         @Override
         public synchronized void write(byte[] bytes, int offset, int length) {
             if (length > maxBytes - count) {
-                throw new InvalidValueException("", "the JSON exceeds " + maxBytes + " bytes");
+                throw InvalidValueException.tooLarge("the JSON exceeds " + maxBytes + " bytes");
             }
             super.write(bytes, offset, length);
         }

@@ -109,7 +109,8 @@ final class WireOutput {
 
     private void reserve(int count) {
         if (count > maxBytes - size) {
-            throw new InvalidValueException("", "the encoded value exceeds " + maxBytes + " bytes");
+            throw InvalidValueException.tooLarge(
+                    "the encoded value exceeds " + maxBytes + " bytes");
         }
         if (count > bytes.length - size) {
             bytes =
