@@ -19,6 +19,7 @@ import io.mlog.broker.net.NetworkBrokerClient;
 import io.mlog.broker.net.PeerSecurity;
 import io.mlog.broker.net.Sockets;
 import io.mlog.broker.replica.Replication;
+import io.mlog.broker.security.MisspelledPrincipals;
 import io.mlog.broker.security.Security;
 import io.mlog.broker.topics.ClientTopics;
 import io.mlog.broker.topics.IsrProposalSender;
@@ -307,6 +308,7 @@ final class BrokerStart {
     private void beforeRequests(Features features, FeatureContext broker) {
         ConsumerGroups groups = features.service(ConsumerGroups.class);
         features.add(new LazyRegistry(broker, groups.service()));
+        features.add(new MisspelledPrincipals(given.security()));
         features.add(new History(broker, given.requests(), groups));
     }
 

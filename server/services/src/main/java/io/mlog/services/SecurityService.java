@@ -23,6 +23,11 @@ public interface SecurityService {
      */
     CompletableFuture<Void> change(Caller caller, List<AccessEdit> edits, boolean validateOnly);
 
+    /**
+     * Throws the error with which {@link #change} rejects a principal that would match no client.
+     */
+    default void requireSpelling(AccessEdit edit) {}
+
     /** How this broker would decide an attempt now. Writes no audit line. */
     AccessDecision decide(SecurityReport.Attempt attempt);
 

@@ -33,6 +33,7 @@ public final class Security implements Callers, MetricSource, AutoCloseable {
     private final Authorization authorization;
     private final Logins logins;
     private final Quotas quotas;
+    private final PrincipalSpelling spelling;
     private final Optional<PrincipalMapping> mapping;
     private final LongSupplier nowMs;
     private volatile Supplier<AccessImage> access = () -> AccessImage.EMPTY;
@@ -55,6 +56,7 @@ public final class Security implements Callers, MetricSource, AutoCloseable {
                 config.tls()
                         .flatMap(SecurityConfig.TlsConfig::principalMappingRules)
                         .map(Security::mapping);
+        this.spelling = new PrincipalSpelling(config, mapping, this::access);
         this.authorization = new Authorization(config, this::access, audit);
         schemasTopic(SchemaSettings.topicInUse(broker.settings()));
         this.logins =
@@ -81,7 +83,12 @@ public final class Security implements Callers, MetricSource, AutoCloseable {
 
     /** What the peer's listener and certificate mean for its connection. */
     public Admission admission(Peer peer) {
-        return Admission.of(peer, config.rulesOf(peer.listener()), mapping);
+        Admission admission = Admission.of(peer, config.rulesOf(peer.listener()), mapping);
+        admission
+                .user()
+                .ifPresent(user ->
+                        spelling.certified(peer.certificate().orElseThrow().subject(), user));
+        return admission;
     }
 
     /** From now on users, ACLs and quotas are those that {@code current} gives. */
@@ -114,6 +121,10 @@ public final class Security implements Callers, MetricSource, AutoCloseable {
         return access.get();
     }
 
+    PrincipalSpelling spelling() {
+        return spelling;
+    }
+
     Authorization authorization() {
         return authorization;
     }
@@ -141,7 +152,11 @@ public final class Security implements Callers, MetricSource, AutoCloseable {
      * invalid. Fails like {@link #verifyPassword}.
      */
     public CompletableFuture<Optional<TokenUser>> verifyToken(String token, String host) {
-        return logins.verifyToken(token, host);
+        return logins.verifyToken(token, host)
+                .thenApply(found -> {
+                    found.ifPresent(user -> spelling.authenticated(user.name()));
+                    return found;
+                });
     }
 
     /** The login of a new connection. */

@@ -2,6 +2,7 @@ package io.mlog.broker.security;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
+import io.mlog.broker.security.PrincipalSpelling.Use;
 import io.mlog.config.SecurityConfig;
 import io.mlog.core.access.AccessEdit;
 import io.mlog.core.access.AccessImage;
@@ -13,6 +14,7 @@ import io.mlog.core.metadata.command.MetadataLog;
 import io.mlog.core.metadata.image.MetadataImage;
 import io.mlog.core.metadata.image.MetadataLevel;
 import io.mlog.model.Operation;
+import io.mlog.model.Principals;
 import io.mlog.model.ScramMechanism;
 import io.mlog.services.AccessDecision;
 import io.mlog.services.Caller;
@@ -37,6 +39,7 @@ public final class StoredAccess implements SecurityService {
     private final MetadataLog log;
     private final SecurityConfig config;
     private final Authorization authorization;
+    private final PrincipalSpelling spelling;
     private final Supplier<List<SecurityReport.Certificate>> certificates;
     private final BiFunction<Long, Integer, CompletableFuture<?>> othersActedOn;
 
@@ -52,6 +55,7 @@ public final class StoredAccess implements SecurityService {
         this.log = log;
         this.config = security.config();
         this.authorization = security.authorization();
+        this.spelling = security.spelling();
         this.certificates = certificates;
         this.othersActedOn = othersActedOn;
     }
@@ -63,7 +67,17 @@ public final class StoredAccess implements SecurityService {
 
     @Override
     public AccessDecision decide(SecurityReport.Attempt attempt) {
+        spelling.require(Principals.userOf(attempt.principal()), Use.PERMISSION);
         return authorization.decide(attempt);
+    }
+
+    @Override
+    public void requireSpelling(AccessEdit edit) {
+        if (edit instanceof AccessEdit.AddAcl added) {
+            spelling.require(Principals.userOf(added.acl().principal()), Use.PERMISSION);
+        } else if (edit instanceof AccessEdit.SetQuota quota) {
+            quota.entity().user().ifPresent(user -> spelling.require(user, Use.QUOTA));
+        }
     }
 
     @Override
@@ -92,6 +106,7 @@ public final class StoredAccess implements SecurityService {
                             .map(StoredAccess::needs)
                             .distinct()
                             .forEach(caller::requireCluster);
+                    edits.forEach(this::requireSpelling);
                     if (edits.isEmpty()) {
                         return CompletableFuture.completedFuture(null);
                     }

@@ -10,6 +10,7 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
+import java.util.stream.Stream;
 import org.apache.kafka.clients.admin.Admin;
 import org.apache.kafka.clients.admin.AlterConfigOp;
 import org.apache.kafka.clients.admin.ConfigEntry;
@@ -19,9 +20,16 @@ import org.apache.kafka.clients.admin.NewTopic;
 import org.apache.kafka.clients.consumer.SubscriptionPattern;
 import org.apache.kafka.clients.producer.ProducerRecord;
 import org.apache.kafka.common.TopicPartition;
+import org.apache.kafka.common.acl.AccessControlEntry;
+import org.apache.kafka.common.acl.AclBinding;
+import org.apache.kafka.common.acl.AclBindingFilter;
 import org.apache.kafka.common.acl.AclOperation;
+import org.apache.kafka.common.acl.AclPermissionType;
 import org.apache.kafka.common.config.ConfigResource;
 import org.apache.kafka.common.errors.TopicAuthorizationException;
+import org.apache.kafka.common.resource.PatternType;
+import org.apache.kafka.common.resource.ResourcePattern;
+import org.apache.kafka.common.resource.ResourceType;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -42,6 +50,29 @@ final class AclTest {
                     .hasCauseInstanceOf(TopicAuthorizationException.class);
             assertThat(broker.audit.lines())
                     .contains(line("refused", "ann", "WRITE", "topic orders"));
+        }
+    }
+
+    @Test
+    void aMisspelledPrincipalFailsOnlyItsOwnEntry() throws Exception {
+        try (var broker = withAnn("on")) {
+            var orders = new ResourcePattern(ResourceType.TOPIC, "orders", PatternType.LITERAL);
+            List<AclBinding> acls =
+                    Stream.of("User:ann", "User:O = shop, CN = billing")
+                            .map(user ->
+                                    new AclBinding(
+                                            orders,
+                                            new AccessControlEntry(
+                                                    user,
+                                                    "*",
+                                                    AclOperation.WRITE,
+                                                    AclPermissionType.DENY)))
+                            .toList();
+
+            assertThatThrownBy(broker.admin().createAcls(acls).all()::get)
+                    .hasMessageContaining("use 'CN=billing,O=shop'");
+            assertThat(broker.admin().describeAcls(AclBindingFilter.ANY).values().get())
+                    .containsExactly(acls.getFirst());
         }
     }
 

@@ -18,12 +18,14 @@ import java.util.function.Supplier;
  * itself; the others become one change, and share its outcome. One thread at a time.
  */
 final class AccessChanges {
+    private final SecurityService security;
     private final Optional<Refusal> ofAll;
     private final List<AccessEdit> edits = new ArrayList<>();
     private final List<Consumer<Refusal>> waiting = new ArrayList<>();
 
     /** With {@code ofAll}, no entry is looked at. */
-    AccessChanges(Optional<Refusal> ofAll) {
+    AccessChanges(SecurityService security, Optional<Refusal> ofAll) {
+        this.security = security;
         this.ofAll = ofAll;
     }
 
@@ -37,7 +39,9 @@ final class AccessChanges {
             return;
         }
         try {
-            edits.addAll(itsEdits.get());
+            List<AccessEdit> own = itsEdits.get();
+            own.forEach(security::requireSpelling);
+            edits.addAll(own);
             waiting.add(refuse);
         } catch (MlogException wrong) {
             refuse.accept(new Refusal(wrong.code(), wrong.reason()));
@@ -45,8 +49,7 @@ final class AccessChanges {
     }
 
     /** Completes with {@code response} when every entry has its result. */
-    <R> CompletableFuture<R> make(
-            SecurityService security, Caller caller, boolean validateOnly, R response) {
+    <R> CompletableFuture<R> make(Caller caller, boolean validateOnly, R response) {
         return edits.isEmpty()
                 ? CompletableFuture.completedFuture(response)
                 : ServiceFutures.settleChange(

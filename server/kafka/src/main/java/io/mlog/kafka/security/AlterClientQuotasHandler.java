@@ -57,6 +57,7 @@ public final class AlterClientQuotasHandler implements ApiHandler<AlterClientQuo
         var response = new AlterClientQuotasResponseData();
         AccessChanges changes =
                 new AccessChanges(
+                        security,
                         Refusal.unlessAllowedOnCluster(call.caller(), Operation.ALTER_CONFIGS));
         for (EntryData entry : request.entries()) {
             var result =
@@ -72,7 +73,7 @@ public final class AlterClientQuotasHandler implements ApiHandler<AlterClientQuo
                     refusal ->
                             result.setErrorCode(refusal.code()).setErrorMessage(refusal.message()));
         }
-        call.replyWhen(changes.make(security, call.caller(), request.validateOnly(), response));
+        call.replyWhen(changes.make(call.caller(), request.validateOnly(), response));
     }
 
     private static AlterClientQuotasResponseData.EntityData repeated(EntityData part) {

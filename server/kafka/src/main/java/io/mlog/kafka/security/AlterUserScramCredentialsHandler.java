@@ -75,7 +75,7 @@ public final class AlterUserScramCredentialsHandler
             byUser.computeIfAbsent(each.name(), _ -> new ArrayList<>()).add(() -> setting(each));
         }
         var response = new AlterUserScramCredentialsResponseData();
-        AccessChanges changes = new AccessChanges(ofAll);
+        AccessChanges changes = new AccessChanges(security, ofAll);
         byUser.forEach((user, edits) -> {
             var result =
                     new AlterUserScramCredentialsResponseData.AlterUserScramCredentialsResult()
@@ -87,7 +87,7 @@ public final class AlterUserScramCredentialsHandler
                     refusal ->
                             result.setErrorCode(refusal.code()).setErrorMessage(refusal.message()));
         });
-        return changes.make(security, call.caller(), false, response);
+        return changes.make(call.caller(), false, response);
     }
 
     private static AccessEdit removal(ScramCredentialDeletion deletion, AccessImage image) {

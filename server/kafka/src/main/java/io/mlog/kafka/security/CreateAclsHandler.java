@@ -38,7 +38,8 @@ public final class CreateAclsHandler implements ApiHandler<CreateAclsRequestData
     public void answer(CreateAclsRequestData request, Call call) {
         CreateAclsResponseData response = new CreateAclsResponseData();
         AccessChanges changes =
-                new AccessChanges(KafkaAcls.refusal(security, call.caller(), Operation.ALTER));
+                new AccessChanges(
+                        security, KafkaAcls.refusal(security, call.caller(), Operation.ALTER));
         for (AclCreation creation : request.creations()) {
             AclCreationResult result = new AclCreationResult().setErrorMessage(null);
             response.results().add(result);
@@ -47,6 +48,6 @@ public final class CreateAclsHandler implements ApiHandler<CreateAclsRequestData
                     refusal ->
                             result.setErrorCode(refusal.code()).setErrorMessage(refusal.message()));
         }
-        call.replyWhen(changes.make(security, call.caller(), false, response));
+        call.replyWhen(changes.make(call.caller(), false, response));
     }
 }

@@ -91,7 +91,7 @@ public final class DeleteAclsHandler implements ApiHandler<DeleteAclsRequestData
         Map<AclBinding, Acl> left = new LinkedHashMap<>();
         all.forEach(acl -> left.put(KafkaAcls.binding(acl), acl));
         DeleteAclsResponseData response = new DeleteAclsResponseData();
-        AccessChanges changes = new AccessChanges(ofAll);
+        AccessChanges changes = new AccessChanges(security, ofAll);
         for (DeleteAclsFilter filter : request.filters()) {
             DeleteAclsFilterResult result = new DeleteAclsFilterResult().setErrorMessage(null);
             response.filterResults().add(result);
@@ -102,7 +102,7 @@ public final class DeleteAclsHandler implements ApiHandler<DeleteAclsRequestData
                                     .setErrorMessage(refusal.message())
                                     .setMatchingAcls(List.of()));
         }
-        return changes.make(security, call.caller(), false, response);
+        return changes.make(call.caller(), false, response);
     }
 
     private static List<AccessEdit> take(

@@ -50,18 +50,6 @@ final class EntityOptions {
         }
     }
 
-    /** Rejects another spelling of a certificate's subject, whose quota would apply to nobody. */
-    void requireCertificateSpelling(CommandSpec command) {
-        String given = user.map(RuleOptions::principal).orElse("");
-        String spelled = Principals.normalized(given);
-        if (!spelled.equalsIgnoreCase(given)) {
-            throw new ParameterException(
-                    command.commandLine(),
-                    "a quota for a certificate needs its exact subject: use --user '%s'"
-                            .formatted(Principals.userOf(spelled)));
-        }
-    }
-
     static void tell(String done, QuotaKey key, QuotaEntity entity, OutputOption output) {
         output.tell(
                 Printable.of(done + " " + key.kafkaName() + " for " + entity),

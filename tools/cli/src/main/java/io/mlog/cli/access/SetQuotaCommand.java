@@ -56,7 +56,6 @@ final class SetQuotaCommand implements Callable<Integer> {
 
     @Override
     public Integer call() {
-        who.requireCertificateSpelling(spec);
         QuotaEntity entity = who.entity(spec);
         Map<QuotaKey, Double> limits = new EnumMap<>(QuotaKey.class);
         in.ifPresent(rate -> limits.put(QuotaKey.PRODUCER_BYTE_RATE, rate.doubleValue()));
