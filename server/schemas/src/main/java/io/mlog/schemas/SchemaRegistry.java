@@ -1,6 +1,7 @@
 package io.mlog.schemas;
 
 import io.mlog.model.MlogException;
+import io.mlog.schemas.api.Capacity;
 import io.mlog.schemas.api.Outcome;
 import io.mlog.schemas.api.Routes;
 import io.mlog.schemas.log.ChangeQueue;
@@ -15,6 +16,9 @@ import io.mlog.schemas.state.ParsedSchemas;
 import io.mlog.schemas.state.RegistryException;
 import io.mlog.schemas.state.RegistryException.Code;
 import io.mlog.schemas.state.RegistryState;
+import io.mlog.schemas.state.SchemaText;
+import io.mlog.schemas.state.StoredSchema;
+import io.mlog.schemas.state.TextCache;
 import io.mlog.services.Caller;
 import io.mlog.services.FindingReport;
 import io.mlog.services.MemoryBudget;
@@ -22,13 +26,16 @@ import io.mlog.services.MemoryKind;
 import io.mlog.services.RegistryApi;
 import io.mlog.services.SchemaService;
 import io.mlog.services.Timer;
+import io.mlog.services.UserParts;
 import io.mlog.services.ValueValidation;
 import java.util.Map;
 import java.util.Optional;
 import java.util.OptionalInt;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -44,9 +51,13 @@ public final class SchemaRegistry {
 
     private static final int REQUEST_BYTES = 2048;
 
+    /** A mirror is not subject to admission, so the index may grow to this many times its share. */
+    private static final int MAX_SHARES = 4;
+
     private final Worker worker;
     private final MemoryBudget memory;
-    private final RegistryState state = new RegistryState();
+    private final RegistryState state;
+    private final Capacity capacity;
     private final ParsedSchemas parsed;
     private final LogFollower follower;
     private final ChangeQueue changes;
@@ -55,7 +66,8 @@ public final class SchemaRegistry {
     private final Validator validator;
     private final Quota quota;
     private final AtomicLong waitingBytes = new AtomicLong();
-    private volatile long heapBytes;
+    private final UserParts waitingParts = new UserParts();
+    private final AtomicBoolean evicting = new AtomicBoolean();
 
     /** The quota on the time that a client's requests take. */
     public interface Quota {
@@ -74,14 +86,11 @@ public final class SchemaRegistry {
         this.worker = worker;
         this.memory = memory;
         this.quota = quota;
-        parsed = new ParsedSchemas(state, memory, this::forgetParsed);
-        follower =
-                new LogFollower(
-                        log,
-                        worker,
-                        state,
-                        memory.shareBytes(MemoryKind.SCHEMAS),
-                        this::stateChanged);
+        TextCache texts = new TextCache(memory, this::indexBytes, this::readText);
+        state = new RegistryState(MAX_SHARES * memory.shareBytes(MemoryKind.SCHEMAS), texts::offer);
+        capacity = new Capacity(state, memory, log::allowsLegacyBrokers);
+        parsed = new ParsedSchemas(state, texts, memory, worker::nowMs, this::forgetParsed);
+        follower = new LogFollower(log, worker, state, this::stateChanged);
         changes = new ChangeQueue(log, follower, worker);
         routes =
                 new Routes(
@@ -89,17 +98,39 @@ public final class SchemaRegistry {
                         changes::highestReserved,
                         follower::lostIds,
                         parsed,
-                        memory,
+                        capacity,
                         worker::nowMs);
         catalog = new Catalog(worker, follower, state, parsed);
         validator = new Validator(catalog, memory);
-        memory.measure(MemoryKind.SCHEMAS, () -> heapBytes + parsed.heapBytes());
+        memory.measure(
+                MemoryKind.SCHEMAS,
+                () -> capacity.indexBytes() + texts.heapBytes() + parsed.heapBytes());
+        memory.measureState(MemoryKind.SCHEMAS, capacity::fullness);
+        memory.onShortage(MemoryKind.SCHEMAS, this::evictSoon);
+    }
+
+    private long indexBytes() {
+        return state.heapBytes();
+    }
+
+    private SchemaText readText(StoredSchema schema) {
+        return follower.readText(schema);
+    }
+
+    private void evictSoon() {
+        if (evicting.compareAndSet(false, true)) {
+            worker.thread()
+                    .execute(() -> {
+                        evicting.set(false);
+                        parsed.evict();
+                    });
+        }
     }
 
     private void stateChanged() {
         parsed.stateChanged();
         validator.stateChanged();
-        heapBytes = state.heapBytes();
+        capacity.stateChanged();
     }
 
     private void forgetParsed() {
@@ -156,9 +187,8 @@ public final class SchemaRegistry {
         long delayMs = forwarded ? 0 : quota.charge(request.caller(), 0);
         long limit = memory.shareBytes(MemoryKind.WAITING_REQUESTS) / (delayMs > 0 ? 4 : 2);
         long bytes = REQUEST_BYTES + 2L * (request.uri().length() + request.body().length());
-        long before = waitingBytes.getAndAdd(bytes);
-        if (before > 0 && before + bytes > limit) {
-            waitingBytes.addAndGet(-bytes);
+        Runnable release = admitWaiting(request.caller(), bytes, limit);
+        if (release == null) {
             return CompletableFuture.completedFuture(
                     failure(
                             new RegistryException(
@@ -176,9 +206,19 @@ public final class SchemaRegistry {
         return admitted.thenCompose(call -> worker.submit(call::begin))
                 .exceptionally(SchemaRegistry::failure)
                 .whenComplete((_, _) -> {
-                    waitingBytes.addAndGet(-bytes);
+                    release.run();
                     memory.add(MemoryKind.WAITING_REQUESTS, -bytes);
                 });
+    }
+
+    /** Returns what releases the bytes, or null. Above the limit, users share a reserve. */
+    private @Nullable Runnable admitWaiting(Caller caller, long bytes, long limit) {
+        long before = waitingBytes.getAndAdd(bytes);
+        if (before == 0 || before + bytes <= limit) {
+            return () -> waitingBytes.addAndGet(-bytes);
+        }
+        waitingBytes.addAndGet(-bytes);
+        return waitingParts.tryTake(caller.principal(), bytes, limit / 4);
     }
 
     /** One request. Owned by the registry's thread. */

@@ -153,17 +153,18 @@ class RegistryApiTest extends RegistryFixture {
 
     @Test
     void theNumberOfContextsIsLimited() {
-        IntStream.rangeClosed(1, 500)
-                .forEach(i ->
-                        cluster.write(
-                                json(
-                                        "{'keytype':'NOOP','subject':':.c%d:__mlog_highest_id','magic':0}"
-                                                .formatted(i)),
-                                json("{'highestId':4}")));
+        IntStream.rangeClosed(1, 500).forEach(i -> writeSchema(":.c" + i + ":old", 1, 4, V2, ""));
 
         assertFails(42209, "POST /subjects/:.more:a/versions", body(V1));
         assertThat(register(":.c1:a", V1)).isEqualTo(5);
         assertThat(register("a", V1)).isEqualTo(1);
+
+        deletePermanently(":.c2:old");
+        deletePermanently(":.c3:old");
+        assertThat(register(":.more:a", V1)).isEqualTo(1);
+        assertFails(42209, "POST /subjects/:.c2:a/versions", body(V1));
+        deletePermanently(":.more:a");
+        assertThat(register(":.c2:a", V1)).isEqualTo(5);
     }
 
     @Test

@@ -10,6 +10,7 @@ import io.mlog.services.Caller;
 import io.mlog.services.RegistryApi;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
 
 /** Sends requests to a simulated cluster of two brokers, of which the first leads. */
 abstract class RegistryFixture {
@@ -91,6 +92,26 @@ abstract class RegistryFixture {
 
     int register(String subject, String schema, String... more) {
         return ok("POST /subjects/" + subject + "/versions", body(schema, more)).path("id").asInt();
+    }
+
+    void write(String key, @Nullable String value) {
+        cluster.write(json(key), value == null ? null : json(value));
+    }
+
+    void writeSchema(
+            String subject, int version, int id, String schema, String moreKey, String... more) {
+        String names = "'subject':'%s','version':%d".formatted(subject, version);
+        cluster.write(
+                json("{'keytype':'SCHEMA'," + names + ",'magic':1" + moreKey + "}"),
+                body(
+                        schema,
+                        Stream.concat(Stream.of(names, "'id':" + id), Stream.of(more))
+                                .toArray(String[]::new)));
+    }
+
+    void deletePermanently(String subject) {
+        ok("DELETE /subjects/" + subject);
+        ok("DELETE /subjects/" + subject + "?permanent=true");
     }
 
     void setLevel(String subject, String level) {

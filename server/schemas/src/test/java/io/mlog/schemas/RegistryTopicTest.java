@@ -12,7 +12,6 @@ import java.util.concurrent.CompletableFuture;
 import java.util.function.IntFunction;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
-import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
 
 /**
@@ -20,21 +19,6 @@ import org.junit.jupiter.api.Test;
  * unavailable.
  */
 class RegistryTopicTest extends RegistryFixture {
-    private void write(String key, @Nullable String value) {
-        cluster.write(json(key), value == null ? null : json(value));
-    }
-
-    private void writeSchema(
-            String subject, int version, int id, String schema, String moreKey, String... more) {
-        String names = "'subject':'%s','version':%d".formatted(subject, version);
-        cluster.write(
-                json("{'keytype':'SCHEMA'," + names + ",'magic':1" + moreKey + "}"),
-                body(
-                        schema,
-                        Stream.concat(Stream.of(names, "'id':" + id), Stream.of(more))
-                                .toArray(String[]::new)));
-    }
-
     private List<String> records() {
         return cluster.log.stream()
                 .map(each ->
@@ -242,8 +226,9 @@ class RegistryTopicTest extends RegistryFixture {
     }
 
     @Test
-    void aFullRegistryRejectsSchemasRestartsAndAcceptsThemAfterADelete() {
+    void aRegistryThatIsFullForOlderBrokersRestartsAndAcceptsSchemasAfterADelete() {
         cluster = new SimulatedCluster(2, 1, 10 << 20);
+        cluster.legacyBrokers = true;
         IntFunction<String> large =
                 i ->
                         body(
@@ -256,9 +241,9 @@ class RegistryTopicTest extends RegistryFixture {
             assertThat(++accepted).isLessThan(300);
         }
         assertThat(assertFails(42209, "POST /subjects/more/versions", large.apply(1000)))
-                .contains("memory limit", "MLOG_HEAP");
+                .contains("memory limit", "MLOG_HEAP", "metadata version 11");
         assertThat(cluster.memory.usedBytes(MemoryKind.SCHEMAS))
-                .isBetween(accepted * 1000L, cluster.memory.shareBytes(MemoryKind.SCHEMAS));
+                .isBetween(accepted * 1000L, cluster.memory.limitBytes(MemoryKind.SCHEMAS));
 
         cluster.restart(1);
         assertThat(ok("GET /subjects")).hasSize(accepted);
@@ -271,14 +256,20 @@ class RegistryTopicTest extends RegistryFixture {
     }
 
     @Test
-    void aTopicThatExceedsTheMemoryIsNotLoaded() {
+    void textsThatExceedTheMemoryAreServed() {
         cluster = new SimulatedCluster(2, 1, 10 << 20);
         IntStream.rangeClosed(1, 100)
                 .forEach(i -> writeSchema("s" + i, 1, i, "x".repeat(50_000), ""));
 
-        assertThat(assertFails(50001, "GET /subjects")).contains("MLOG_HEAP");
+        assertThat(ok("GET /subjects")).hasSize(100);
         assertThat(cluster.memory.usedBytes(MemoryKind.SCHEMAS))
                 .isLessThan(cluster.memory.shareBytes(MemoryKind.SCHEMAS) + 60_000);
+        assertThat(ok("GET /schemas?offset=30").findValuesAsText("schema"))
+                .hasSize(70)
+                .containsOnly("x".repeat(50_000));
+        assertFails(42209, "GET /schemas");
+        assertThat(cluster.memory.usedBytes(MemoryKind.SCHEMAS))
+                .isLessThanOrEqualTo(cluster.memory.limitBytes(MemoryKind.SCHEMAS));
     }
 
     @Test

@@ -20,6 +20,7 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Optional;
 import java.util.PriorityQueue;
 import java.util.Random;
 import java.util.concurrent.CompletableFuture;
@@ -47,9 +48,15 @@ final class SimulatedCluster {
     /** -1 while the partition has no leader. */
     int leader = 0;
 
+    int maxBatchBytes = 4 << 20;
     int maxDelayMs;
     double lossRate;
     boolean otherWriter;
+    boolean legacyBrokers;
+
+    /** The texts that were requested from the leader. Only the first broker has a replica. */
+    int remoteReads;
+
     long quotaDelayMs;
 
     /** Makes work seem slow. */
@@ -309,6 +316,29 @@ final class SimulatedCluster {
         }
 
         @Override
+        public Optional<Bytes> valueInReplica(long offset) {
+            return id == 0 ? valueAt(offset) : Optional.empty();
+        }
+
+        @Override
+        public Optional<Bytes> valueAtLeader(long offset) {
+            remoteReads++;
+            if (leader < 0) {
+                throw notLeader();
+            }
+            return valueAt(offset);
+        }
+
+        private Optional<Bytes> valueAt(long offset) {
+            return log.stream().filter(each -> each.offset == offset).findFirst().map(Entry::value);
+        }
+
+        @Override
+        public boolean allowsLegacyBrokers() {
+            return legacyBrokers;
+        }
+
+        @Override
         public CompletableFuture<Long> startOffset() {
             return CompletableFuture.completedFuture(startOffset);
         }
@@ -370,6 +400,9 @@ final class SimulatedCluster {
             if (!leads() || !topic.equals(topicId) || expectedEnd != endOffset) {
                 throw notLeader();
             }
+            assertThat(records.stream().mapToInt(NewRecord::sizeBytes).sum())
+                    .as("the size of a batch")
+                    .isLessThan(maxBatchBytes);
             records.forEach(each -> log.add(new Entry(endOffset++, each.key(), each.value())));
             Waiter waiter = new Waiter(endOffset, new CompletableFuture<>());
             waiters.add(waiter);

@@ -30,5 +30,7 @@ class SchemaIdsTest {
 
         assertThat(all.byContext()).hasSize(512);
         assertThat(all.highest(".c600")).isEqualTo(600);
+        assertThat(all.highest(".c200")).isEqualTo(200);
+        assertThat(all.highest(".c50")).isEqualTo(all.floor()).isBetween(50, 100);
     }
 }

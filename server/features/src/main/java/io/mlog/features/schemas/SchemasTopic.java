@@ -35,21 +35,27 @@ import io.mlog.protocol.NewRecord;
 import io.mlog.records.LogRecord;
 import io.mlog.records.RecordBatchBuilder;
 import io.mlog.records.RecordsCheck;
+import io.mlog.records.RecordsSlice;
 import io.mlog.records.Room;
 import io.mlog.schemas.log.RegistryLog;
+import io.mlog.schemas.state.IdMarks;
+import io.mlog.schemas.state.LogRecords;
 import io.mlog.services.CommittedReader;
 import io.mlog.services.GroupService;
 import io.mlog.services.Isolation;
 import io.mlog.services.NewTopic;
 import io.mlog.services.OffsetFound;
 import io.mlog.services.OffsetWanted;
+import io.mlog.services.PartitionFetched;
 import io.mlog.services.RegistryApi;
 import io.mlog.services.TopicService;
 import io.mlog.services.WorkMemory;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
@@ -123,59 +129,112 @@ final class SchemasTopic implements RegistryLog {
             }
             CompletableFuture<FetchBatch.Response> fetched =
                     leads()
-                            ? readLocally(offset)
-                            : broker.client()
-                                    .call(
-                                            READS,
-                                            leader,
-                                            new FetchBatch.Request(
-                                                    topic(),
-                                                    0,
-                                                    offset,
-                                                    PAGE_RECORDS,
-                                                    PAGE_BYTES,
-                                                    0,
-                                                    false),
-                                            READ_TIMEOUT_MS);
+                            ? fetchLocally(offset, PAGE_BYTES)
+                                    .thenApplyAsync(
+                                            some -> records(some, offset, PAGE_RECORDS), thread)
+                            : fetchRemotely(offset, PAGE_RECORDS, PAGE_BYTES);
             return fetched.thenApply(some -> page(some, offset, topic.id()));
         });
     }
 
-    private CompletableFuture<FetchBatch.Response> readLocally(long offset) {
-        CommittedReader reader =
-                new CommittedReader(
-                        broker.records(),
-                        new WorkMemory(broker.memory(), MEMORY_WAIT_MS),
-                        RecordsCheck.MAX_DECOMPRESSED_BYTES,
-                        () -> READ_TIMEOUT_MS);
-        return reader.fetchAsync(
-                        partition, TopicId.ZERO, offset, Isolation.READ_COMMITTED, PAGE_BYTES)
-                .thenApplyAsync(
-                        fetched -> {
-                            PageBuilder page = new PageBuilder(offset);
-                            reader.visit(fetched, page);
-                            return new FetchBatch.Response(
-                                    page.records,
-                                    page.nextOffset,
-                                    fetched.highWatermark(),
-                                    fetched.logStartOffset());
-                        },
-                        thread);
+    @Override
+    public Optional<Bytes> valueInReplica(long offset) {
+        Partition hosted = broker.hosted().find(partition);
+        if (hosted == null || offset >= hosted.log().logEndOffset()) {
+            return Optional.empty();
+        }
+        try {
+            // A fetch would be rejected while this replica is not in the ISR.
+            RecordsSlice batch = hosted.log().read(offset, 1, hosted.log().logEndOffset(), true);
+            return valueAt(
+                    offset,
+                    records(PartitionFetched.found(partition, -1, -1, -1, batch), offset, 1));
+        } catch (MlogException unreadable) {
+            return Optional.empty();
+        }
+    }
+
+    @Override
+    public Optional<Bytes> valueAtLeader(long offset) {
+        try {
+            FetchBatch.Response fetched =
+                    leads()
+                            ? records(
+                                    reader().fetch(
+                                                    partition,
+                                                    TopicId.ZERO,
+                                                    offset,
+                                                    Isolation.READ_COMMITTED,
+                                                    1),
+                                    offset,
+                                    1)
+                            : CommittedReader.await(fetchRemotely(offset, 1, 1), READ_TIMEOUT_MS);
+            if (fetched.nextOffset() <= offset) {
+                throw new MlogException(
+                        ErrorCode.OFFSET_NOT_AVAILABLE,
+                        "the leader does not serve offset " + offset + " yet");
+            }
+            return valueAt(offset, fetched);
+        } catch (MlogException failure) {
+            if (failure.code() == ErrorCode.OFFSET_OUT_OF_RANGE) {
+                return Optional.empty();
+            }
+            throw failure;
+        }
+    }
+
+    private static Optional<Bytes> valueAt(long offset, FetchBatch.Response fetched) {
+        return fetched.entries().stream()
+                .filter(each -> each.offset() == offset)
+                .findFirst()
+                .map(FetchedRecord::value);
+    }
+
+    private CompletableFuture<FetchBatch.Response> fetchRemotely(
+            long offset, int maxRecords, int maxBytes) {
+        return broker.client()
+                .call(
+                        READS,
+                        leader,
+                        new FetchBatch.Request(topic(), 0, offset, maxRecords, maxBytes, 0, false),
+                        READ_TIMEOUT_MS);
+    }
+
+    private CompletableFuture<PartitionFetched> fetchLocally(long offset, int maxBytes) {
+        return reader().fetchAsync(
+                        partition, TopicId.ZERO, offset, Isolation.READ_COMMITTED, maxBytes);
+    }
+
+    private CommittedReader reader() {
+        return new CommittedReader(
+                broker.records(),
+                new WorkMemory(broker.memory(), MEMORY_WAIT_MS),
+                RecordsCheck.MAX_DECOMPRESSED_BYTES,
+                () -> READ_TIMEOUT_MS);
+    }
+
+    private FetchBatch.Response records(PartitionFetched fetched, long offset, int maxRecords) {
+        PageBuilder page = new PageBuilder(offset, maxRecords);
+        reader().visit(fetched, page);
+        return new FetchBatch.Response(
+                page.records, page.nextOffset, fetched.highWatermark(), fetched.logStartOffset());
     }
 
     /** Copies keys and values until a page is full. */
     private static final class PageBuilder implements CommittedReader.Visitor {
         private final List<FetchedRecord> records = new ArrayList<>();
+        private final int maxRecords;
         private long nextOffset;
         private long bytes;
 
-        PageBuilder(long offset) {
+        PageBuilder(long offset, int maxRecords) {
+            this.maxRecords = maxRecords;
             nextOffset = offset;
         }
 
         @Override
         public boolean visit(CommittedReader.Batch batch) {
-            while (records.size() < PAGE_RECORDS && bytes < PAGE_BYTES) {
+            while (records.size() < maxRecords && bytes < PAGE_BYTES) {
                 LogRecord record = batch.nextFrom(nextOffset);
                 if (record == null) {
                     nextOffset = Math.max(nextOffset, batch.endOffset());
@@ -206,8 +265,10 @@ final class SchemasTopic implements RegistryLog {
             if (view == null) {
                 return null;
             }
-            memory.take(view.remaining());
-            byte[] copy = new byte[view.remaining()];
+            // One byte beyond the limit is enough for the registry to skip the record.
+            int length = Math.min(view.remaining(), LogRecords.MAX_RECORD_BYTES + 1);
+            memory.take(length);
+            byte[] copy = new byte[length];
             view.get(view.position(), copy);
             bytes += copy.length;
             return Bytes.of(copy);
@@ -285,10 +346,12 @@ final class SchemasTopic implements RegistryLog {
 
     @Override
     public CompletableFuture<Void> reserve(Map<String, Integer> highestIds) {
+        Map<String, Integer> named = new HashMap<>(highestIds);
+        int floor = Objects.requireNonNullElse(named.remove(IdMarks.FLOOR), 0);
         // Merging limits the size of the command.
         return submit(
                 new MetadataCommand.RaiseSchemaIds(
-                        SchemaIds.NONE.with(new SchemaIds(0, highestIds))));
+                        SchemaIds.NONE.with(new SchemaIds(floor, named))));
     }
 
     @Override
@@ -315,6 +378,11 @@ final class SchemasTopic implements RegistryLog {
                         throw refused.toException();
                     }
                 });
+    }
+
+    @Override
+    public boolean allowsLegacyBrokers() {
+        return broker.log().image().level() < MetadataLevel.SAFEGUARDS;
     }
 
     @Override

@@ -14,7 +14,6 @@ import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
 import java.util.Optional;
-import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /** The schema in a request's body. It is parsed only if its text is not known as it is. One use. */
@@ -23,6 +22,9 @@ final class Candidate {
 
     /** After a migration, finding an equal schema in another subject is not worth a longer wait. */
     private static final long MAX_SEARCH_MS = 500;
+
+    /** Another user's schemas can have equal hashes, and must not make a registration slow. */
+    private static final int MAX_SEARCHED_TEXTS = 16;
 
     private final Scope scope;
     private final Subject subject;
@@ -87,54 +89,107 @@ final class Candidate {
      * rules also finds a version that has some.
      */
     Optional<Version> among(List<Version> versions) {
+        int frame = given.frameHash();
+        int words = given.wordsHash();
         List<Version> alike = new ArrayList<>(versions);
         alike.removeIf(each ->
-                !given.hasFrameOf(each.schema().content())
-                        || (given.hasMetadataOrRules()
-                                && !given.hasMetadataAndRulesOf(each.schema().content())));
+                !each.schema().type().equals(given.type())
+                        || (given.hasMetadataOrRules() && each.schema().frameHash() != frame));
         Collections.reverse(alike);
         return alike.stream()
-                .filter(each -> each.schema().content().text().equals(given.text()))
+                .filter(each ->
+                        each.schema().wordsHash() == words
+                                && textOf(each.schema()).text().equals(given.text())
+                                && fits(each.schema()))
                 .findFirst()
-                .or(() -> alike.stream().filter(each -> hasTextOf(each.schema())).findFirst());
+                .or(() ->
+                        alike.stream()
+                                .filter(each -> isSpellingOf(each.schema()) && fits(each.schema()))
+                                .findFirst());
+    }
+
+    private boolean fits(StoredSchema schema) {
+        SchemaText other = textOf(schema);
+        return given.hasFrameOf(other)
+                && (!given.hasMetadataOrRules() || given.hasMetadataAndRulesOf(other));
     }
 
     /**
      * The ID that this schema has in another subject of the context, or in a soft-deleted version.
      */
     Optional<StoredSchema> known(SchemaText canonical) {
-        long untilMs = scope.elapsedMs().getAsLong() + MAX_SEARCH_MS;
-        Predicate<StoredSchema> alike =
-                each ->
-                        each.context().equals(subject.context())
-                                && given.hasFrameOf(each.content())
-                                && given.hasMetadataAndRulesOf(each.content());
         return scope.state().schemas(canonical.guid()).stream()
-                .filter(each -> alike.test(each) && each.content().text().equals(canonical.text()))
+                .filter(each -> each.context().equals(subject.context()) && each.has(canonical))
                 .findFirst()
                 .or(() ->
-                        scope.state()
-                                .schemas()
-                                .filter(alike)
-                                .filter(each ->
-                                        scope.parsed().hasFingerprint(each)
-                                                || scope.elapsedMs().getAsLong() < untilMs)
-                                .filter(this::hasTextOf)
+                        similar(canonical).stream()
+                                .limit(MAX_SEARCHED_TEXTS)
+                                .filter(this::isSameAs)
                                 .findFirst());
     }
 
-    boolean isSameAs(StoredSchema schema) {
-        SchemaText other = schema.content();
-        return given.hasFrameOf(other)
-                && given.hasMetadataAndRulesOf(other)
-                && (given.text().equals(other.text()) || hasTextOf(schema));
+    /**
+     * The schemas with the same words, and those with the same fingerprint as far as time allows.
+     */
+    private List<StoredSchema> similar(SchemaText canonical) {
+        long untilMs = scope.elapsedMs().getAsLong() + MAX_SEARCH_MS;
+        int frame = given.frameHash();
+        int givenWords = given.wordsHash();
+        int canonicalWords = canonical.wordsHash();
+        boolean parses = true;
+        List<StoredSchema> similar = new ArrayList<>();
+        for (StoredSchema each : scope.state().schemas(subject.context())) {
+            if (each.frameHash() != frame) {
+                continue;
+            }
+            boolean hashed = scope.parsed().hasFingerprint(each);
+            parses =
+                    parses
+                            && (hashed
+                                    || (scope.parsed().hasSpareTime()
+                                            && scope.elapsedMs().getAsLong() < untilMs));
+            if ((hashed || parses)
+                    ? hasFingerprintOf(each)
+                    : each.wordsHash() == givenWords || each.wordsHash() == canonicalWords) {
+                similar.add(each);
+            }
+        }
+        return similar;
     }
 
-    private boolean hasTextOf(StoredSchema schema) {
+    boolean isSameAs(StoredSchema schema) {
+        SchemaText other = textOf(schema);
+        return given.hasFrameOf(other)
+                && given.hasMetadataAndRulesOf(other)
+                && (given.text().equals(other.text()) || isSpellingOf(schema));
+    }
+
+    private SchemaText textOf(StoredSchema schema) {
+        scope.requireTimeLeft();
+        return scope.parsed().text(schema);
+    }
+
+    private boolean isSpellingOf(StoredSchema schema) {
+        if (!hasFingerprintOf(schema)) {
+            return false;
+        }
+        scope.requireTimeLeft();
+        try {
+            ParsedSchema other = scope.parsed().of(schema);
+            return parsed().identity().equals(other.identity())
+                    || (normalize && parsed().normalized().equals(other.normalized()));
+        } catch (RegistryException unusable) {
+            return false;
+        }
+    }
+
+    private boolean hasFingerprintOf(StoredSchema schema) {
         if (fingerprint == null) {
             fingerprint = Fingerprint.of(parsed());
         }
-        scope.requireTimeLeft();
-        return fingerprint.matches(scope.parsed().fingerprint(schema), normalize);
+        if (!scope.parsed().hasFingerprint(schema)) {
+            scope.requireTimeLeft();
+        }
+        return scope.parsed().matches(schema, fingerprint, normalize);
     }
 }

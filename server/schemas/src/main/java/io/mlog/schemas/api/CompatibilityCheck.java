@@ -60,6 +60,7 @@ final class CompatibilityCheck {
 
     /** The problems with the latest version that has any, among those that the level includes. */
     private List<String> problems() {
+        scope.requireAllVersions(subject);
         List<Version> versions = scope.state().versions(subject, false);
         int oldest = level.isTransitive() ? 0 : Math.max(0, versions.size() - 1);
         for (int i = versions.size() - 1; i >= oldest; i--) {
@@ -83,7 +84,7 @@ final class CompatibilityCheck {
         if (level == CompatibilityLevel.NONE) {
             return List.of();
         }
-        String type = version.schema().content().type();
+        String type = version.schema().type();
         if (!type.equals(candidate.given().type())) {
             return List.of(
                     "Version %d has the type %s, but the new schema has the type %s. Use another subject, or set the compatibility level NONE."

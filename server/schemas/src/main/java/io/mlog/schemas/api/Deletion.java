@@ -11,9 +11,11 @@ import io.mlog.schemas.state.LogRecords;
 import io.mlog.schemas.state.RegistryException;
 import io.mlog.schemas.state.RegistryException.Code;
 import io.mlog.schemas.state.RegistryState;
+import io.mlog.schemas.state.StoredSchema;
 import io.mlog.schemas.state.Subject;
 import io.mlog.schemas.state.Version;
 import java.util.ArrayList;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
@@ -22,6 +24,9 @@ import java.util.stream.Stream;
 
 /** {@code DELETE} of a subject or of one version. A hard delete needs a soft one first. One use. */
 final class Deletion {
+    /** More tombstones take several batches. A mirror's topic may accept only 1 MB in one. */
+    private static final int STEP_BYTES = 512 << 10;
+
     private final Scope scope;
     private final RegistryState state;
     private final Subject subject;
@@ -80,7 +85,10 @@ final class Deletion {
         if (!permanent) {
             records.add(
                     LogRecords.version(
-                            new Version(subject, version.number(), version.schema(), true)));
+                            LogKey.of(subject, version.number()),
+                            version.schema(),
+                            scope.parsed().text(version.schema()),
+                            true));
         }
         return outcome(
                 JsonNodeFactory.instance.numberNode(version.number()),
@@ -89,12 +97,11 @@ final class Deletion {
     }
 
     private Outcome outcome(JsonNode body, List<Version> deleted, String what) {
-        requireUnreferenced(Set.copyOf(deleted));
+        requireUnreferenced(new HashSet<>(deleted));
+        int remaining = 0;
         if (permanent) {
             records.add(LogRecords.highestId(state, subject.context()));
-            deleted.forEach(each ->
-                    records.addAll(
-                            LogRecords.tombstones(state, LogKey.of(subject, each.number()))));
+            remaining = addTombstones(deleted);
         } else if (deleted.size() == state.versions(subject, false).size()) {
             Stream.of(LogKey.Type.CONFIG, LogKey.Type.MODE)
                     .map(type -> LogKey.of(type, subject))
@@ -102,14 +109,41 @@ final class Deletion {
                     .forEach(key -> records.addAll(LogRecords.tombstones(state, key)));
         }
         return Outcome.change(
-                body, records, (permanent ? "hard-delete " : "soft-delete ") + what, subject);
+                        body,
+                        records,
+                        (permanent ? "hard-delete " : "soft-delete ") + what,
+                        subject)
+                .continuingIf(remaining > 0);
+    }
+
+    /** Begins with the newest version, which may reference older ones. Returns how many remain. */
+    private int addTombstones(List<Version> deleted) {
+        int remaining = deleted.size();
+        for (long bytes = 0; remaining > 0 && bytes < STEP_BYTES; remaining--) {
+            for (NewRecord each :
+                    LogRecords.tombstones(
+                            state, LogKey.of(subject, deleted.get(remaining - 1).number()))) {
+                records.add(each);
+                bytes += each.sizeBytes();
+            }
+        }
+        return remaining;
     }
 
     /**
      * A soft-deleted schema still decodes records, so it keeps its references from a hard delete.
      */
     private void requireUnreferenced(Set<Version> deleted) {
+        for (Version each : deleted) {
+            if (state.isReferencedByLeftOut(each.schema())) {
+                throw new RegistryException(
+                        Code.REFERENCED,
+                        "%s is referenced by a schema that is not loaded: delete other subjects first"
+                                .formatted(each));
+            }
+        }
         state.schemas()
+                .filter(StoredSchema::hasReferences)
                 .forEach(schema -> {
                     Optional<Version> target =
                             state.referencedBy(schema).stream()

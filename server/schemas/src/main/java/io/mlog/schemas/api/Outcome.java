@@ -15,6 +15,8 @@ import java.util.Map;
  * @param lasting whether later changes, except deletes, leave the response as it is; an outdated
  *     state may then give it
  * @param ids by context, the ID that must be reserved before the records are written
+ * @param continues whether the request must be decided again after these records
+ * @param stored runs on the leader when its state has the records
  */
 public record Outcome(
         String body,
@@ -22,9 +24,11 @@ public record Outcome(
         String change,
         String resource,
         boolean lasting,
-        Map<String, Integer> ids) {
+        Map<String, Integer> ids,
+        boolean continues,
+        Runnable stored) {
     Outcome(String body, List<NewRecord> records, String change, String resource, boolean lasting) {
-        this(body, records, change, resource, lasting, Map.of());
+        this(body, records, change, resource, lasting, Map.of(), false, () -> {});
     }
 
     static Outcome of(JsonNode body) {
@@ -45,6 +49,15 @@ public record Outcome(
     }
 
     Outcome using(String context, int id) {
-        return new Outcome(body, records, change, resource, lasting, Map.of(context, id));
+        return new Outcome(
+                body, records, change, resource, lasting, Map.of(context, id), continues, stored);
+    }
+
+    Outcome continuingIf(boolean more) {
+        return new Outcome(body, records, change, resource, lasting, ids, more, stored);
+    }
+
+    Outcome then(Runnable action) {
+        return new Outcome(body, records, change, resource, lasting, ids, continues, action);
     }
 }

@@ -120,8 +120,7 @@ public final class Permissions {
             referenced = new HashSet<>();
             Deque<StoredSchema> open =
                     state.schemas()
-                            .filter(each ->
-                                    !each.content().references().isEmpty() && seesASubjectOf(each))
+                            .filter(each -> each.hasReferences() && seesASubjectOf(each))
                             .collect(Collectors.toCollection(ArrayDeque::new));
             while (!open.isEmpty()) {
                 for (Version target : state.referencedBy(open.remove())) {

@@ -3,6 +3,7 @@ package io.mlog.schemas.api;
 import com.fasterxml.jackson.databind.node.JsonNodeFactory;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.mlog.model.Operation;
+import io.mlog.schemas.state.LogKey;
 import io.mlog.schemas.state.LogRecords;
 import io.mlog.schemas.state.RegistryException;
 import io.mlog.schemas.state.RegistryException.Code;
@@ -17,8 +18,6 @@ import java.util.UUID;
 
 /** {@code POST /subjects/S/versions}: decides the ID and the version of a schema. One use. */
 final class Registration {
-    /** A context is never forgotten, because its highest ID must be kept. */
-    private static final int MAX_CONTEXTS = 500;
 
     private final Scope scope;
     private final RegistryState state;
@@ -54,14 +53,6 @@ final class Registration {
         }
         scope.settingsOf(subject).requireWritable();
         requireLiveReferences();
-        if (state.contexts().size() >= MAX_CONTEXTS
-                && !state.contexts().contains(subject.context())
-                && !subject.context().equals(Subject.DEFAULT_CONTEXT)) {
-            throw new RegistryException(
-                    Code.TOO_LARGE,
-                    "the registry has had %d contexts, which is the limit: use one of them"
-                            .formatted(MAX_CONTEXTS));
-        }
         return importing ? imported() : registered();
     }
 
@@ -163,20 +154,27 @@ final class Registration {
     }
 
     private Outcome change(String verb, int version, int id, SchemaText content) {
-        scope.requireRoom(
-                "the new schema", content.heapBytes() + RegistryState.entryBytes(subject));
         return change(
-                verb, version, new StoredSchema(subject.context(), id, content.guid(), content));
+                verb,
+                version,
+                new StoredSchema(subject.context(), id, content.guid(), content),
+                content);
     }
 
     private Outcome change(String verb, int version, StoredSchema schema) {
-        scope.requireRoom("the new version", RegistryState.entryBytes(subject));
+        return change(verb, version, schema, scope.parsed().text(schema));
+    }
+
+    private Outcome change(String verb, int version, StoredSchema schema, SchemaText content) {
+        LogKey key = LogKey.of(subject, version);
+        Runnable claim = scope.capacity().admitVersion(scope.principal(), key, schema);
         return Outcome.change(
                         response(schema.id(), version, schema.guid()),
-                        List.of(LogRecords.version(new Version(subject, version, schema, false))),
+                        List.of(LogRecords.version(key, schema, content, false)),
                         "%s version %d with ID %d".formatted(verb, version, schema.id()),
                         subject)
-                .using(schema.context(), schema.id());
+                .using(schema.context(), schema.id())
+                .then(claim);
     }
 
     private static ObjectNode response(int id, int version, UUID guid) {

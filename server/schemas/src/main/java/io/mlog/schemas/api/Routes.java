@@ -5,10 +5,10 @@ import io.mlog.schemas.state.ParsedSchemas;
 import io.mlog.schemas.state.RegistryException;
 import io.mlog.schemas.state.RegistryException.Code;
 import io.mlog.schemas.state.RegistryState;
-import io.mlog.services.MemoryBudget;
 import io.mlog.services.RegistryApi;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.function.Function;
 import java.util.function.LongSupplier;
 import java.util.function.Supplier;
@@ -64,11 +64,15 @@ public final class Routes {
                     route("DELETE /mode", scope -> mode(scope).delete()),
                     route("DELETE /mode/*", scope -> mode(scope).delete()));
 
+    /** The errors that only a complete index can give. */
+    private static final Set<Code> ABSENT =
+            Set.of(Code.NO_SUBJECT, Code.NO_VERSION, Code.NO_SCHEMA);
+
     private final RegistryState state;
     private final ToIntFunction<String> highestReserved;
     private final Supplier<Map<String, Integer>> lostIds;
     private final ParsedSchemas parsed;
-    private final MemoryBudget memory;
+    private final Capacity capacity;
     private final LongSupplier nowMs;
 
     private record Route(String method, List<String> path, Function<Scope, Outcome> action) {
@@ -88,13 +92,13 @@ public final class Routes {
             ToIntFunction<String> highestReserved,
             Supplier<Map<String, Integer>> lostIds,
             ParsedSchemas parsed,
-            MemoryBudget memory,
+            Capacity capacity,
             LongSupplier nowMs) {
         this.state = state;
         this.highestReserved = highestReserved;
         this.lostIds = lostIds;
         this.parsed = parsed;
-        this.memory = memory;
+        this.capacity = capacity;
         this.nowMs = nowMs;
     }
 
@@ -124,16 +128,23 @@ public final class Routes {
                                                         .collect(Collectors.joining(", "))));
         return () -> {
             long beganMs = nowMs.getAsLong();
-            return route.action.apply(
-                    new Scope(
-                            request,
-                            state,
-                            highestReserved,
-                            lostIds.get(),
-                            parsed,
-                            new Permissions(state, given.caller()),
-                            memory,
-                            () -> nowMs.getAsLong() - beganMs));
+            try {
+                return route.action.apply(
+                        new Scope(
+                                request,
+                                given.caller().principal(),
+                                state,
+                                highestReserved,
+                                lostIds.get(),
+                                parsed,
+                                new Permissions(state, given.caller()),
+                                capacity,
+                                () -> nowMs.getAsLong() - beganMs));
+            } catch (RegistryException error) {
+                throw state.isPartial() && ABSENT.contains(error.code())
+                        ? state.partialError()
+                        : error;
+            }
         };
     }
 

@@ -20,23 +20,26 @@ record SchemaJson(Scope scope) {
     private static final int MAX_LIST_CHARS = 4 << 20;
 
     String text(StoredSchema schema) {
-        String stored = schema.content().text();
+        return text(schema, scope.parsed().text(schema).text());
+    }
+
+    private String text(StoredSchema schema, String stored) {
         return switch (scope.request().parameter("format").orElse("").toLowerCase(Locale.ROOT)) {
             case "serialized" ->
-                    schema.content().type().equals(SchemaText.PROTOBUF)
+                    schema.type().equals(SchemaText.PROTOBUF)
                             ? scope.parsed().of(schema).serialized().orElse(stored)
                             : stored;
-            case "pretty" -> pretty(schema);
+            case "pretty" -> pretty(schema, stored);
             default -> stored;
         };
     }
 
     /** An operator must be able to look at a mirrored schema that mlog cannot parse. */
-    private String pretty(StoredSchema schema) {
+    private String pretty(StoredSchema schema, String stored) {
         try {
             return scope.parsed().of(schema).pretty();
         } catch (RegistryException invalid) {
-            return schema.content().text();
+            return stored;
         }
     }
 
@@ -57,9 +60,9 @@ record SchemaJson(Scope scope) {
     }
 
     private ObjectNode fill(ObjectNode json, StoredSchema schema) {
-        return schema.content()
-                .writeProperties(json.put("guid", schema.guid().toString()))
-                .put("schema", text(schema));
+        SchemaText content = scope.parsed().text(schema);
+        return content.writeProperties(json.put("guid", schema.guid().toString()))
+                .put("schema", text(schema, content.text()));
     }
 
     /** The requested page of a list. */

@@ -7,8 +7,6 @@ import io.mlog.schemas.state.RegistryException.Code;
 import io.mlog.schemas.state.RegistryState;
 import io.mlog.schemas.state.Subject;
 import io.mlog.schemas.state.Version;
-import io.mlog.services.MemoryBudget;
-import io.mlog.services.MemoryKind;
 import java.util.List;
 import java.util.Map;
 import java.util.function.LongSupplier;
@@ -17,12 +15,13 @@ import java.util.function.ToIntFunction;
 /** One request with everything that deciding it needs. */
 record Scope(
         ApiRequest request,
+        String principal,
         RegistryState state,
         ToIntFunction<String> highestReserved,
         Map<String, Integer> lostIds,
         ParsedSchemas parsed,
         Permissions permissions,
-        MemoryBudget memory,
+        Capacity capacity,
         LongSupplier elapsedMs) {
     private static final long MAX_WORK_MS = 5000;
 
@@ -57,6 +56,9 @@ record Scope(
     }
 
     Version version(Subject subject, int number, boolean withDeleted) {
+        if (number == ApiRequest.LATEST) {
+            requireAllVersions(subject);
+        }
         Version latest = state.latest(subject, withDeleted).orElseThrow(() -> noSubject(subject));
         return number == ApiRequest.LATEST
                 ? latest
@@ -74,12 +76,10 @@ record Scope(
         return new RegistryException(Code.NO_SUBJECT, "Subject '%s' not found.".formatted(subject));
     }
 
-    /** Half of the share is for what is stored, so that the other half can hold parsed schemas. */
-    void requireRoom(String what, long bytes) {
-        long limit = memory.admissionBytes(MemoryKind.SCHEMAS) / 2;
-        if (state.heapBytes() + bytes > limit) {
-            throw new RegistryException(
-                    Code.TOO_LARGE, MemoryBudget.rejection(MemoryKind.SCHEMAS, what, limit));
+    /** A partial index may lack the subject's latest version. */
+    void requireAllVersions(Subject subject) {
+        if (state.lacksVersionsOf(subject)) {
+            throw state.partialError();
         }
     }
 
@@ -90,7 +90,7 @@ record Scope(
         if (elapsedMs.getAsLong() > MAX_WORK_MS) {
             throw new RegistryException(
                     Code.TOO_SLOW,
-                    "comparing the schema with the subject's versions took more than %d ms: retry, or delete old versions"
+                    "reading or comparing schemas took more than %d ms: retry, ask for a shorter list, or delete old versions"
                             .formatted(MAX_WORK_MS));
         }
     }

@@ -8,7 +8,6 @@ import io.mlog.schemas.state.LogKey;
 import io.mlog.schemas.state.LogRecords;
 import io.mlog.schemas.state.RegistryException;
 import io.mlog.schemas.state.RegistryException.Code;
-import io.mlog.schemas.state.RegistryState;
 import io.mlog.schemas.state.Subject;
 import java.util.List;
 import java.util.Optional;
@@ -145,7 +144,8 @@ final class SettingRoutes {
     }
 
     private boolean hasVersions() {
-        return scope.state().subjects().stream()
+        return scope.state()
+                .subjects()
                 .filter(each -> each.equals(subject) || each.wholeContext().equals(subject))
                 .anyMatch(each -> scope.state().latest(each, false).isPresent());
     }
@@ -156,14 +156,17 @@ final class SettingRoutes {
             throw new RegistryException(
                     Code.TOO_LARGE, "the config exceeds " + MAX_CONFIG_CHARS + " characters");
         }
+        Outcome outcome =
+                Outcome.change(response, List.of(LogRecords.setting(key, fields)), change, subject);
         // In a full registry, an operator must still be able to change the mode and delete schemas.
         int growth = chars - scope.state().setting(key).map(String::length).orElse(0);
         if (isConfig()
                 ? growth > 0
                 : scope.state().setting(key).isEmpty() && !subject.equals(Subject.GLOBAL)) {
-            scope.requireRoom("the setting", 2L * growth + RegistryState.entryBytes(subject));
+            return outcome.then(
+                    scope.capacity().admitSetting(scope.principal(), key, fields.toString()));
         }
-        return Outcome.change(response, List.of(LogRecords.setting(key, fields)), change, subject);
+        return outcome;
     }
 
     private ObjectNode effective() {

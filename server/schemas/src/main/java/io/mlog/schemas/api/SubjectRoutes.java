@@ -27,7 +27,8 @@ record SubjectRoutes(Scope scope) {
         return json().names(
                         Stream.concat(
                                         Stream.of(Subject.DEFAULT_CONTEXT),
-                                        scope.state().subjects().stream()
+                                        scope.state()
+                                                .subjects()
                                                 .filter(each ->
                                                         scope.permissions()
                                                                 .may(Operation.DESCRIBE, each))
@@ -61,7 +62,8 @@ record SubjectRoutes(Scope scope) {
                 Subject.parse(
                         everywhere ? prefix.substring(ALL_CONTEXTS.length()) : prefix,
                         scope.request().context());
-        return scope.state().subjects().stream()
+        return scope.state()
+                .subjects()
                 .filter(each ->
                         (everywhere || each.context().equals(start.context()))
                                 && each.name().startsWith(start.name()))
@@ -94,6 +96,7 @@ record SubjectRoutes(Scope scope) {
         return json().numbers(
                         scope.state()
                                 .schemas()
+                                .filter(StoredSchema::hasReferences)
                                 .filter(each -> scope.state().referencedBy(each).contains(target))
                                 .filter(each ->
                                         each.versions().stream()

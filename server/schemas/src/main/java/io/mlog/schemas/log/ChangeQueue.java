@@ -94,6 +94,9 @@ public final class ChangeQueue {
         private final long deadlineMs;
         private boolean mayBeWritten;
 
+        /** The response of a change in several steps, which its first step decides. */
+        private RegistryApi.@Nullable Response begun;
+
         Change(
                 RegistryApi.Request request,
                 Supplier<Outcome> decision,
@@ -143,7 +146,8 @@ public final class ChangeQueue {
         }
 
         private void append(Outcome outcome, TopicId topicId, long endOffset) {
-            RegistryApi.Response response = new RegistryApi.Response(200, outcome.body());
+            RegistryApi.Response response =
+                    begun != null ? begun : new RegistryApi.Response(200, outcome.body());
             if (outcome.records().isEmpty()) {
                 end(response);
                 return;
@@ -168,8 +172,13 @@ public final class ChangeQueue {
                             worker.thread()),
                     _ -> {
                         // The read records the new schema's ID as stored.
-                        var _ = follower.catchUp();
-                        end(response);
+                        var _ = follower.catchUp().thenRun(outcome.stored());
+                        if (outcome.continues()) {
+                            begun = response;
+                            attempt();
+                        } else {
+                            end(response);
+                        }
                     });
         }
 

@@ -8,11 +8,15 @@ import io.mlog.schemas.state.LogRecords;
 import io.mlog.schemas.state.RegistryException;
 import io.mlog.schemas.state.RegistryException.Code;
 import io.mlog.schemas.state.RegistryState;
+import io.mlog.schemas.state.SchemaText;
+import io.mlog.schemas.state.StoredSchema;
+import io.mlog.schemas.state.Version;
 import io.mlog.services.FindingReport;
 import io.mlog.services.Timer;
 import io.mlog.services.TopicLoads;
 import java.util.Map;
 import java.util.Objects;
+import java.util.OptionalLong;
 import java.util.concurrent.CompletableFuture;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -38,7 +42,7 @@ public final class LogFollower {
     private final RegistryLog log;
     private final Worker worker;
     private final RegistryState state;
-    private final long maxBytes;
+    private final TextReader texts;
     private final Runnable changed;
     private final RecordedIds ids;
     private final TopicLoads loads;
@@ -50,6 +54,12 @@ public final class LogFollower {
     private int unreadable;
     private Timer.@Nullable Cancellable refresh;
     private @Nullable RegistryException lastFailure;
+    private volatile @Nullable RegistryException partial;
+
+    /**
+     * A version whose record was missing before this round. Usually a newer one has replaced it.
+     */
+    private @Nullable Version missing;
 
     /**
      * Callers that arrive during a round need the next one, since a read may already be under way.
@@ -61,23 +71,21 @@ public final class LogFollower {
     /**
      * Reads nothing yet.
      *
-     * @param maxBytes the state's size at which reading stops, since any producer may fill the
-     *     topic
      * @param changed called after the state has changed
      */
-    public LogFollower(
-            RegistryLog log, Worker worker, RegistryState state, long maxBytes, Runnable changed) {
+    public LogFollower(RegistryLog log, Worker worker, RegistryState state, Runnable changed) {
         this.log = log;
         this.worker = worker;
         this.state = state;
-        this.maxBytes = maxBytes;
+        this.texts =
+                new TextReader(
+                        log,
+                        () -> {
+                            var _ = catchUp();
+                        });
         this.loads = new TopicLoads(log.topic(), "schemas", worker.timer());
         this.ids = new RecordedIds(log, worker, state);
-        this.changed =
-                () -> {
-                    ids.stateChanged();
-                    changed.run();
-                };
+        this.changed = changed;
     }
 
     /**
@@ -90,6 +98,20 @@ public final class LogFollower {
     /** Reports a read of the topic that fails or does not finish. Any thread. */
     public void report(FindingReport report) {
         loads.report(report);
+        RegistryException error = partial;
+        if (error != null) {
+            report.topic(
+                    FindingReport.Level.PROBLEM,
+                    "STATE_NOT_LOADED",
+                    log.topic(),
+                    1,
+                    "In %s, %s.".formatted(log.topic(), error.getMessage()));
+        }
+    }
+
+    /** See {@link TextReader}. */
+    public SchemaText readText(StoredSchema schema) {
+        return texts.read(schema);
     }
 
     /** Whether the state was complete at some time, so that what it contains can be served. */
@@ -123,11 +145,18 @@ public final class LogFollower {
 
     /**
      * As {@link #catchUp}, but fails at once if the last attempt failed; it tries again meanwhile.
+     * It also fails if the index is partial, and so cannot tell that a schema does not exist.
      */
     public CompletableFuture<Void> catchUpUnlessFailing() {
         RegistryException failure = lastFailure;
         CompletableFuture<Void> caughtUp = catchUp();
-        return failure == null ? caughtUp : CompletableFuture.failedFuture(failure);
+        return failure != null
+                ? CompletableFuture.failedFuture(failure)
+                : caughtUp.thenRun(() -> {
+                    if (state.isPartial()) {
+                        throw state.partialError();
+                    }
+                });
     }
 
     private void begin() {
@@ -135,6 +164,7 @@ public final class LogFollower {
         nextRound = null;
         loads.reading(PARTITION);
         ids.beforeRead();
+        missing = texts.takeMissing();
         read(worker.nowMs() + PATIENCE_MS);
     }
 
@@ -174,18 +204,13 @@ public final class LogFollower {
             return;
         }
         topicId = page.topicId();
-        boolean fits = apply(page);
+        texts.leaderResponded();
+        apply(page);
         if (!page.records().isEmpty()) {
             changed.run();
         }
-        if (!fits) {
-            loaded = false;
-            end(
-                    new RegistryException(
-                            Code.STORE_FAILED,
-                            "the schemas in topic %s need more than the %d bytes of memory that this broker has for them: raise its MLOG_HEAP"
-                                    .formatted(log.topic(), maxBytes)));
-        } else if (page.last()) {
+        if (page.last() && !rewinds()) {
+            partial = state.isPartial() ? state.partialError() : null;
             loaded = true;
             ids.afterRead();
             end(null);
@@ -194,13 +219,29 @@ public final class LogFollower {
         }
     }
 
-    private boolean apply(RegistryLog.Page page) {
+    /** At the end of the log, goes back if the index has too many or too few records. */
+    private boolean rewinds() {
+        if (missing != null && missing.schema().versions().contains(missing)) {
+            LOG.warn(
+                    "the schema registry reads {} again, because its record at offset {} was removed",
+                    log.topic(),
+                    missing.offset());
+            reset(0);
+            return true;
+        }
+        OptionalLong leftOut = state.resume();
+        if (leftOut.isPresent()) {
+            nextOffset = leftOut.getAsLong();
+            loaded = false;
+        }
+        return leftOut.isPresent();
+    }
+
+    private void apply(RegistryLog.Page page) {
         for (FetchedRecord record : page.records()) {
-            if (state.heapBytes() > maxBytes) {
-                return false;
-            }
+
             try {
-                LogRecords.apply(record.key(), record.value(), state);
+                LogRecords.apply(record.offset(), record.key(), record.value(), state);
             } catch (IllegalArgumentException malformed) {
                 if (++unreadable <= LOGGED_RECORDS) {
                     LOG.warn(
@@ -216,7 +257,6 @@ public final class LogFollower {
             nextOffset = record.offset() + 1;
         }
         nextOffset = page.nextOffset();
-        return true;
     }
 
     /** Records were deleted, or the topic was replaced by a shorter one. */

@@ -1,11 +1,8 @@
 package io.mlog.schemas.log;
 
 import io.mlog.schemas.state.RegistryState;
-import io.mlog.schemas.state.StoredSchema;
 import java.util.HashMap;
 import java.util.Map;
-import java.util.stream.Collectors;
-import org.jspecify.annotations.Nullable;
 
 /**
  * Keeps the IDs in the cluster metadata in step with the topic, and detects lost schemas. A topic
@@ -18,7 +15,6 @@ final class RecordedIds {
     private final RegistryState state;
 
     private Map<String, Integer> expected = Map.of();
-    private @Nullable Map<String, Integer> newest;
     private boolean reserving;
     private boolean storing;
     private volatile Map<String, Integer> lost = Map.of();
@@ -39,13 +35,12 @@ final class RecordedIds {
         expected = log.storedIds();
     }
 
-    void stateChanged() {
-        newest = null;
-    }
-
-    /** The state is complete. A failed update of the metadata is repeated after the next read. */
+    /** The state is current. A failed update of the metadata is repeated after the next read. */
     void afterRead() {
         reserve();
+        if (state.isPartial()) {
+            return;
+        }
         Map<String, Integer> missing = new HashMap<>(expected);
         missing.entrySet().removeIf(each -> state.accountsFor(each.getKey(), each.getValue()));
         lost = Map.copyOf(missing);
@@ -57,7 +52,7 @@ final class RecordedIds {
     /** Reserves the IDs that an earlier release, a mirror or another registry has written. */
     private void reserve() {
         Map<String, Integer> missing = new HashMap<>();
-        for (String context : state.contexts()) {
+        for (String context : state.markedContexts()) {
             if (state.highestId(context) > log.highestReserved(context)) {
                 missing.put(context, state.highestId(context));
             }
@@ -69,14 +64,9 @@ final class RecordedIds {
     }
 
     private void store() {
-        if (newest == null) {
-            newest =
-                    state.schemas()
-                            .collect(
-                                    Collectors.toMap(
-                                            StoredSchema::context, StoredSchema::id, Math::max));
-        }
-        Map<String, Integer> next = new HashMap<>(newest);
+        Map<String, Integer> next = new HashMap<>();
+        state.contexts()
+                .forEach(context -> next.put(context, state.schemas(context).getLast().id()));
         next.putAll(lost);
         if (!next.equals(expected)) {
             storing = true;

@@ -1,16 +1,19 @@
 package io.mlog.schemas.log;
 
 import io.mlog.model.TopicId;
+import io.mlog.protocol.Bytes;
 import io.mlog.protocol.FetchedRecord;
 import io.mlog.protocol.NewRecord;
 import io.mlog.services.RegistryApi;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 
 /**
- * The registry's topic and its leader, as one broker reaches them. Methods do not block. Futures
- * complete on any thread within seconds, and fail with {@link io.mlog.model.MlogException}.
+ * The registry's topic and its leader, as one broker reaches them. Methods do not block, unless
+ * they say so. Futures complete on any thread within seconds, and fail with {@link
+ * io.mlog.model.MlogException}.
  */
 public interface RegistryLog {
     /** How long {@link #forward} waits for the leader's response. */
@@ -31,6 +34,25 @@ public interface RegistryLog {
 
     /** Fails with OFFSET_OUT_OF_RANGE if the log does not have the offset. */
     CompletableFuture<Page> read(long offset);
+
+    /**
+     * The value at that offset of this broker's replica, which may be outdated or have diverged.
+     * Empty if it cannot be read for any reason. Blocks on the disk.
+     */
+    Optional<Bytes> valueInReplica(long offset);
+
+    /**
+     * The value at that offset of the leader's log; empty if the record was removed. Blocks for at
+     * most a few seconds.
+     *
+     * @throws io.mlog.model.MlogException if the leader cannot be read
+     */
+    Optional<Bytes> valueAtLeader(long offset);
+
+    /**
+     * Whether the metadata version still allows brokers that keep all texts in memory. Any thread.
+     */
+    boolean allowsLegacyBrokers();
 
     /** The log start offset. */
     CompletableFuture<Long> startOffset();

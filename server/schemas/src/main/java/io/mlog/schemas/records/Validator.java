@@ -162,7 +162,7 @@ public final class Validator implements ValueValidation {
         BatchValidation.Accepted result =
                 new BatchValidation.Accepted(
                         use.full ? checkable(schema.get()) : null,
-                        use.full && schema.get().content().type().equals(SchemaText.JSON));
+                        use.full && schema.get().type().equals(SchemaText.JSON));
         if (accepted.size() >= MAX_ACCEPTED) {
             accepted.clear();
         }

@@ -3,23 +3,29 @@ package io.mlog.schemas.state;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
 import io.mlog.formats.ParsedSchema;
-import io.mlog.protocol.Bytes;
+import java.nio.ByteBuffer;
 
-/** Hashes by which two spellings of a schema are recognized, without keeping them parsed. */
-public record Fingerprint(Bytes identity, Bytes normalized) {
-    /** Of a stored text that cannot be parsed. It equals no valid schema's. */
-    static final Fingerprint INVALID = new Fingerprint(Bytes.EMPTY, Bytes.EMPTY);
+/**
+ * Hashes that tell different schemas apart without keeping them parsed. Two spellings of a schema
+ * always match, and other schemas rarely do. No hash is 0.
+ */
+public record Fingerprint(int identity, int normalized) {
+    /**
+     * Of a stored text that cannot be parsed. It matches no valid schema's, whose hashes are odd.
+     */
+    static final Fingerprint INVALID = new Fingerprint(2, 2);
 
     public static Fingerprint of(ParsedSchema schema) {
         return new Fingerprint(hash(schema.identity()), hash(schema.normalized()));
     }
 
-    private static Bytes hash(String text) {
-        return Bytes.of(SchemaText.digest("SHA-256").digest(text.getBytes(UTF_8)));
+    private static int hash(String text) {
+        return ByteBuffer.wrap(SchemaText.algorithm("SHA-256").digest(text.getBytes(UTF_8)))
+                        .getInt()
+                | 1;
     }
 
-    public boolean matches(Fingerprint other, boolean normalize) {
-        return identity.equals(other.identity)
-                || (normalize && normalized.equals(other.normalized));
+    boolean matches(StoredSchema other, boolean normalize) {
+        return identity == other.identityHash || (normalize && normalized == other.normalizedHash);
     }
 }

@@ -23,21 +23,23 @@ public final class HighestIds {
     public void note(@Nullable Bytes key, @Nullable Bytes value) {
         RegistryState ofRecord = new RegistryState();
         try {
-            LogRecords.apply(key, value, ofRecord);
+            LogRecords.apply(0, key, value, ofRecord);
         } catch (IllegalArgumentException unreadable) {
             // The registry skips this record too, but still counts an ID that it has read.
         }
-        ofRecord.contexts()
+        ofRecord.markedContexts()
                 .forEach(context -> highest.noteId(context, ofRecord.highestId(context)));
     }
 
     /** The records that make the registry continue far above these IDs. */
     public List<NewRecord> raised() {
         RegistryState raised = new RegistryState();
-        for (String context : highest.contexts()) {
+        for (String context : highest.markedContexts()) {
             int id = Math.max(0, highest.highestId(context));
             raised.noteId(context, id + Math.min(SKIPPED, (Integer.MAX_VALUE - id) / 2));
         }
-        return raised.contexts().stream().map(each -> LogRecords.highestId(raised, each)).toList();
+        return raised.markedContexts().stream()
+                .map(each -> LogRecords.highestId(raised, each))
+                .toList();
     }
 }

@@ -4,6 +4,7 @@ import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.JsonNodeFactory;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.mlog.protocol.Bytes;
+import java.util.Comparator;
 import java.util.Optional;
 import java.util.stream.Stream;
 
@@ -13,7 +14,7 @@ import java.util.stream.Stream;
  * @param subject {@link Subject#GLOBAL} for a key without one
  * @param version 0 unless the type is {@code SCHEMA}
  */
-public record LogKey(Type type, Subject subject, int version) {
+public record LogKey(Type type, Subject subject, int version) implements Comparable<LogKey> {
     /** The values of {@code keytype} that have a meaning here. */
     public enum Type {
         SCHEMA,
@@ -26,6 +27,11 @@ public record LogKey(Type type, Subject subject, int version) {
 
     /** Other registries skip NOOP records, and a mirror copies this one with the schemas. */
     private static final String HIGHEST_ID = "__mlog_highest_id";
+
+    private static final Comparator<LogKey> ORDER =
+            Comparator.comparing(LogKey::type)
+                    .thenComparing(LogKey::subject)
+                    .thenComparingInt(LogKey::version);
 
     public static LogKey of(Subject subject, int version) {
         return new LogKey(Type.SCHEMA, subject, version);
@@ -51,6 +57,11 @@ public record LogKey(Type type, Subject subject, int version) {
                 .filter(type -> type.name().equals(json.path("keytype").textValue()))
                 .findFirst()
                 .map(type -> new LogKey(type, subject, type == Type.SCHEMA ? version : 0));
+    }
+
+    @Override
+    public int compareTo(LogKey other) {
+        return ORDER.compare(this, other);
     }
 
     /** Compaction compares bytes, so the order of the fields is part of the format. */

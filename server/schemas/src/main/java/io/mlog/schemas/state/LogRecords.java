@@ -10,24 +10,24 @@ import io.mlog.protocol.Bytes;
 import io.mlog.protocol.NewRecord;
 import java.io.IOException;
 import java.nio.ByteBuffer;
+import java.util.ArrayList;
 import java.util.Base64;
+import java.util.Iterator;
 import java.util.List;
 import java.util.Optional;
 import java.util.UUID;
-import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /** Converts between the records of the registry's topic and changes of a {@link RegistryState}. */
 public final class LogRecords {
-    private static final int MAX_RECORD_BYTES = 8 << 20;
+    /** A record with a larger key or value is skipped. */
+    public static final int MAX_RECORD_BYTES = 8 << 20;
 
     private LogRecords() {}
 
     /** A new version, or the soft delete of one. */
-    public static NewRecord version(Version version) {
-        LogKey key = LogKey.of(version.subject(), version.number());
-        StoredSchema schema = version.schema();
-        SchemaText content = schema.content();
+    public static NewRecord version(
+            LogKey key, StoredSchema schema, SchemaText content, boolean deleted) {
         ObjectNode json =
                 object().put("subject", key.subject().toString())
                         .put("version", key.version())
@@ -37,7 +37,7 @@ public final class LogRecords {
         if (content.hasMetadataOrRules() || !schema.guid().equals(content.guid())) {
             json.put("md5", md5(schema.guid()));
         }
-        return record(key, json.put("schema", content.text()).put("deleted", version.deleted()));
+        return record(key, json.put("schema", content.text()).put("deleted", deleted));
     }
 
     private static byte[] md5(UUID guid) {
@@ -79,9 +79,20 @@ public final class LogRecords {
 
     /** A tombstone for every spelling of the key that the topic has. */
     public static List<NewRecord> tombstones(RegistryState state, LogKey key) {
-        return Stream.concat(state.otherSpellings(key).stream(), Stream.of(key.bytes()))
-                .map(bytes -> new NewRecord(bytes, null, List.of()))
-                .toList();
+        List<NewRecord> records = new ArrayList<>();
+        long bytes = 0;
+        for (Iterator<Bytes> others = state.otherSpellings(key).iterator(); others.hasNext(); ) {
+            records.add(new NewRecord(others.next(), null, List.of()));
+            bytes += records.getLast().sizeBytes();
+            if (bytes > MAX_RECORD_BYTES) {
+                throw new RegistryException(
+                        RegistryException.Code.TOO_LARGE,
+                        "another program has written this key in more than %d bytes of different spellings: delete it with that program"
+                                .formatted(MAX_RECORD_BYTES));
+            }
+        }
+        records.add(new NewRecord(key.bytes(), null, List.of()));
+        return records;
     }
 
     private static NewRecord record(LogKey key, ObjectNode value) {
@@ -94,7 +105,7 @@ public final class LogRecords {
         NewRecord record = NewRecord.of(key.bytes(), Bytes.utf8(json));
         try {
             // If a replay skipped an acknowledged record, its ID would be given out again.
-            apply(record.key(), record.value(), new RegistryState());
+            apply(0, record.key(), record.value(), new RegistryState());
         } catch (IllegalArgumentException unreadable) {
             throw new RegistryException(
                     RegistryException.Code.INVALID_SCHEMA,
@@ -112,7 +123,8 @@ public final class LogRecords {
      *
      * @throws IllegalArgumentException with the reason if it is unreadable; the state is unchanged
      */
-    public static void apply(@Nullable Bytes keyBytes, @Nullable Bytes value, RegistryState state) {
+    public static void apply(
+            long offset, @Nullable Bytes keyBytes, @Nullable Bytes value, RegistryState state) {
         if (keyBytes == null) {
             throw new IllegalArgumentException("it has no key");
         }
@@ -125,29 +137,33 @@ public final class LogRecords {
         if (value == null) {
             state.remove(key);
         } else {
-            apply(key, parse("value", value), state);
+            apply(offset, key, parse("value", value), state);
         }
         if (!keyBytes.equals(key.bytes())) {
-            state.noteSpelling(key, Bytes.of(keyBytes.toByteArray()));
+            state.noteSpelling(offset, key, keyBytes);
         }
     }
 
-    private static void apply(LogKey key, ObjectNode value, RegistryState state) {
+    private static void apply(long offset, LogKey key, ObjectNode value, RegistryState state) {
         switch (key.type()) {
-            case SCHEMA -> putVersion(key, value, state);
-            case CONFIG, MODE ->
-                    state.putSetting(
-                            key, value.without(List.of("subject", "offset", "ts")).toString());
+            case SCHEMA -> putVersion(offset, key, value, state);
+            case CONFIG, MODE -> state.putSetting(offset, key, settingOf(value));
             case DELETE_SUBJECT -> state.softDelete(key.subject(), value.path("version").asInt());
-            case CLEAR_SUBJECT -> state.removeSoftDeleted(key.subject());
-            case NOOP -> {
-                state.noteId(key.subject().context(), value.path("highestId").asInt());
-                state.noteRemoved(key.subject().context(), value.path("lostId").asInt());
-            }
+            case CLEAR_SUBJECT -> state.removeSoftDeleted(offset, key.subject());
+            case NOOP ->
+                    state.noteRecordedIds(
+                            key.subject().context(),
+                            value.path("highestId").asInt(),
+                            value.path("lostId").asInt());
         }
     }
 
-    private static void putVersion(LogKey key, JsonNode value, RegistryState state) {
+    /** What the state keeps of a config or a mode. */
+    static String settingOf(ObjectNode value) {
+        return value.without(List.of("subject", "offset", "ts")).toString();
+    }
+
+    private static void putVersion(long offset, LogKey key, JsonNode value, RegistryState state) {
         int id = value.path("id").asInt(-1);
         if (key.subject().isWholeContext() || key.version() < 1 || id < 0) {
             throw new IllegalArgumentException("it lacks a subject, a version or an ID");
@@ -161,6 +177,7 @@ public final class LogRecords {
             throw new IllegalArgumentException(invalid.getMessage(), invalid);
         }
         state.putVersion(
+                offset,
                 key,
                 id,
                 storedGuid(value).orElseGet(content::guid),
@@ -168,7 +185,16 @@ public final class LogRecords {
                 value.path("deleted").asBoolean());
     }
 
-    private static Optional<UUID> storedGuid(JsonNode value) {
+    /** The schema in a record's value; empty if it has none. */
+    public static Optional<SchemaText> content(Bytes value) {
+        try {
+            return Optional.of(SchemaText.read(parse("value", value)));
+        } catch (IllegalArgumentException | RegistryException unreadable) {
+            return Optional.empty();
+        }
+    }
+
+    static Optional<UUID> storedGuid(JsonNode value) {
         try {
             ByteBuffer md5 =
                     ByteBuffer.wrap(Base64.getDecoder().decode(value.path("md5").asText("")));
@@ -180,7 +206,7 @@ public final class LogRecords {
         }
     }
 
-    private static ObjectNode parse(String part, Bytes json) {
+    static ObjectNode parse(String part, Bytes json) {
         if (json.length() > MAX_RECORD_BYTES) {
             throw new IllegalArgumentException(
                     "its %s exceeds %d bytes".formatted(part, MAX_RECORD_BYTES));

@@ -17,6 +17,7 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.atomic.AtomicLong;
+import java.util.function.LongSupplier;
 
 /**
  * Parses schemas on demand, and keeps the recently used ones in the memory that the texts leave. A
@@ -28,7 +29,14 @@ public final class ParsedSchemas {
 
     private static final long MEMORY_WAIT_MS = 500;
 
+    /** Optional parsing may take a second at once, and a tenth of the thread's time overall. */
+    private static final int SPARE_MS = 1000;
+
+    private static final int SPARE_RATIO = 10;
+
     private final RegistryState state;
+    private final TextCache texts;
+    private final LongSupplier nowMs;
     private final MemoryBudget memory;
     private final Runnable forgotten;
     private final Map<StoredSchema, ParsedSchema> recent = new LinkedHashMap<>(16, 0.75f, true);
@@ -38,10 +46,21 @@ public final class ParsedSchemas {
 
     private long removals;
 
+    /** When the time of all optional parsing will be paid off. */
+    private long spentUntilMs;
+
     /**
      * @param forgotten called when others must release the parsed schemas that they keep
      */
-    public ParsedSchemas(RegistryState state, MemoryBudget memory, Runnable forgotten) {
+    public ParsedSchemas(
+            RegistryState state,
+            TextCache texts,
+            MemoryBudget memory,
+            LongSupplier nowMs,
+            Runnable forgotten) {
+        this.texts = texts;
+        this.nowMs = nowMs;
+        this.spentUntilMs = nowMs.getAsLong();
         this.state = state;
         this.memory = memory;
         this.forgotten = forgotten;
@@ -55,6 +74,7 @@ public final class ParsedSchemas {
     public void stateChanged() {
         if (removals != state.removals()) {
             removals = state.removals();
+            texts.forgetRemoved();
             recent.clear();
             heapBytes.set(0);
             forgotten.run();
@@ -70,7 +90,7 @@ public final class ParsedSchemas {
     public ParsedSchema of(StoredSchema schema) {
         ParsedSchema parsed = recent.get(schema);
         if (parsed == null) {
-            parsed = parse(schema.context(), schema.content());
+            parsed = parse(schema.context(), texts.of(schema));
             requireRoom(parsed, memory.shareBytes(MemoryKind.SCHEMAS));
             recent.put(schema, parsed);
             heapBytes.addAndGet(parsed.heapBytes());
@@ -86,26 +106,51 @@ public final class ParsedSchemas {
         return parsed;
     }
 
-    /** Parses the schema only the first time. */
-    public Fingerprint fingerprint(StoredSchema schema) {
-        Fingerprint known = schema.fingerprint;
-        if (known == null) {
-            try {
-                known = Fingerprint.of(of(schema));
-            } catch (RegistryException invalid) {
-                known = Fingerprint.INVALID;
-            }
-            schema.fingerprint = known;
+    /** See {@link TextCache#of}. Parsed schemas make room for the text. */
+    public SchemaText text(StoredSchema schema) {
+        SchemaText content = texts.of(schema);
+        evict();
+        return content;
+    }
+
+    /**
+     * Whether the schema has that fingerprint. Parses it only the first time, and does not cache
+     * it.
+     */
+    public boolean matches(StoredSchema schema, Fingerprint wanted, boolean normalize) {
+        if (!hasFingerprint(schema)) {
+            long beganMs = nowMs.getAsLong();
+            Fingerprint own = fingerprint(schema);
+            schema.identityHash = own.identity();
+            schema.normalizedHash = own.normalized();
+            spentUntilMs =
+                    Math.max(spentUntilMs, beganMs) + SPARE_RATIO * (nowMs.getAsLong() - beganMs);
         }
-        return known;
+        return wanted.matches(schema, normalize);
+    }
+
+    private Fingerprint fingerprint(StoredSchema schema) {
+        try {
+            ParsedSchema parsed = recent.get(schema);
+            return Fingerprint.of(parsed != null ? parsed : parse(schema.context(), text(schema)));
+        } catch (RegistryException invalid) {
+            return Fingerprint.INVALID;
+        }
     }
 
     public boolean hasFingerprint(StoredSchema schema) {
-        return schema.fingerprint != null;
+        return schema.identityHash != 0;
     }
 
-    private void evict() {
-        long limit = memory.shareBytes(MemoryKind.SCHEMAS) - state.heapBytes();
+    /** Whether a search may compute a fingerprint that it can do without. */
+    public boolean hasSpareTime() {
+        return spentUntilMs - nowMs.getAsLong() < SPARE_MS * SPARE_RATIO;
+    }
+
+    /** Shrinks both caches to the memory that they may use now. */
+    public void evict() {
+        texts.evict();
+        long limit = texts.roomBytes() - texts.heapBytes();
         Iterator<ParsedSchema> oldest = recent.values().iterator();
         boolean evicts = heapBytes() > limit && recent.size() > 1;
         while (heapBytes() > limit && recent.size() > 1) {
@@ -130,7 +175,8 @@ public final class ParsedSchemas {
         requireSize("the schema", content.text().length(), Limits.SCHEMA_BYTES);
         long bytes = content.text().getBytes(UTF_8).length;
         requireSize("the schema", bytes, Limits.SCHEMA_BYTES);
-        List<Import> imports = new ReferenceWalk(state, content.type()).importsOf(context, content);
+        List<Import> imports =
+                new ReferenceWalk(state, texts, content.type()).importsOf(context, content);
         bytes += imports.stream().mapToLong(each -> each.text().length()).sum();
         requireSize("the schema with its references", bytes, Limits.BYTES_WITH_REFERENCES);
         try (WorkMemory work = new WorkMemory(memory, MEMORY_WAIT_MS)) {

@@ -9,7 +9,11 @@ import java.util.Set;
 
 /** Collects what one schema references, directly or indirectly. One use. */
 final class ReferenceWalk {
+    /** More than the texts, metadata and rules of any references that are within the limits. */
+    private static final int MAX_READ_BYTES = 6 * Limits.BYTES_WITH_REFERENCES;
+
     private final RegistryState state;
+    private final TextCache texts;
     private final String type;
 
     /** The first version with a name counts; references that form a cycle end there too. */
@@ -17,7 +21,10 @@ final class ReferenceWalk {
 
     private final List<Import> imports = new ArrayList<>();
 
-    ReferenceWalk(RegistryState state, String type) {
+    private long readBytes;
+
+    ReferenceWalk(RegistryState state, TextCache texts, String type) {
+        this.texts = texts;
         this.state = state;
         this.type = type;
     }
@@ -33,8 +40,16 @@ final class ReferenceWalk {
                                     .formatted(Limits.REFERENCES));
                 }
                 StoredSchema target = target(context, reference);
-                importsOf(target.context(), target.content());
-                imports.add(new Import(reference.name(), target.content().text()));
+                readBytes += target.contentBytes();
+                if (readBytes > MAX_READ_BYTES) {
+                    throw new RegistryException(
+                            RegistryException.Code.TOO_LARGE,
+                            "the schema with its references exceeds the limit of %d bytes"
+                                    .formatted(Limits.BYTES_WITH_REFERENCES));
+                }
+                SchemaText imported = texts.of(target);
+                importsOf(target.context(), imported);
+                imports.add(new Import(reference.name(), imported.text()));
             }
         }
         return imports;
@@ -43,7 +58,7 @@ final class ReferenceWalk {
     private StoredSchema target(String context, SchemaText.Reference reference) {
         Version version =
                 state.version(reference.subjectIn(context), reference.version()).orElse(null);
-        if (version == null || !version.schema().content().type().equals(type)) {
+        if (version == null || !version.schema().type().equals(type)) {
             throw new RegistryException(
                     RegistryException.Code.INVALID_SCHEMA,
                     "invalid schema: the reference '%s' names version %d of subject '%s', which %s"

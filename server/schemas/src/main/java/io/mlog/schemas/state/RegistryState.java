@@ -1,76 +1,136 @@
 package io.mlog.schemas.state;
 
 import io.mlog.protocol.Bytes;
-import java.util.ArrayList;
+import io.mlog.schemas.state.RegistryException.Code;
+import io.mlog.services.MemoryKind;
 import java.util.Collections;
-import java.util.HashMap;
-import java.util.LinkedHashMap;
-import java.util.LinkedHashSet;
+import java.util.Comparator;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
-import java.util.NavigableMap;
-import java.util.Objects;
 import java.util.Optional;
+import java.util.OptionalLong;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.UUID;
+import java.util.function.BiConsumer;
 import java.util.function.Predicate;
+import java.util.stream.IntStream;
 import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
 
 /**
- * What the records of the registry's topic add up to. It changes only through {@link
- * LogRecords#apply}, so every broker that has read up to an offset has the same state. Owned by the
- * registry's thread.
+ * The index of the registry's topic: what its records add up to, without the schemas' texts. It
+ * changes only through {@link LogRecords#apply}. Owned by the registry's thread.
+ *
+ * <p>Any producer may fill the topic, so the index has a maximum size. Beyond it, the index is
+ * <em>partial</em>: it leaves out new versions, but still applies deletes and counts all IDs.
  */
 public final class RegistryState {
-    /** The heap of a map entry with its key, beyond the characters. */
-    private static final int ENTRY_BYTES = 300;
+    /** A mode is not longer. It must stay changeable, because it can forbid deletes. */
+    private static final int SHORT_SETTING_CHARS = 64;
 
-    private final NavigableMap<Subject, NavigableMap<Integer, Version>> subjects = new TreeMap<>();
+    private final long maxBytes;
+    private final BiConsumer<StoredSchema, SchemaText> added;
+
+    private final SortedList<Version> versions =
+            new SortedList<>(
+                    Comparator.comparing(Version::subject).thenComparingInt(Version::number));
 
     /** More than one schema has an ID only if another program wrote the topic; the first counts. */
-    private final Map<Id, List<StoredSchema>> byId = new LinkedHashMap<>();
+    private final SortedList<StoredSchema> byId =
+            new SortedList<>(
+                    Comparator.comparing(StoredSchema::context).thenComparingInt(StoredSchema::id));
 
-    private final Map<UUID, List<StoredSchema>> byGuid = new HashMap<>();
-    private final NavigableMap<String, Integer> highestIds = new TreeMap<>();
-    private final Map<String, Integer> highestRemovedIds = new HashMap<>();
-    private final Map<LogKey, String> settings = new HashMap<>();
-    private final Map<LogKey, Set<Bytes>> spellings = new HashMap<>();
-    private long heapBytes;
+    private final SortedList<StoredSchema> byGuid =
+            new SortedList<>(Comparator.comparing(StoredSchema::guid));
+
+    /** Maps each name to the instance that the context's entries share. */
+    private final Map<String, String> contexts = new TreeMap<>();
+
+    private final IdMarks marks = new IdMarks();
+    private final Map<LogKey, String> settings = new TreeMap<>();
+    private final Spellings spellings = new Spellings();
+    private Footprint footprint = Footprint.NONE;
     private long removals;
+    private @Nullable LeftOut leftOut;
+    private long resumedOffset;
+    private long lastClearOffset = -1;
 
-    private record Id(String context, int number) {}
+    /** The first record that was left out, and the indexed entries that such records concern. */
+    private record LeftOut(long offset, Set<Subject> subjects, Set<StoredSchema> referenced) {}
+
+    /** For a few records. */
+    public RegistryState() {
+        this(Integer.MAX_VALUE, (_, _) -> {});
+    }
+
+    /**
+     * @param added receives the content of each new schema
+     */
+    public RegistryState(long maxBytes, BiConsumer<StoredSchema, SchemaText> added) {
+        this.maxBytes = maxBytes;
+        this.added = added;
+    }
 
     /** In the order of their names, including those whose versions are all soft-deleted. */
-    public Set<Subject> subjects() {
-        return Collections.unmodifiableSet(subjects.keySet());
+    public Stream<Subject> subjects() {
+        List<Version> all = versions.all();
+        return IntStream.range(0, all.size())
+                .filter(i -> i == 0 || !all.get(i).subject().equals(all.get(i - 1).subject()))
+                .mapToObj(i -> all.get(i).subject());
     }
 
     /** The oldest first. */
     public List<Version> versions(Subject subject, boolean withDeleted) {
-        return versionsOf(subject).values().stream()
-                .filter(each -> withDeleted || !each.deleted())
-                .toList();
+        return versionsOf(subject).stream().filter(each -> withDeleted || !each.deleted()).toList();
     }
 
     /** Also if it is soft-deleted. */
     public Optional<Version> version(Subject subject, int number) {
-        return Optional.ofNullable(versionsOf(subject).get(number));
-    }
-
-    public Optional<Version> latest(Subject subject, boolean withDeleted) {
-        return versionsOf(subject).descendingMap().values().stream()
-                .filter(each -> withDeleted || !each.deleted())
+        return versions
+                .range(each ->
+                        each.subject().equals(subject)
+                                ? Integer.compare(each.number(), number)
+                                : each.subject().compareTo(subject))
+                .stream()
                 .findFirst();
     }
 
-    private NavigableMap<Integer, Version> versionsOf(Subject subject) {
-        return subjects.getOrDefault(subject, Collections.emptyNavigableMap());
+    public Optional<Version> latest(Subject subject, boolean withDeleted) {
+        List<Version> all = versionsOf(subject);
+        for (int i = all.size() - 1; i >= 0; i--) {
+            if (withDeleted || !all.get(i).deleted()) {
+                return Optional.of(all.get(i));
+            }
+        }
+        return Optional.empty();
+    }
+
+    private List<Version> versionsOf(Subject subject) {
+        return versions.range(each -> each.subject().compareTo(subject));
+    }
+
+    /** In the order of their IDs. Lists of schemas are valid until the next change. */
+    public List<StoredSchema> schemas(String context) {
+        return byId.range(each -> each.context().compareTo(context));
     }
 
     /** Usually one; more if another program gave the ID to several texts. */
     public List<StoredSchema> schemas(String context, int id) {
-        return byId.getOrDefault(new Id(context, id), List.of());
+        return byId.range(each ->
+                each.context().equals(context)
+                        ? Integer.compare(each.id(), id)
+                        : each.context().compareTo(context));
+    }
+
+    /** One for each ID that the schema has. */
+    public List<StoredSchema> schemas(UUID guid) {
+        return byGuid.range(each -> each.guid().compareTo(guid));
+    }
+
+    public Stream<StoredSchema> schemas() {
+        return byId.all().stream();
     }
 
     /**
@@ -87,35 +147,36 @@ public final class RegistryState {
                 .or(() -> schemas(context, id).stream().findFirst());
     }
 
-    /** One for each ID that the schema has. */
-    public List<StoredSchema> schemas(UUID guid) {
-        return byGuid.getOrDefault(guid, List.of());
-    }
-
-    public Stream<StoredSchema> schemas() {
-        return byId.values().stream().flatMap(List::stream);
-    }
-
     /** The versions that a schema references directly, as far as they exist. */
     public List<Version> referencedBy(StoredSchema schema) {
-        return schema.content().references().stream()
-                .flatMap(each -> version(each.subjectIn(schema.context()), each.version()).stream())
+        return schema.references().stream()
+                .flatMap(each -> version(each.subject(), each.version()).stream())
                 .toList();
     }
 
-    /** The contexts that have ever had a schema. */
+    /** The contexts that have a schema. */
     public Set<String> contexts() {
-        return Collections.unmodifiableSet(highestIds.keySet());
+        return Collections.unmodifiableSet(contexts.keySet());
     }
 
-    /** Including hard-deleted schemas; 0 if there were none. */
+    /** The contexts whose {@link #highestId}s together cover every ID; see {@link IdMarks}. */
+    public Set<String> markedContexts() {
+        return marks.contexts();
+    }
+
+    /** No schema of the context has had a higher ID, including hard-deleted ones. */
     public int highestId(String context) {
-        return highestIds.getOrDefault(context, 0);
+        return marks.highest(context);
     }
 
     /** Whether the topic has the schema, or a record that may have deleted it. */
     public boolean accountsFor(String context, int id) {
-        return !schemas(context, id).isEmpty() || id <= highestRemovedIds.getOrDefault(context, 0);
+        return !schemas(context, id).isEmpty() || id <= marks.of(context).removed();
+    }
+
+    /** Whether a hard-deleted schema may have had the ID. */
+    public boolean mayHaveDeleted(String context, int id) {
+        return id <= Math.max(marks.of(context).removed(), marks.of(context).recorded());
     }
 
     /** A config or a mode, as a JSON object. */
@@ -123,14 +184,36 @@ public final class RegistryState {
         return Optional.ofNullable(settings.get(key));
     }
 
-    /** Redpanda, for example, adds fields to keys. */
-    Set<Bytes> otherSpellings(LogKey key) {
-        return spellings.getOrDefault(key, Set.of());
+    Stream<Bytes> otherSpellings(LogKey key) {
+        return spellings.of(key);
     }
 
-    /** An upper estimate. */
+    public Footprint footprint() {
+        return new Footprint(heapBytes(), footprint.legacyBytes());
+    }
+
+    /** What a new version adds to {@link #footprint}, apart from a new context. */
+    public Footprint growth(Subject subject, StoredSchema schema) {
+        return Footprint.ofVersion(subject)
+                .plus(versionsOf(subject).isEmpty() ? Footprint.ofSubject(subject) : Footprint.NONE)
+                .plus(schema.versions().isEmpty() ? schema.footprint() : Footprint.NONE);
+    }
+
+    /** What is still indexed of a version, its subject and its schema. */
+    public Footprint remainderOf(LogKey key, int id) {
+        Subject subject = key.subject();
+        return schemas(subject.context(), id).stream()
+                .map(StoredSchema::footprint)
+                .reduce(Footprint.NONE, Footprint::plus)
+                .plus(versionsOf(subject).isEmpty() ? Footprint.NONE : Footprint.ofSubject(subject))
+                .plus(
+                        version(subject, key.version()).isEmpty()
+                                ? Footprint.NONE
+                                : Footprint.ofVersion(subject));
+    }
+
     public long heapBytes() {
-        return heapBytes;
+        return footprint.indexBytes() + marks.heapBytes();
     }
 
     /** Rises whenever something that was resolved before may resolve differently. */
@@ -138,142 +221,216 @@ public final class RegistryState {
         return removals;
     }
 
+    public boolean isPartial() {
+        return leftOut != null;
+    }
+
+    /** Whether versions of this indexed subject were left out. */
+    public boolean lacksVersionsOf(Subject subject) {
+        return leftOut != null && leftOut.subjects.contains(subject);
+    }
+
+    public boolean isReferencedByLeftOut(StoredSchema schema) {
+        return leftOut != null && leftOut.referenced.contains(schema);
+    }
+
+    /** The error for a request that a partial index cannot decide. */
+    public RegistryException partialError() {
+        return new RegistryException(
+                Code.STORE_FAILED,
+                "the newest schemas are not loaded, because the registry's index has reached this broker's maximum of %d bytes: %s"
+                        .formatted(maxBytes, MemoryKind.SCHEMAS.remedy()));
+    }
+
+    /**
+     * If deletes have made room in a partial index, returns the offset from which the caller must
+     * apply the records again. That offset rises with each call.
+     */
+    public OptionalLong resume() {
+        if (leftOut == null || heapBytes() > maxBytes - maxBytes / 4) {
+            return OptionalLong.empty();
+        }
+        resumedOffset = leftOut.offset;
+        leftOut = null;
+        return OptionalLong.of(resumedOffset);
+    }
+
     /** Forgets everything, before the topic is read again from its start. */
     public void clear() {
-        List.of(subjects, byId, byGuid, highestIds, highestRemovedIds, settings, spellings)
-                .forEach(Map::clear);
-        heapBytes = 0;
+        byId.all().forEach(StoredSchema::removeAll);
+        List.of(versions, byId, byGuid).forEach(SortedList::clear);
+        contexts.clear();
+        marks.clear();
+        settings.clear();
+        spellings.clear();
+        footprint = Footprint.NONE;
+        leftOut = null;
+        lastClearOffset = -1;
         removals++;
     }
 
-    void putVersion(LogKey key, int id, UUID guid, SchemaText content, boolean deleted) {
-        String context = key.subject().context();
+    void putVersion(
+            long offset, LogKey key, int id, UUID guid, SchemaText content, boolean deleted) {
+        Subject subject = shared(key.subject());
+        StoredSchema read = new StoredSchema(subject.context(), id, guid, content);
         StoredSchema schema =
-                schemas(context, id).stream()
-                        .filter(each -> each.guid().equals(guid) && each.content().equals(content))
+                schemas(subject.context(), id).stream()
+                        .filter(read::hasContentAndGuidOf)
                         .findFirst()
-                        .orElseGet(() -> add(new StoredSchema(context, id, guid, content)));
-        put(new Version(key.subject(), key.version(), schema, deleted));
-    }
-
-    private StoredSchema add(StoredSchema schema) {
-        byId.computeIfAbsent(new Id(schema.context(), schema.id()), _ -> new ArrayList<>(1))
-                .add(schema);
-        byGuid.computeIfAbsent(schema.guid(), _ -> new ArrayList<>(1)).add(schema);
-        heapBytes += schema.content().heapBytes();
-        return schema;
-    }
-
-    private void put(Version version) {
-        Version before =
-                subjects.computeIfAbsent(version.subject(), _ -> new TreeMap<>())
-                        .put(version.number(), version);
-        if (version.equals(before)) {
+                        .orElse(read);
+        Version version = new Version(offset, subject, key.version(), schema, deleted);
+        Version before = version(subject, key.version()).orElse(null);
+        if (before != null && before.schema().equals(schema)) {
+            replace(before, version);
             return;
         }
-        version.schema().add(version);
-        heapBytes += entryBytes(version.subject());
         if (before != null) {
-            removals += before.schema().equals(version.schema()) ? 0 : 1;
             release(before);
         }
+        if (isPartial() || heapBytes() > maxBytes) {
+            LeftOut lacking = leaveOut(offset);
+            latest(subject, true).ifPresent(indexed -> lacking.subjects.add(indexed.subject()));
+            referencedBy(schema).forEach(target -> lacking.referenced.add(target.schema()));
+            return;
+        }
+        footprint = footprint.plus(growth(subject, schema));
+        if (contexts.putIfAbsent(subject.context(), subject.context()) == null) {
+            footprint = footprint.plus(Footprint.ofContext(subject.context()));
+        }
+        versions.add(version);
+        schema.add(version);
+        if (schema.equals(read)) {
+            byId.add(schema);
+            byGuid.add(schema);
+            added.accept(schema, content);
+        }
+    }
+
+    /** An equal subject that reuses what the index already holds. */
+    private Subject shared(Subject subject) {
+        return latest(subject, true)
+                .map(Version::subject)
+                .orElseGet(() ->
+                        new Subject(
+                                contexts.getOrDefault(subject.context(), subject.context()),
+                                subject.name()));
+    }
+
+    private LeftOut leaveOut(long offset) {
+        if (leftOut == null) {
+            leftOut = new LeftOut(offset, new HashSet<>(), new HashSet<>());
+        }
+        return leftOut;
+    }
+
+    private void replace(Version before, Version after) {
+        versions.remove(before);
+        versions.add(after);
+        before.schema().remove(before);
+        after.schema().add(after);
     }
 
     private void release(Version version) {
         StoredSchema schema = version.schema();
+        removals++;
+        versions.remove(version);
         schema.remove(version);
-        heapBytes -= entryBytes(version.subject());
+        footprint = footprint.minus(growth(version.subject(), schema));
         if (schema.versions().isEmpty()) {
-            unindex(byId, new Id(schema.context(), schema.id()), schema);
-            unindex(byGuid, schema.guid(), schema);
-            noteRemoved(schema.context(), schema.id());
-            heapBytes -= schema.content().heapBytes();
+            byId.remove(schema);
+            byGuid.remove(schema);
+            marks.raise(schema.context(), new IdMarks.Mark(0, schema.id(), 0));
         }
-    }
-
-    private static <K> void unindex(Map<K, List<StoredSchema>> index, K key, StoredSchema schema) {
-        List<StoredSchema> schemas = Objects.requireNonNull(index.get(key));
-        schemas.remove(schema);
-        if (schemas.isEmpty()) {
-            index.remove(key);
+        if (schemas(schema.context()).isEmpty()) {
+            contexts.remove(schema.context());
+            footprint = footprint.minus(Footprint.ofContext(schema.context()));
         }
     }
 
     void softDelete(Subject subject, int upToVersion) {
         versions(subject, false).stream()
                 .filter(each -> each.number() <= upToVersion)
-                .forEach(each -> put(new Version(subject, each.number(), each.schema(), true)));
+                .forEach(each ->
+                        replace(
+                                each,
+                                new Version(
+                                        each.offset(),
+                                        each.subject(),
+                                        each.number(),
+                                        each.schema(),
+                                        true)));
     }
 
     /** Of one subject, or of all in a context. */
-    void removeSoftDeleted(Subject subject) {
-        List<Subject> cleared =
+    void removeSoftDeleted(long offset, Subject subject) {
+        // When the record is applied again, older versions already show the later soft deletes.
+        long fromOffset = offset <= lastClearOffset ? resumedOffset : 0;
+        lastClearOffset = Math.max(lastClearOffset, offset);
+        List<Version> covered =
                 subject.isWholeContext()
-                        ? subjects().stream()
-                                .filter(each -> each.context().equals(subject.context()))
-                                .toList()
-                        : List.of(subject);
-        cleared.forEach(each ->
-                versions(each, true).stream().filter(Version::deleted).forEach(this::remove));
+                        ? versions.range(
+                                each -> each.subject().context().compareTo(subject.context()))
+                        : versionsOf(subject);
+        covered.stream()
+                .filter(each -> each.deleted() && each.offset() >= fromOffset)
+                .toList()
+                .forEach(each -> remove(LogKey.of(each.subject(), each.number())));
     }
 
     void remove(LogKey key) {
-        version(key.subject(), key.version()).ifPresent(this::remove);
-        String setting = settings.remove(key);
-        if (setting != null) {
-            heapBytes -= entryBytes(key.subject()) + SchemaText.heapBytes(setting);
-        }
-        forgetSpellings(key);
+        version(key.subject(), key.version()).ifPresent(this::release);
+        releaseSetting(key);
+        footprint = footprint.minus(spellings.remove(key));
     }
 
-    private void remove(Version version) {
-        NavigableMap<Integer, Version> versions = versionsOf(version.subject());
-        versions.remove(version.number());
-        if (versions.isEmpty()) {
-            subjects.remove(version.subject());
+    void putSetting(long offset, LogKey key, String json) {
+        boolean small =
+                json.length() <= SHORT_SETTING_CHARS
+                        && (settings.containsKey(key) || key.subject().equals(Subject.GLOBAL));
+        if (small || admitsDetail(offset)) {
+            releaseSetting(key);
+            settings.put(key, json);
+            footprint = footprint.plus(Footprint.ofSetting(key.subject(), json));
         }
-        removals++;
-        release(version);
-        forgetSpellings(LogKey.of(version.subject(), version.number()));
     }
 
-    void putSetting(LogKey key, String json) {
-        String before = settings.put(key, json);
-        heapBytes +=
-                SchemaText.heapBytes(json)
-                        + (before == null
-                                ? entryBytes(key.subject())
-                                : -SchemaText.heapBytes(before));
+    private void releaseSetting(LogKey key) {
+        String json = settings.remove(key);
+        if (json != null) {
+            footprint = footprint.minus(Footprint.ofSetting(key.subject(), json));
+        }
+    }
+
+    void noteSpelling(long offset, LogKey key, Bytes spelling) {
+        boolean exists =
+                settings.containsKey(key) || version(key.subject(), key.version()).isPresent();
+        if (exists && admitsDetail(offset)) {
+            footprint =
+                    footprint.plus(
+                            spellings.add(
+                                    new LogKey(key.type(), shared(key.subject()), key.version()),
+                                    spelling));
+        }
+    }
+
+    /** Settings and spellings get some more room, because deletes depend on them. */
+    private boolean admitsDetail(long offset) {
+        boolean fits = heapBytes() <= maxBytes + maxBytes / 8;
+        if (!fits) {
+            leaveOut(offset);
+        }
+        return fits;
     }
 
     void noteId(String context, int id) {
-        if (!highestIds.containsKey(context)) {
-            heapBytes += ENTRY_BYTES + SchemaText.heapBytes(context);
+        if (!marks.contexts().contains(context)) {
+            footprint = footprint.plus(Footprint.ofMark(context));
         }
-        highestIds.merge(context, id, Math::max);
+        marks.raise(context, new IdMarks.Mark(id, 0, 0));
     }
 
-    void noteRemoved(String context, int id) {
-        highestRemovedIds.merge(context, id, Math::max);
-    }
-
-    void noteSpelling(LogKey key, Bytes spelling) {
-        boolean exists =
-                settings.containsKey(key) || version(key.subject(), key.version()).isPresent();
-        if (exists && spellings.computeIfAbsent(key, _ -> new LinkedHashSet<>(2)).add(spelling)) {
-            heapBytes += entryBytes(key.subject()) + spelling.length();
-        }
-    }
-
-    private void forgetSpellings(LogKey key) {
-        otherSpellings(key).forEach(each -> heapBytes -= entryBytes(key.subject()) + each.length());
-        spellings.remove(key);
-    }
-
-    /** The heap of one version or setting, without its text. */
-    public static long entryBytes(Subject subject) {
-        return ENTRY_BYTES
-                + SchemaText.heapBytes(subject.context())
-                + SchemaText.heapBytes(subject.name());
+    void noteRecordedIds(String context, int highestId, int lostId) {
+        noteId(context, highestId);
+        marks.raise(context, new IdMarks.Mark(0, lostId, highestId));
     }
 }

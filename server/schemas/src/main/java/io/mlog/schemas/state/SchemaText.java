@@ -162,7 +162,7 @@ public record SchemaText(
 
     /** The MD5 that identifies a schema in record headers, in any registry. */
     public UUID guid() {
-        MessageDigest md5 = digest("MD5");
+        MessageDigest md5 = algorithm("MD5");
         md5.update(text.getBytes(UTF_8));
         for (Reference each : references) {
             md5.update(each.name.getBytes(UTF_8));
@@ -176,7 +176,40 @@ public record SchemaText(
         return new UUID(bytes.getLong(), bytes.getLong());
     }
 
-    static MessageDigest digest(String algorithm) {
+    /** A hash of all fields. Unlike the GUID, the writer of a record cannot choose it. */
+    ByteBuffer digest() {
+        MessageDigest sha = algorithm("SHA-256");
+        sha.update(
+                writeProperties(JsonNodeFactory.instance.objectNode()).toString().getBytes(UTF_8));
+        return ByteBuffer.wrap(sha.digest(text.getBytes(UTF_8)));
+    }
+
+    /** Equal for schemas with the same frame, metadata and rules. */
+    public int frameHash() {
+        return Objects.hash(
+                type,
+                references.stream().mapToInt(Reference::hashCode).distinct().sum(),
+                metadata,
+                ruleSet);
+    }
+
+    /** Equal for texts that differ only in spacing, punctuation and the order of their words. */
+    public int wordsHash() {
+        long sum = 0;
+        long word = 0;
+        for (int i = 0; i <= text.length(); i++) {
+            char next = i < text.length() ? text.charAt(i) : ' ';
+            if (Character.isLetterOrDigit(next)) {
+                word = Long.rotateLeft((word + next) * 0x9E3779B97F4A7C15L, 29);
+            } else {
+                sum += word * word;
+                word = 0;
+            }
+        }
+        return Long.hashCode(sum);
+    }
+
+    static MessageDigest algorithm(String algorithm) {
         try {
             return MessageDigest.getInstance(algorithm);
         } catch (NoSuchAlgorithmException e) {
@@ -184,7 +217,7 @@ public record SchemaText(
         }
     }
 
-    /** An upper estimate, including the registry's indexes. */
+    /** An upper estimate. Brokers below metadata version 11 count the same. */
     public long heapBytes() {
         long bytes =
                 800 + heapBytes(type) + heapBytes(text) + heapBytes(metadata) + heapBytes(ruleSet);
@@ -195,8 +228,13 @@ public record SchemaText(
     }
 
     static long heapBytes(@Nullable String text) {
-        return text == null
-                ? 0
-                : 48 + text.length() * (text.chars().allMatch(each -> each < 256) ? 1L : 2L);
+        if (text == null) {
+            return 0;
+        }
+        int bits = 0;
+        for (int i = 0; i < text.length(); i++) {
+            bits |= text.charAt(i);
+        }
+        return 48 + text.length() * (bits < 256 ? 1L : 2L);
     }
 }

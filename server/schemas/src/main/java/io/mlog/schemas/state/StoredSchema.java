@@ -1,28 +1,67 @@
 package io.mlog.schemas.state;
 
+import java.nio.ByteBuffer;
+import java.util.ArrayList;
 import java.util.Collections;
-import java.util.LinkedHashSet;
-import java.util.Set;
+import java.util.List;
 import java.util.UUID;
 import org.jspecify.annotations.Nullable;
 
-/** A schema with its ID, and the versions that use it. Owned by the registry's thread. */
+/**
+ * The index entry of a schema: its ID, hashes of its content, and the versions that use it. {@link
+ * TextCache} has the content. Owned by the registry's thread.
+ */
 public final class StoredSchema {
+    /** This object, and its places in two {@link SortedList}s. */
+    private static final int ENTRY_BYTES = 100;
+
+    private static final List<String> TYPES =
+            List.of(SchemaText.AVRO, SchemaText.PROTOBUF, SchemaText.JSON);
+
     private final String context;
     private final int id;
-    private final UUID guid;
-    private final SchemaText content;
-    private final Set<Version> versions = new LinkedHashSet<>();
+    private final String type;
+    private final List<LogKey> references;
+    private final int contentBytes;
 
-    /** Computed by the first lookup that needs it. */
-    @Nullable Fingerprint fingerprint;
+    // Objects for these values would make the index a third larger.
+    private final long guidHigh;
+    private final long guidLow;
+    private final long digestHigh;
+    private final long digestLow;
+    private final int frameHash;
+    private final int wordsHash;
+
+    /** See {@link Fingerprint}. Both are 0 until a search has parsed the schema. */
+    int identityHash;
+
+    int normalizedHash;
+
+    /** Most schemas have one version, and need no list. */
+    private @Nullable Version only;
+
+    private @Nullable List<Version> several;
 
     /** A schema that no version uses yet. */
     public StoredSchema(String context, int id, UUID guid, SchemaText content) {
         this.context = context;
         this.id = id;
-        this.guid = guid;
-        this.content = content;
+        int known = TYPES.indexOf(content.type());
+        type = known < 0 ? content.type() : TYPES.get(known);
+        references =
+                content.references().isEmpty()
+                        ? List.of()
+                        : content.references().stream()
+                                .map(each -> LogKey.of(each.subjectIn(context), each.version()))
+                                .toList();
+        contentBytes = Math.toIntExact(content.heapBytes());
+        guidHigh = guid.getMostSignificantBits();
+        guidLow = guid.getLeastSignificantBits();
+        ByteBuffer digest = content.digest();
+        digestHigh = digest.getLong();
+        digestLow = digest.getLong();
+        frameHash = content.frameHash();
+        wordsHash = content.wordsHash();
     }
 
     public String context() {
@@ -34,23 +73,89 @@ public final class StoredSchema {
     }
 
     public UUID guid() {
-        return guid;
+        return new UUID(guidHigh, guidLow);
     }
 
-    public SchemaText content() {
-        return content;
+    /** See {@link SchemaText#type}. */
+    public String type() {
+        return type;
     }
 
-    /** Including soft-deleted ones. */
-    public Set<Version> versions() {
-        return Collections.unmodifiableSet(versions);
+    public boolean hasReferences() {
+        return !references.isEmpty();
+    }
+
+    List<LogKey> references() {
+        return references;
+    }
+
+    /** Whether this schema has exactly that text, type, references, metadata and rules. */
+    public boolean has(SchemaText content) {
+        ByteBuffer digest = content.digest();
+        return digestHigh == digest.getLong() && digestLow == digest.getLong();
+    }
+
+    boolean hasContentAndGuidOf(StoredSchema other) {
+        return digestHigh == other.digestHigh
+                && digestLow == other.digestLow
+                && guid().equals(other.guid());
+    }
+
+    /** See {@link SchemaText#frameHash}. */
+    public int frameHash() {
+        return frameHash;
+    }
+
+    /** See {@link SchemaText#wordsHash}. */
+    public int wordsHash() {
+        return wordsHash;
+    }
+
+    /** The heap of the content while it is cached. */
+    int contentBytes() {
+        return contentBytes;
+    }
+
+    Footprint footprint() {
+        long bytes =
+                ENTRY_BYTES
+                        + (TYPES.contains(type) ? 0 : SchemaText.heapBytes(type))
+                        + (hasReferences() ? 44 : 0);
+        for (LogKey each : references) {
+            bytes += 4 + Footprint.keyBytes(each.subject());
+        }
+        return new Footprint(bytes, contentBytes);
+    }
+
+    /** Including soft-deleted ones. Empty once the schema has left the index. */
+    public List<Version> versions() {
+        if (several != null) {
+            return Collections.unmodifiableList(several);
+        }
+        return only == null ? List.of() : List.of(only);
     }
 
     void add(Version version) {
-        versions.add(version);
+        if (several != null) {
+            several.add(version);
+        } else if (only == null) {
+            only = version;
+        } else {
+            several = new ArrayList<>(List.of(only, version));
+            only = null;
+        }
     }
 
     void remove(Version version) {
-        versions.remove(version);
+        only = null;
+        if (several != null && several.remove(version) && several.size() == 1) {
+            only = several.getFirst();
+            several = null;
+        }
+    }
+
+    void removeAll() {
+        only = null;
+        several = null;
     }
 }

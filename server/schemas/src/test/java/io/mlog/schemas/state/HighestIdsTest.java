@@ -3,6 +3,7 @@ package io.mlog.schemas.state;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.mlog.protocol.Bytes;
+import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 
 class HighestIdsTest {
@@ -16,7 +17,7 @@ class HighestIdsTest {
 
     private RegistryState restored() {
         RegistryState state = new RegistryState();
-        ids.raised().forEach(record -> LogRecords.apply(record.key(), record.value(), state));
+        ids.raised().forEach(record -> LogRecords.apply(0, record.key(), record.value(), state));
         return state;
     }
 
@@ -28,6 +29,17 @@ class HighestIdsTest {
 
         assertThat(restored().highestId(".staging")).isEqualTo(1_000_007);
         assertThat(restored().highestId(Subject.DEFAULT_CONTEXT)).isEqualTo(1_000_000);
+    }
+
+    @Test
+    void contextsWithoutAMarkOfTheirOwnContinueFarAboveToo() {
+        IntStream.rangeClosed(1, 3000).forEach(i -> register(":.c" + i + ":a", i));
+
+        RegistryState state = restored();
+
+        assertThat(state.markedContexts()).hasSizeLessThan(2500);
+        assertThat(IntStream.rangeClosed(1, 3000))
+                .allMatch(i -> state.highestId(".c" + i) >= 1_000_000 + i);
     }
 
     @Test

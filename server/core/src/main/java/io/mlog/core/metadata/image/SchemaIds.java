@@ -1,6 +1,8 @@
 package io.mlog.core.metadata.image;
 
+import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.TreeMap;
 
 /**
@@ -37,17 +39,31 @@ public record SchemaIds(int floor, Map<String, Integer> byContext, Map<String, I
         return Math.max(floor, byContext.getOrDefault(context, 0));
     }
 
-    /** The reserved IDs of both. A context that exceeds the limits raises the floor instead. */
+    /**
+     * The reserved IDs of both. Among too many contexts, those with the lowest IDs raise the floor
+     * instead, which leaves the IDs of the others unchanged. A context with a long name does so
+     * too.
+     */
     public SchemaIds with(SchemaIds other) {
         int raisedFloor = Math.max(floor, other.floor);
         Map<String, Integer> merged = new TreeMap<>(byContext);
         for (Map.Entry<String, Integer> each : new TreeMap<>(other.byContext).entrySet()) {
             String context = each.getKey();
-            if (merged.containsKey(context)
-                    || (merged.size() < MAX_CONTEXTS && context.length() <= MAX_NAME_LENGTH)) {
+            if (context.length() <= MAX_NAME_LENGTH) {
                 merged.merge(context, each.getValue(), Math::max);
             } else {
                 raisedFloor = Math.max(raisedFloor, each.getValue());
+            }
+        }
+        if (merged.size() > MAX_CONTEXTS) {
+            List<String> lowest =
+                    merged.entrySet().stream()
+                            .sorted(Map.Entry.comparingByValue())
+                            .limit(merged.size() - MAX_CONTEXTS)
+                            .map(Map.Entry::getKey)
+                            .toList();
+            for (String context : lowest) {
+                raisedFloor = Math.max(raisedFloor, Objects.requireNonNull(merged.remove(context)));
             }
         }
         return new SchemaIds(raisedFloor, merged, stored);
