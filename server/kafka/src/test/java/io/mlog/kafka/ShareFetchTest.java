@@ -14,15 +14,19 @@ import static io.mlog.kafka.ShareRequests.fetch;
 import static io.mlog.kafka.ShareRequests.partition;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.mlog.fixtures.Unused;
 import io.mlog.kafka.api.KafkaLimits;
 import io.mlog.model.QuotaKey;
+import io.mlog.services.Acknowledgement;
 import io.mlog.services.AcquiredRecords;
+import io.mlog.services.Caller;
 import io.mlog.services.ShareFetchCommand;
 import io.mlog.services.Throttle;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import org.apache.kafka.common.message.ShareFetchRequestData;
 import org.apache.kafka.common.message.ShareFetchResponseData;
@@ -72,7 +76,8 @@ final class ShareFetchTest {
                                 500,
                                 50,
                                 false,
-                                true));
+                                true,
+                                shares.fetches.getFirst().isAllowed()));
         assertThat(response.acquisitionLockTimeoutMs()).isEqualTo(FakeShares.LOCK_MS);
         assertThat(response.responses().iterator().next().topicId()).isEqualTo(P0.topicId());
         var partition = partitions(response).getFirst();
@@ -214,6 +219,33 @@ final class ShareFetchTest {
         assertThat(outcomes(client.fetched()))
                 .containsExactlyInAnyOrder(
                         "0 NONE, acknowledged NONE", "1 NONE, acknowledged NONE");
+    }
+
+    @Test
+    void recordsAreReleasedIfAccessEndsAfterTheyWereLocked() {
+        client.open();
+        CompletableFuture<Void> write = new CompletableFuture<>();
+        shares.writes.put(ORDERS_1, write);
+        shares.offer(records());
+        client.send(fetch(1, List.of(), List.of(), Map.of(P1, ACCEPT_AND_REJECT)));
+
+        kafka.connection.security.ended = Optional.of("the user has been deleted");
+        write.complete(null);
+
+        assertThat(outcomes(client.fetched())).containsExactly("1 NONE, acknowledged NONE");
+        assertThat(shares.acknowledgements)
+                .endsWith(Acknowledgement.of(5, 6, Acknowledgement.RELEASE).asUndelivered());
+    }
+
+    @Test
+    void noAclIsEvaluatedAfterAWaitWhileAccessIsUnchanged() {
+        client.send(fetch(0, P0).setMaxWaitMs(500));
+        kafka.connection.security.caller = Unused.service(Caller.class);
+
+        shares.offer(records());
+        shares.wake();
+
+        assertThat(partitions(client.fetched()).getFirst().acquiredRecords()).hasSize(1);
     }
 
     @Test

@@ -44,18 +44,21 @@ final class Call {
     private final RequestStats stats;
     private final long startedNanos;
     private final boolean silent;
+    private final @Nullable WaitingAccess access;
 
     private Call(
             OptionalLong id,
             JsonExchange exchange,
             RequestStats stats,
             long startedNanos,
-            boolean silent) {
+            boolean silent,
+            @Nullable WaitingAccess access) {
         this.id = id;
         this.exchange = exchange;
         this.stats = stats;
         this.startedNanos = startedNanos;
         this.silent = silent;
+        this.access = access;
     }
 
     /** The call of a request. */
@@ -69,7 +72,8 @@ final class Call {
                 exchange,
                 stats.of(request.request().type()),
                 startedNanos,
-                wantsNoResponse(request.request()));
+                wantsNoResponse(request.request()),
+                WaitingAccess.of(request.request(), exchange.login()));
     }
 
     /** Answers a payload that is not a valid request. */
@@ -78,7 +82,7 @@ final class Call {
             JsonExchange exchange,
             RpcStats stats,
             long startedNanos) {
-        new Call(refused.id(), exchange, stats.ofUnreadable(), startedNanos, false)
+        new Call(refused.id(), exchange, stats.ofUnreadable(), startedNanos, false, null)
                 .answer(refused.error());
     }
 
@@ -90,7 +94,27 @@ final class Call {
         };
     }
 
+    /** Why a request for records is no longer allowed; null if it still is. */
+    @Nullable MlogException denial() {
+        return access == null ? null : access.denial();
+    }
+
+    /** A share fetch checks for itself, because it must release its records after a denial. */
+    private boolean failIfDenied(RpcResponse response) {
+        MlogException denial =
+                response instanceof ErrorResponse || response instanceof ShareFetch.Response
+                        ? null
+                        : denial();
+        if (denial != null) {
+            fail(denial);
+        }
+        return denial != null;
+    }
+
     void answer(RpcResponse response) {
+        if (failIfDenied(response)) {
+            return;
+        }
         stats.answered(System.nanoTime() - startedNanos, response instanceof ErrorResponse);
         if (silent) {
             exchange.replyNothing();
@@ -101,7 +125,9 @@ final class Call {
 
     /** Answers a fetch, and encodes the response at once, so that its records can be released. */
     void answerLarge(RpcResponse response) {
-        stats.answered(System.nanoTime() - startedNanos, false);
+        if (failIfDenied(response)) {
+            return;
+        }
         int sizeBytes =
                 exchange.replyLarge(out -> {
                     try {
@@ -110,6 +136,7 @@ final class Call {
                         throw new IllegalStateException("writing to memory cannot fail", e);
                     }
                 });
+        stats.answered(System.nanoTime() - startedNanos, false);
         exchange.execute(() -> charge(QuotaKey.CONSUMER_BYTE_RATE, sizeBytes));
     }
 

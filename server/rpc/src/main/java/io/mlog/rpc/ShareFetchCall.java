@@ -100,7 +100,8 @@ final class ShareFetchCall {
                         request.maxRecords(),
                         request.maxRecords(),
                         request.exact(),
-                        request.opening());
+                        request.opening(),
+                        () -> call.denial() == null);
         waiting = context.shares.fetch(command, acquired -> call.execute(() -> deliver(acquired)));
     }
 
@@ -162,6 +163,12 @@ final class ShareFetchCall {
             }
             if (abandoned) {
                 giveBack(acquired);
+                return true;
+            }
+            MlogException denial = call.denial();
+            if (denial != null) {
+                giveBack(acquired);
+                call.fail(denial);
                 return true;
             }
             // Even a few records are views that keep their whole batches on the heap.

@@ -11,6 +11,7 @@ import io.mlog.model.ErrorCode;
 import io.mlog.model.MlogException;
 import io.mlog.model.TopicId;
 import io.mlog.model.TopicPartition;
+import io.mlog.protocol.ErrorResponse;
 import io.mlog.protocol.Refusal;
 import io.mlog.protocol.ShareAcknowledge;
 import io.mlog.protocol.ShareFetch;
@@ -59,6 +60,20 @@ class ShareRequestsTest {
         assertThat(partition().topicId()).isEqualTo(topicId);
         assertThat(rpc.acknowledged).isEmpty();
         assertThat(rpc.workerTasks).isZero();
+    }
+
+    @Test
+    void aSessionThatExpiresDuringAFetchGetsARetriableErrorAndUsesNoDelivery() throws IOException {
+        fetch(OptionalInt.empty());
+
+        rpc.security.ended = Optional.of("the session has expired");
+        rpc.acquire(acquired(List.of(new Range(0, 1, 1)), batch(0, 2, Codec.NONE)));
+
+        assertThat(rpc.responses)
+                .containsExactly(
+                        ErrorResponse.of(ErrorCode.REQUEST_TIMED_OUT, "the session has expired"));
+        assertThat(rpc.acknowledged)
+                .containsExactly(Acknowledgement.of(0, 1, RELEASE).asUndelivered());
     }
 
     @Test

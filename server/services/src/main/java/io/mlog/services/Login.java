@@ -1,5 +1,6 @@
 package io.mlog.services;
 
+import io.mlog.core.access.AccessImage;
 import java.nio.ByteBuffer;
 import java.util.List;
 import java.util.Optional;
@@ -29,9 +30,18 @@ public interface Login {
 
     /**
      * Why a request that is no part of a login is not served now, with an audit line; empty when it
-     * is served.
+     * is served. Any thread.
      */
     Optional<String> refusal(String request);
+
+    /** The current users and ACLs. A request that may wait takes them before it is checked. */
+    AccessImage access();
+
+    /**
+     * Whether a request that was allowed under these users and ACLs must be checked again, because
+     * they have changed or the session has expired. Evaluates no ACL. Any thread.
+     */
+    boolean needsRecheck(AccessImage checked);
 
     /** The mechanisms that this connection can use. */
     List<String> mechanisms();

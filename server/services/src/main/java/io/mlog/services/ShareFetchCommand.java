@@ -2,6 +2,7 @@ package io.mlog.services;
 
 import io.mlog.model.TopicPartition;
 import java.util.List;
+import java.util.function.BooleanSupplier;
 
 /**
  * A fetch of a share group's member.
@@ -14,6 +15,7 @@ import java.util.List;
  *     mode); otherwise the last batch is acquired as a whole
  * @param opening true for a member's first fetch from this broker since it joined. The broker then
  *     checks that the group's offsets were not reset or deleted meanwhile
+ * @param isAllowed called on any thread before records are locked; false ends the fetch
  */
 public record ShareFetchCommand(
         String group,
@@ -25,4 +27,5 @@ public record ShareFetchCommand(
         int maxRecords,
         int batchSize,
         boolean exact,
-        boolean opening) {}
+        boolean opening,
+        BooleanSupplier isAllowed) {}

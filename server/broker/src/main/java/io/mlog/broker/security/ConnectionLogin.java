@@ -3,6 +3,7 @@ package io.mlog.broker.security;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
 import io.mlog.config.SecurityConfig.Demand;
+import io.mlog.core.access.AccessImage;
 import io.mlog.model.ErrorCode;
 import io.mlog.model.MlogException;
 import io.mlog.model.Principals;
@@ -134,10 +135,25 @@ public final class ConnectionLogin implements Login {
                     : "authentication is required (login=required); the supported mechanisms are "
                             + mechanisms();
         }
-        if (now.untilMs() != FOREVER && nowMs.getAsLong() >= now.untilMs()) {
+        if (hasExpired(now)) {
             return "the session has expired: authenticate again";
         }
         return now.userExists().getAsBoolean() ? null : "the user has been deleted";
+    }
+
+    private boolean hasExpired(Identity now) {
+        return now.untilMs() != FOREVER && nowMs.getAsLong() >= now.untilMs();
+    }
+
+    @Override
+    public AccessImage access() {
+        return security.access();
+    }
+
+    @Override
+    @SuppressWarnings("ReferenceEquality") // An image that has not changed is the same object.
+    public boolean needsRecheck(AccessImage checked) {
+        return security.access() != checked || hasExpired(identity);
     }
 
     @Override

@@ -58,10 +58,19 @@ final class Wire implements AutoCloseable {
         return new String(ask(request.getBytes(UTF_8)), UTF_8);
     }
 
-    RpcResponse ask(RpcRequest<?> request) throws IOException {
+    void send(RpcRequest<?> request) throws IOException {
         ByteArrayOutputStream payload = new ByteArrayOutputStream();
         RequestCodec.encode(1, request, payload);
-        return ResponseCodec.decode(ask(payload.toByteArray())).response();
+        send(payload.toByteArray());
+    }
+
+    RpcResponse response() throws IOException {
+        return ResponseCodec.decode(receive()).response();
+    }
+
+    RpcResponse ask(RpcRequest<?> request) throws IOException {
+        send(request);
+        return response();
     }
 
     RequestHeader send(ApiMessage request, int version) throws IOException {

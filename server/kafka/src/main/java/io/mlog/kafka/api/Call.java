@@ -1,5 +1,6 @@
 package io.mlog.kafka.api;
 
+import io.mlog.core.access.AccessImage;
 import io.mlog.model.Operation;
 import io.mlog.model.QuotaKey;
 import io.mlog.model.ResourceType;
@@ -29,6 +30,7 @@ public final class Call {
     private final int correlationId;
     private final KafkaConnection connection;
     private final Consumer<KafkaReply> reply;
+    private final AccessImage checked;
     private final AtomicBoolean answered = new AtomicBoolean();
     private String clientId = "";
     private boolean ofBroker;
@@ -49,6 +51,7 @@ public final class Call {
         this.correlationId = correlationId;
         this.connection = connection;
         this.reply = reply;
+        this.checked = connection.login().access();
     }
 
     public short version() {
@@ -62,6 +65,16 @@ public final class Call {
     /** Whose request this is. */
     public Caller caller() {
         return connection.login().caller();
+    }
+
+    /** Whether the caller may have lost access since the request arrived. */
+    public boolean needsRecheck() {
+        return connection.login().needsRecheck(checked);
+    }
+
+    /** False, with an audit line, once the user is deleted or the session has expired. */
+    public boolean isAuthenticated() {
+        return connection.login().refusal(api.api()).isEmpty();
     }
 
     /** Whether the caller may do that to a topic; a no leaves an audit line. */

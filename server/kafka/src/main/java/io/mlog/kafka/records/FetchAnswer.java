@@ -123,7 +123,8 @@ final class FetchAnswer {
     }
 
     /** Fills the waiting entries, in the command's order, and answers. */
-    void fillAndSend(List<PartitionFetched> fetched, RecordService records) {
+    void fillAndSend(List<PartitionFetched> found, RecordService records) {
+        List<PartitionFetched> fetched = call.needsRecheck() ? stillAllowed(found) : found;
         KafkaReply reply;
         try {
             fill(fetched);
@@ -147,6 +148,38 @@ final class FetchAnswer {
                 .filter(slice -> slice.sizeBytes() == 0)
                 .forEach(RecordsSlice::release);
         call.deliver(reply);
+    }
+
+    /**
+     * Releases the records that the caller may no longer read. An ended session gets no error,
+     * because a client can re-authenticate only after this response.
+     */
+    private List<PartitionFetched> stillAllowed(List<PartitionFetched> found) {
+        boolean authenticated = call.isAuthenticated();
+        allowed = null;
+        List<PartitionFetched> results = new ArrayList<>(found.size());
+        for (PartitionFetched each : found) {
+            if (!mayRead(each.partition().topic())) {
+                each.records().release();
+                results.add(
+                        PartitionFetched.refused(
+                                each.partition(),
+                                ErrorCode.TOPIC_AUTHORIZATION_FAILED,
+                                "READ is denied"));
+            } else if (!authenticated && each.records().sizeBytes() > 0) {
+                each.records().release();
+                results.add(
+                        PartitionFetched.found(
+                                each.partition(),
+                                each.highWatermark(),
+                                each.lastStableOffset(),
+                                each.logStartOffset(),
+                                RecordsSlice.EMPTY));
+            } else {
+                results.add(each);
+            }
+        }
+        return results;
     }
 
     /** Answers a request without any partition to read. */

@@ -35,6 +35,7 @@ final class ShareCall {
     private final ShareService shares;
     private final MetadataImage image;
     private final Map<String, Boolean> readable = new HashMap<>();
+    private volatile boolean revoked;
 
     /** The result of a partition's acknowledgements; empty if they are stored. */
     record Outcome(PartitionKey key, Optional<Refusal> refusal) {}
@@ -102,6 +103,23 @@ final class ShareCall {
                     ErrorCode.UNKNOWN_TOPIC_OR_PARTITION, "the topic has no such partition");
         }
         return new TopicPartition(topic.name(), key.partition());
+    }
+
+    /** Whether a fetch that was allowed to read these partitions still is. Any thread. */
+    boolean isStillAllowed(List<TopicPartition> partitions) {
+        if (!revoked && call.needsRecheck() && !mayRead(partitions)) {
+            revoked = true;
+        }
+        return !revoked;
+    }
+
+    private boolean mayRead(List<TopicPartition> partitions) {
+        return call.isAuthenticated()
+                && call.caller().check(Operation.READ, ResourceType.GROUP, member.group())
+                && partitions.stream()
+                        .map(TopicPartition::topic)
+                        .distinct()
+                        .allMatch(topic -> call.allowsOnTopic(Operation.READ, topic));
     }
 
     /** Starts all acknowledgements of the request; the future never fails. */

@@ -147,7 +147,24 @@ final class ShareFetchHandler implements ApiHandler<ShareRequest> {
         var _ =
                 acknowledged.thenAcceptBoth(
                         fetched,
-                        (outcomes, results) -> call.guard(() -> answer.send(outcomes, results)));
+                        (outcomes, results) ->
+                                call.guard(() ->
+                                        answer.send(
+                                                outcomes,
+                                                ifStillAllowed(share, partitions, results))));
+    }
+
+    /**
+     * The next request gets the error. In this response, it would make the client report its stored
+     * acknowledgements as failed.
+     */
+    private static List<AcquiredRecords> ifStillAllowed(
+            ShareCall share, List<TopicPartition> partitions, List<AcquiredRecords> results) {
+        if (share.isStillAllowed(partitions)) {
+            return results;
+        }
+        results.forEach(each -> releaseUndelivered(share, each));
+        return List.of();
     }
 
     private WaitingFetch acquire(
@@ -221,7 +238,8 @@ final class ShareFetchHandler implements ApiHandler<ShareRequest> {
                 asked.maxRecords(),
                 asked.batchSize(),
                 asked.acquireMode() == Limits.RECORD_LIMIT,
-                request.epoch() == ShareRequest.OPEN);
+                request.epoch() == ShareRequest.OPEN,
+                () -> share.isStillAllowed(partitions));
     }
 
     /** Ends a waiting fetch early. The session keeps it, so it forgets a fetch that has ended. */

@@ -143,6 +143,9 @@ final class PendingFetch implements GroupPartition.Waiter, WaitingFetch {
     }
 
     private void acquire(Read read) {
+        if (!command.isAllowed().getAsBoolean()) {
+            recordsLeft = 0;
+        }
         boolean tooLarge = bytesLeft < command.maxBytes() && read.sizeBytes() > bytesLeft;
         if (cancelled || recordsLeft <= 0 || tooLarge) {
             read.partition().discard(read);

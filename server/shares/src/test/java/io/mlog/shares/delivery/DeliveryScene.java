@@ -70,6 +70,7 @@ abstract class DeliveryScene {
         int maxRecords = 500;
         boolean exact;
         boolean opening;
+        boolean allowed = true;
         @Nullable String result;
         final List<Long> baseOffsets = new ArrayList<>();
         WaitingFetch waiting = WaitingFetch.NOT_WAITING;
@@ -86,7 +87,8 @@ abstract class DeliveryScene {
                             maxRecords,
                             500,
                             exact,
-                            opening);
+                            opening,
+                            () -> allowed);
             waiting = deliveries.fetch(command, this::receive);
             steps.run();
             return this;

@@ -359,6 +359,19 @@ class DurableDeliveryTest extends DeliveryScene {
     }
 
     @Test
+    void aFetchThatIsNoLongerAllowedLeavesTheRecordsToTheNextOne() {
+        Fetch denied = waiting().start("a");
+        Fetch next = waiting().start("b");
+
+        denied.allowed = false;
+        log.append(2);
+        steps.run();
+
+        assertThat(denied.result).isEmpty();
+        assertThat(next.result).isEqualTo("0-1");
+    }
+
+    @Test
     void recordsWaitUntilTheDeadLetterTopicIsRepaired() {
         configure("errors.deadletterqueue.topic.name", "dlq.jobs");
         configure("errors.deadletterqueue.wait.enable", true);

@@ -229,7 +229,8 @@ final class Simulation {
                             oneOf(1, 5, 30, 500),
                             oneOf(1, 7, 500),
                             oneIn(2),
-                            oneIn(10));
+                            oneIn(10),
+                            () -> true);
             leader.deliveries.fetch(
                     command,
                     results -> {
