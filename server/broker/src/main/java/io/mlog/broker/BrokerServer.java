@@ -84,20 +84,38 @@ public final class BrokerServer implements AutoCloseable {
      *     with a {@link StorageLostException} when nothing can be written any more: the broker, and
      *     a process that is only its own, should end at once
      * @param heapBytes how much of the heap is this broker's; its memory budget is derived from it
+     * @param offHeapBytes the memory that is left for network buffers
      */
     public record Host(
             FileStore files,
             ClusterServices cluster,
             Sockets sockets,
             Consumer<Throwable> fatal,
-            long heapBytes) {
+            long heapBytes,
+            long offHeapBytes) {
+        /** For a broker in a process whose memory outside the heap is not limited. */
+        public Host(
+                FileStore files,
+                ClusterServices cluster,
+                Sockets sockets,
+                Consumer<Throwable> fatal,
+                long heapBytes) {
+            this(files, cluster, sockets, fatal, heapBytes, BufferMemory.MAX_BYTES);
+        }
+
         /** For a broker that has the whole heap. */
         public Host(
                 FileStore files,
                 ClusterServices cluster,
                 Sockets sockets,
                 Consumer<Throwable> fatal) {
-            this(files, cluster, sockets, fatal, Runtime.getRuntime().maxMemory());
+            this(
+                    files,
+                    cluster,
+                    sockets,
+                    fatal,
+                    Runtime.getRuntime().maxMemory(),
+                    BufferMemory.MAX_BYTES);
         }
     }
 
@@ -111,7 +129,7 @@ public final class BrokerServer implements AutoCloseable {
         memory =
                 new MemoryBudget(
                         MemoryBudget.forHeap(host.heapBytes()),
-                        BufferMemory.MAX_BYTES,
+                        host.offHeapBytes(),
                         workers.coalescing("mlog-memory", Workers.OnFailure.STOP_BROKER));
         security = undo.begun(new Security(config, workers));
         certificates =
@@ -176,7 +194,7 @@ public final class BrokerServer implements AutoCloseable {
      * @throws IOException as the other {@code start}
      */
     public static BrokerServer start(BrokerConfig config, FileStore files) throws IOException {
-        return start(config, files, Optional.empty());
+        return start(config, files, Optional.empty(), BufferMemory.MAX_BYTES);
     }
 
     /**
@@ -184,19 +202,29 @@ public final class BrokerServer implements AutoCloseable {
      *
      * @throws IOException as {@code start}
      */
-    public static BrokerServer startWithFrontends(BrokerConfig config, Frontends.Factory frontends)
+    public static BrokerServer startWithFrontends(
+            BrokerConfig config, Frontends.Factory frontends, long offHeapBytes)
             throws IOException {
-        return start(config, new RealFileStore(), Optional.of(frontends));
+        return start(config, new RealFileStore(), Optional.of(frontends), offHeapBytes);
     }
 
     private static BrokerServer start(
-            BrokerConfig config, FileStore files, Optional<Frontends.Factory> frontends)
+            BrokerConfig config,
+            FileStore files,
+            Optional<Frontends.Factory> frontends,
+            long offHeapBytes)
             throws IOException {
         NetworkClusterServices services = NetworkClusterServices.bind(config.node());
         try {
             return start(
                     config,
-                    new Host(files, services, Sockets.FASTEST, BrokerServer::halt),
+                    new Host(
+                            files,
+                            services,
+                            Sockets.FASTEST,
+                            BrokerServer::halt,
+                            Runtime.getRuntime().maxMemory(),
+                            offHeapBytes),
                     frontends);
         } catch (IOException | RuntimeException e) {
             services.close();

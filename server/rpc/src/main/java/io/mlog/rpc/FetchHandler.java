@@ -219,7 +219,13 @@ final class FetchHandler {
     }
 
     private void readAgainSoon(Reading reading) {
-        reading.call.executeAfterPause(() -> read(reading));
+        reading.call.executeAfterPause(() -> {
+            if (reading.call.hasRoomForLargeAnswer()) {
+                read(reading);
+            } else {
+                readAgainSoon(reading);
+            }
+        });
     }
 
     /**

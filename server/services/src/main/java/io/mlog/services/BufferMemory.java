@@ -29,6 +29,11 @@ public final class BufferMemory {
         this.totalBytes = Math.clamp(availableBytes, MIN_BYTES, MAX_BYTES);
     }
 
+    /** The shares and the reserve together. */
+    public long totalBytes() {
+        return totalBytes;
+    }
+
     /** The upper bound of the share for requests, and of that for responses. */
     long maxShareBytes() {
         return totalBytes / 8;
@@ -64,6 +69,11 @@ public final class BufferMemory {
             return false;
         }
         return true;
+    }
+
+    /** The same question for a caller that counts the bytes itself. */
+    public synchronized boolean hasRoomForResponse(long bytes) {
+        return responseExcessBytes() + bytes <= largestBytes() - reservedBytes;
     }
 
     /** Whether responses have taken more than the reserve. */

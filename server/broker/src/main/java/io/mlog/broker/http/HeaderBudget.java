@@ -23,8 +23,8 @@ final class HeaderBudget extends ChannelInboundHandlerAdapter {
     /** Every connection may have headers of this size, before any login. */
     private static final int SMALL_BYTES = 8 << 10;
 
-    /** The decoder's limit for the request line. */
-    private static final int LINE_BYTES = 4 << 10;
+    /** A longer request line is answered 414. */
+    static final int LINE_BYTES = 4 << 10;
 
     private final Semaphore largeHeaders;
     private boolean permitted;

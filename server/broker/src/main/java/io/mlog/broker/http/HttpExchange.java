@@ -104,7 +104,7 @@ final class HttpExchange {
 
     void start() {
         if (request.decoderResult().isFailure()) {
-            malformed(HttpFailure.ofDecoding(request.decoderResult().cause()));
+            malformed(HttpFailure.ofHead(request.decoderResult().cause()));
             return;
         }
         try {
@@ -277,16 +277,21 @@ final class HttpExchange {
     }
 
     /**
-     * The response to a change is always sent, because the client must learn the outcome. So is a
-     * page for monitoring, which must be able to report the shortage.
+     * The response to a change is always sent, because the client must learn the outcome. A page
+     * for monitoring may use the reserve, so that it can report a shortage.
      */
     private void called(Response response) {
-        boolean reads = request.method().name().equals("GET");
+        boolean reads =
+                request.method().name().equals("GET")
+                        || (request.method().name().equals("POST")
+                                && route.api()
+                                        .postOnlyReads(
+                                                Objects.requireNonNull(head).uri().encodedPath()));
         boolean monitors =
                 route.api() instanceof Page page && (page.isProbe() || page.isMonitoring());
         if ((reads || response.status() == 401) && !isAuthenticated()) {
             challenge();
-        } else if (reads && !monitors && !site.unread().admits(response.body().remaining())) {
+        } else if (reads && !site.unread().admits(response.body().remaining(), monitors)) {
             reject(503, "too many clients are not reading their responses; try again");
         } else {
             respond(response);

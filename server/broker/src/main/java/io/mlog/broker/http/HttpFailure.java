@@ -5,12 +5,23 @@ import io.mlog.services.Http.Response;
 import io.mlog.services.HttpRoutes;
 import io.netty.handler.codec.http.TooLongHttpContentException;
 import io.netty.handler.codec.http.TooLongHttpHeaderException;
+import io.netty.handler.codec.http.TooLongHttpLineException;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /** The status and message of an error that the pipeline itself returns. */
 record HttpFailure(int status, String message) {
     private static final Logger LOG = LoggerFactory.getLogger(HttpFailure.class);
+
+    /** For a request whose first line or headers could not be received. */
+    static HttpFailure ofHead(Throwable cause) {
+        return cause instanceof TooLongHttpLineException
+                ? new HttpFailure(
+                        414,
+                        "the URL is too long: the request line may have at most %d bytes"
+                                .formatted(HeaderBudget.LINE_BYTES))
+                : ofDecoding(cause);
+    }
 
     /** For a request that could not be received. */
     static HttpFailure ofDecoding(Throwable cause) {

@@ -40,7 +40,9 @@ public final class HttpHandler extends ChannelInboundHandlerAdapter implements H
         pipeline.addLast(headers);
         pipeline.addLast(
                 new HttpServerCodec(
-                        new HttpDecoderConfig().setMaxHeaderSize(HeaderBudget.MAX_BYTES)));
+                        new HttpDecoderConfig()
+                                .setMaxInitialLineLength(HeaderBudget.LINE_BYTES)
+                                .setMaxHeaderSize(HeaderBudget.MAX_BYTES)));
         pipeline.addLast(headers.afterDecoder());
         pipeline.addLast(new HttpHandler(site, metrics));
     }

@@ -53,6 +53,12 @@ enum Page implements HttpRoutes.Api {
         return takesBody() ? List.of("GET", "HEAD", "POST") : List.of("GET", "HEAD");
     }
 
+    @Override
+    public boolean postOnlyReads(String requested) {
+        return this == CONSOLE_API
+                && Set.of("/api/search", "/api/follow").contains(new RequestUri(requested).path());
+    }
+
     /** The decoded characters and their string. */
     @Override
     public int heapFactor() {

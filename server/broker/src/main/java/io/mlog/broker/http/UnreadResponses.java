@@ -34,7 +34,9 @@ final class UnreadResponses {
     }
 
     /** Whether a response that is already computed may be queued. */
-    boolean admits(int responseBytes) {
-        return responseBytes <= SMALL_BYTES || bytes.get() <= shareBytes / 10 * 7;
+    boolean admits(int responseBytes, boolean urgent) {
+        return responseBytes <= SMALL_BYTES
+                || ((urgent || bytes.get() <= shareBytes / 10 * 7)
+                        && budget.buffers().hasRoomForResponse(responseBytes));
     }
 }

@@ -20,6 +20,8 @@ enum CloseReason {
     IDLE,
     /** The peer does not read its answers. */
     NOT_READING,
+    /** The connection would keep buffers while the memory outside the heap is exhausted. */
+    NO_MEMORY,
     /** The request cannot be answered in its protocol. */
     REFUSED,
     /** Reading records from disk failed, or an internal error. */

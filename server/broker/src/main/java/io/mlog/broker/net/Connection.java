@@ -1,6 +1,8 @@
 package io.mlog.broker.net;
 
 import io.mlog.config.ConnectionRules;
+import io.mlog.services.BufferMemory;
+import io.netty.buffer.ByteBufAllocatorMetricProvider;
 import io.netty.channel.Channel;
 import io.netty.channel.ChannelHandlerContext;
 import io.netty.channel.ChannelInboundHandlerAdapter;
@@ -28,6 +30,9 @@ final class Connection extends ChannelInboundHandlerAdapter {
 
     private static final long NOTHING_TO_SEND = 0;
     private static final long UNREAD_UNDER_PRESSURE_MS = 5_000;
+
+    /** What Netty's pool keeps beyond the buffers that are in use. */
+    private static final long IDLE_POOL_BYTES = 16 << 20;
 
     private final ListenerContext context;
     private final Channel channel;
@@ -147,6 +152,26 @@ final class Connection extends ChannelInboundHandlerAdapter {
         context.metrics().closed(reason).increment();
     }
 
+    /**
+     * The last bound of the memory outside the heap. It also covers what no share counts, such as
+     * the read buffers of paused connections and the records that TLS has encrypted. Only a
+     * connection that is about to keep buffers is closed.
+     */
+    void closeIfBuffersAreExhausted() {
+        ChannelOutboundBuffer outbound = channel.unsafe().outboundBuffer();
+        if (outbound == null || (outbound.isEmpty() && channel.config().isAutoRead())) {
+            return;
+        }
+        long limitBytes = context.memory().buffers().totalBytes() + IDLE_POOL_BYTES;
+        if (channel.alloc() instanceof ByteBufAllocatorMetricProvider pool
+                && pool.metric().usedDirectMemory() > limitBytes) {
+            closeFor(
+                    CloseReason.NO_MEMORY,
+                    "has to wait while all %d bytes for network buffers are in use: %s"
+                            .formatted(limitBytes, BufferMemory.REMEDY));
+        }
+    }
+
     /** Closes because of an internal error. */
     void fail(String what, Throwable cause) {
         LOG.error("closed the connection from {}: {}", peer(), what, cause);
@@ -193,6 +218,9 @@ final class Connection extends ChannelInboundHandlerAdapter {
     public void channelReadComplete(ChannelHandlerContext ctx) {
         lastByteNanos = context.nanoTime().getAsLong();
         ctx.fireChannelReadComplete();
+        if (protocol == Protocol.HTTP) {
+            closeIfBuffersAreExhausted();
+        }
     }
 
     @Override

@@ -7,18 +7,27 @@ import io.netty.buffer.ByteBufAllocator;
 import java.io.OutputStream;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.function.Consumer;
 
 /**
  * The payload of a large response, written in pieces outside the heap. It counts against {@link
- * MemoryKind#RESPONSE_BUFFERS} until it is sent or discarded. One thread at a time.
+ * MemoryKind#RESPONSE_BUFFERS} until it is sent or discarded. Writing throws the error of {@link
+ * io.mlog.services.BufferMemory#shortage} if there is no room. One thread at a time.
  */
 final class EncodedResponse extends OutputStream {
     private static final int PIECE_BYTES = 64 << 10;
+
+    /**
+     * After so many bytes, pieces have this size. It is above the launcher's mmap threshold, so
+     * neither Netty nor the C library keeps their memory.
+     */
+    private static final int LARGE_PIECE_BYTES = 9 << 20;
 
     private final ByteBufAllocator allocator;
     private final MemoryBudget budget;
     private final List<ByteBuf> pieces = new ArrayList<>();
     private int sizeBytes;
+    private long countedBytes;
 
     EncodedResponse(ByteBufAllocator allocator, MemoryBudget budget) {
         this.allocator = allocator;
@@ -44,8 +53,12 @@ final class EncodedResponse extends OutputStream {
 
     private ByteBuf writable() {
         if (pieces.isEmpty() || !pieces.getLast().isWritable()) {
-            pieces.add(allocator.directBuffer(PIECE_BYTES, PIECE_BYTES));
-            budget.add(MemoryKind.RESPONSE_BUFFERS, PIECE_BYTES);
+            int bytes = countedBytes < LARGE_PIECE_BYTES ? PIECE_BYTES : LARGE_PIECE_BYTES;
+            if (!budget.buffers().tryAddResponse(bytes)) {
+                throw budget.buffers().shortage("the response", countedBytes);
+            }
+            countedBytes += bytes;
+            pieces.add(allocator.directBuffer(bytes, bytes));
         }
         return pieces.getLast();
     }
@@ -54,16 +67,16 @@ final class EncodedResponse extends OutputStream {
         return sizeBytes;
     }
 
-    /** The caller takes over the buffers, and counts them from now on. */
-    List<ByteBuf> handOver() {
-        List<ByteBuf> all = List.copyOf(pieces);
+    /** Passes on the buffers. They stay counted until {@link #discard}. */
+    void handOver(Consumer<ByteBuf> owner) {
+        pieces.forEach(owner);
         pieces.clear();
-        budget.add(MemoryKind.RESPONSE_BUFFERS, -(long) all.size() * PIECE_BYTES);
-        return all;
     }
 
     /** Idempotent. */
     void discard() {
-        handOver().forEach(ByteBuf::release);
+        handOver(ByteBuf::release);
+        budget.add(MemoryKind.RESPONSE_BUFFERS, -countedBytes);
+        countedBytes = 0;
     }
 }

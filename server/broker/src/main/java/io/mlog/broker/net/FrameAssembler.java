@@ -11,8 +11,9 @@ import org.jspecify.annotations.Nullable;
  *
  * <p>A frame that arrived complete in one read is not copied. A frame that spans several reads is
  * collected in its own buffer, which grows with the received bytes: never beyond {@value #GROWTH}
- * times their number, and never beyond the frame. So a peer that only announces a long frame takes
- * no memory; and {@link #target} lets the socket read straight into that buffer.
+ * times their number, unless it is the frame's turn in the {@link FrameBudget}. So a peer that only
+ * announces a long frame takes no memory; and {@link #target} lets the socket read straight into
+ * that buffer.
  *
  * <p>A frame longer than the limit either ends the stream, or its beginning is kept and the rest
  * dropped as it arrives, so that the peer can be told and the stream goes on.
@@ -138,6 +139,11 @@ final class FrameAssembler {
         return waitsForMemory;
     }
 
+    /** Whether bytes that are read now may have to wait in their read buffer. */
+    boolean mayHaveToWait() {
+        return budget.mayHaveToWait();
+    }
+
     /** Makes {@link #next} return the whole frame that it has just returned once more. */
     void putBack(int length) {
         if (partial != null) {
@@ -190,10 +196,7 @@ final class FrameAssembler {
 
     private void beginPartial(int length) {
         int have = received == null ? 0 : received.readableBytes();
-        int capacity = grown(have, length);
-        if (!budget.take(capacity, length)) {
-            capacity = 0;
-        }
+        int capacity = budget.grow(grown(have, length), length);
         partialLength = length;
         ByteBuf frame = allocator.directBuffer(capacity, length);
         partial = frame;
@@ -206,8 +209,9 @@ final class FrameAssembler {
         int have = in == null ? 0 : in.readableBytes();
         int take = Math.min(have, partialLength - frame.writerIndex());
         if (frame.writableBytes() <= take && frame.capacity() < partialLength) {
-            int capacity = grown(frame.writerIndex() + take, partialLength);
-            if (budget.take(capacity - frame.capacity(), partialLength)) {
+            int capacity =
+                    budget.grow(grown(frame.writerIndex() + take, partialLength), partialLength);
+            if (capacity > frame.capacity()) {
                 frame.capacity(capacity);
             } else {
                 waitsForMemory = true;
@@ -284,12 +288,12 @@ final class FrameAssembler {
     }
 
     private void releasePartial() {
-        budget.release();
         waitsForMemory = false;
         if (partial != null) {
             partial.release();
             partial = null;
         }
+        budget.release();
         wholeLength = 0;
         toDrop = 0;
     }

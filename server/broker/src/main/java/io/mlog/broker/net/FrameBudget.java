@@ -1,5 +1,6 @@
 package io.mlog.broker.net;
 
+import io.mlog.services.BufferMemory;
 import java.util.ArrayDeque;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.LongSupplier;
@@ -10,90 +11,142 @@ import org.jspecify.annotations.Nullable;
  * reading until it does. Any thread.
  *
  * <p>Frames grow as their bytes arrive, so several half-received frames could wait for each other
- * forever. Therefore one connection at a time, in the order of their requests, may exceed the limit
- * until its frame is complete. A quarter of the limit is kept for frames of ordinary size.
+ * forever. Therefore one ordinary and one large frame at a time, in the order of their requests,
+ * get their whole length outside the limit. The large one waits for the reserve of the {@link
+ * BufferMemory}. A quarter of the limit is kept for ordinary frames.
  */
 final class FrameBudget {
     /** How often a waiting connection checks whether memory was released before its turn. */
     static final int RETRY_MS = 50;
 
-    private static final int ORDINARY_FRAME_BYTES = 2 << 20;
+    private static final int ORDINARY_REQUEST_BYTES = 2 << 20;
 
-    /** A frame of this size costs no more than the buffer that it was read into. */
+    /** Covers a full replica fetch, which must not wait for clients. */
+    private static final int ORDINARY_RESPONSE_BYTES = 16 << 20;
+
+    /** Frames of this size, such as heartbeats, may exceed the limit by half. */
     private static final int SMALL_FRAME_BYTES = 16 << 10;
 
+    private final BufferMemory buffers;
     private final long maxBytes;
+    private final int ordinaryBytes;
     private final LongSupplier httpBodyBytes;
-    private final AtomicLong heldBytes = new AtomicLong();
+    private final AtomicLong growingBytes = new AtomicLong();
+    private final AtomicLong wholeBytes = new AtomicLong();
+    private final ArrayDeque<Claim> waitingOrdinary = new ArrayDeque<>(); // guarded by this
+    private final ArrayDeque<Claim> waitingLarge = new ArrayDeque<>(); // guarded by this
+    private volatile boolean contended;
 
-    /** Guarded by this. The first may exceed the limit. */
-    private final ArrayDeque<Claim> waiting = new ArrayDeque<>();
-
-    FrameBudget(long maxBytes) {
-        this(maxBytes, () -> 0);
+    private FrameBudget(
+            BufferMemory buffers, long maxBytes, int ordinaryBytes, LongSupplier httpBodyBytes) {
+        this.buffers = buffers;
+        this.maxBytes = maxBytes;
+        this.ordinaryBytes = ordinaryBytes;
+        this.httpBodyBytes = httpBodyBytes;
     }
 
     /**
      * @param httpBodyBytes the part of the limit that the bodies of HTTP requests use
      */
-    FrameBudget(long maxBytes, LongSupplier httpBodyBytes) {
-        this.httpBodyBytes = httpBodyBytes;
-        this.maxBytes = maxBytes;
+    static FrameBudget forRequests(
+            BufferMemory buffers, long maxBytes, LongSupplier httpBodyBytes) {
+        return new FrameBudget(buffers, maxBytes, ORDINARY_REQUEST_BYTES, httpBodyBytes);
+    }
+
+    /** For the responses of other brokers. */
+    static FrameBudget forResponses(BufferMemory buffers, long maxBytes) {
+        return new FrameBudget(
+                buffers,
+                Math.min(maxBytes, buffers.peerShareBytes()),
+                ORDINARY_RESPONSE_BYTES,
+                () -> 0);
     }
 
     long heldBytes() {
-        return heldBytes.get();
+        return growingBytes.get() + wholeBytes.get();
     }
 
-    private synchronized boolean isFirst(Claim claim) {
-        if (!claim.queued) {
-            claim.queued = true;
+    private synchronized boolean isFirst(Claim claim, ArrayDeque<Claim> waiting) {
+        if (claim.queue == null) {
+            claim.queue = waiting;
             waiting.add(claim);
+            noteContention();
         }
         return claim.equals(waiting.peek());
     }
 
     /** Returns the claim whose turn has come. */
-    private synchronized @Nullable Claim leave(Claim claim) {
+    private synchronized @Nullable Claim leave(Claim claim, ArrayDeque<Claim> waiting) {
         boolean wasFirst = claim.equals(waiting.peek());
         waiting.remove(claim);
-        claim.queued = false;
+        claim.queue = null;
+        noteContention();
         return wasFirst ? waiting.peek() : null;
+    }
+
+    private void noteContention() {
+        contended = waitingOrdinary.size() > 1 || waitingLarge.size() > 1;
     }
 
     /** The memory of one connection's present frame. Owner: the connection's event loop. */
     final class Claim {
         private final Runnable whenFirst;
         private long bytes;
-        private boolean queued;
+        private long reservedBytes;
+        private boolean whole;
+        private @Nullable ArrayDeque<Claim> queue;
 
         /**
-         * @param whenFirst called on any thread when {@link #take} will succeed
+         * @param whenFirst called on any thread when no other frame is ahead of this one
          */
         Claim(Runnable whenFirst) {
             this.whenFirst = whenFirst;
         }
 
-        /** Reserves more memory for a frame of that length; false if the caller must wait. */
-        boolean take(int more, int frameBytes) {
-            long limit = frameBytes <= ORDINARY_FRAME_BYTES ? maxBytes : maxBytes / 4 * 3;
-            if (heldBytes.addAndGet(more) + httpBodyBytes.getAsLong() <= limit
-                    || frameBytes <= SMALL_FRAME_BYTES
-                    || isFirst(this)) {
-                bytes += more;
-                return true;
+        /**
+         * Returns the capacity that the frame may have now: the wanted one, its whole length, or
+         * the previous one if the caller must wait.
+         */
+        int grow(int wantedBytes, int frameBytes) {
+            boolean large = frameBytes > ordinaryBytes;
+            int quarters = large ? 3 : frameBytes <= SMALL_FRAME_BYTES ? 6 : 4;
+            long more = wantedBytes - bytes;
+            if (growingBytes.addAndGet(more) + httpBodyBytes.getAsLong()
+                    <= maxBytes / 4 * quarters) {
+                bytes = wantedBytes;
+                return wantedBytes;
             }
-            heldBytes.addAndGet(-more);
-            return false;
+            growingBytes.addAndGet(-more);
+            // A replica cannot reject a batch that a leader with more memory has accepted.
+            long reserve = large ? Math.min(frameBytes, buffers.largestBytes()) : 0;
+            if (isFirst(this, large ? waitingLarge : waitingOrdinary)
+                    && (!large || buffers.tryReserve(reserve))) {
+                growingBytes.addAndGet(-bytes);
+                wholeBytes.addAndGet(frameBytes);
+                bytes = frameBytes;
+                reservedBytes = reserve;
+                whole = true;
+            }
+            return (int) bytes;
+        }
+
+        /** Whether other frames are waiting, so that this one may have to wait too. */
+        boolean mayHaveToWait() {
+            return contended && !whole;
         }
 
         /** The frame is done. */
         void release() {
-            heldBytes.addAndGet(-bytes);
+            (whole ? wholeBytes : growingBytes).addAndGet(-bytes);
             bytes = 0;
-            Claim next = queued ? leave(this) : null;
-            if (next != null) {
-                next.whenFirst.run();
+            whole = false;
+            if (queue != null) {
+                buffers.release(reservedBytes);
+                reservedBytes = 0;
+                Claim next = leave(this, queue);
+                if (next != null) {
+                    next.whenFirst.run();
+                }
             }
         }
     }

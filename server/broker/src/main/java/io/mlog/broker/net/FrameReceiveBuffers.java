@@ -19,6 +19,9 @@ final class FrameReceiveBuffers implements RecvByteBufAllocator {
     private static final RecvByteBufAllocator ADAPTIVE =
             new AdaptiveRecvByteBufAllocator(512, 2048, 64 * 1024);
 
+    /** A connection that waits for memory keeps its read buffer, which no share counts. */
+    private static final int CONTENDED_BYTES = 4096;
+
     private LongAdder bytesIn;
     private @Nullable FrameAssembler frames;
 
@@ -52,7 +55,12 @@ final class FrameReceiveBuffers implements RecvByteBufAllocator {
         @Override
         public ByteBuf allocate(ByteBufAllocator allocator) {
             ByteBuf target = frames == null ? null : frames.target();
-            return target == null ? adaptive.allocate(allocator) : target.retain();
+            if (target != null) {
+                return target.retain();
+            }
+            return frames != null && frames.mayHaveToWait()
+                    ? allocator.ioBuffer(CONTENDED_BYTES)
+                    : adaptive.allocate(allocator);
         }
 
         @Override

@@ -2,6 +2,7 @@ package io.mlog.broker.net;
 
 import io.mlog.broker.security.ConnectionLogin;
 import io.mlog.broker.security.Quotas;
+import io.mlog.services.BufferMemory;
 import io.mlog.services.Login;
 import io.mlog.services.Throttle;
 import io.netty.buffer.ByteBuf;
@@ -29,6 +30,7 @@ final class FramedConnection extends ChannelInboundHandlerAdapter implements Con
 
     private final Connection connection;
     private final Channel channel;
+    private final int largestFrameBytes;
     private final FrameAssembler frames;
     private final ReplyWriter replies;
     private final ProtocolSession session;
@@ -49,11 +51,15 @@ final class FramedConnection extends ChannelInboundHandlerAdapter implements Con
         this.connection = connection;
         this.channel = connection.channel();
         ListenerContext context = connection.context();
+        this.largestFrameBytes =
+                Math.min(
+                        context.limits().maxFrameBytes(),
+                        context.memory().buffers().largestBytes());
         this.frames =
                 new FrameAssembler(
                         channel.alloc(),
                         context.budget(),
-                        context.limits().maxFrameBytes(),
+                        largestFrameBytes,
                         true,
                         this::scheduleSend);
         this.replies =
@@ -293,6 +299,7 @@ final class FramedConnection extends ChannelInboundHandlerAdapter implements Con
                     CloseReason.NOT_READING,
                     "has unread responses while the memory for unread responses is exhausted (MLOG_HEAP)");
         }
+        connection.closeIfBuffersAreExhausted();
         endWhenAnswered();
     }
 
@@ -341,14 +348,19 @@ final class FramedConnection extends ChannelInboundHandlerAdapter implements Con
     }
 
     private int maxFrameBytes() {
-        int most = connection.context().limits().maxFrameBytes();
-        return login.isStranger() ? Math.min(most, login.maxRequestBytes()) : most;
+        return login.isStranger()
+                ? Math.min(largestFrameBytes, login.maxRequestBytes())
+                : largestFrameBytes;
     }
 
     private String tooLong(int bytes) {
         if (login.isStranger()) {
             return "the request has %d bytes, but the limit before authentication is %d: %s"
                     .formatted(bytes, maxFrameBytes(), login.refusal("long request").orElse(""));
+        }
+        if (bytes <= connection.context().limits().maxFrameBytes()) {
+            return "the request has %d bytes, but this broker has memory for at most %d: send smaller requests, or %s"
+                    .formatted(bytes, largestFrameBytes, BufferMemory.REMEDY);
         }
         return "the request has "
                 + bytes

@@ -27,7 +27,8 @@ record ListenerContext(
     static ListenerContext of(
             ConnectionLimits limits, ListenerServices services, LongSupplier nanoTime) {
         FrameBudget budget =
-                new FrameBudget(
+                FrameBudget.forRequests(
+                        services.memory().buffers(),
                         services.memory().shareBytes(MemoryKind.REQUEST_BUFFERS),
                         () -> services.memory().addedBytes(MemoryKind.REQUEST_BUFFERS));
         services.memory().measure(MemoryKind.REQUEST_BUFFERS, budget::heldBytes);

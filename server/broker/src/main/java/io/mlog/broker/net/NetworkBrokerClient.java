@@ -11,6 +11,8 @@ import io.mlog.model.HostPort;
 import io.mlog.model.MlogException;
 import io.mlog.protocol.RpcRequest;
 import io.mlog.protocol.RpcResponse;
+import io.mlog.services.BufferMemory;
+import io.mlog.services.MemoryBudget;
 import java.nio.ByteBuffer;
 import java.util.HashMap;
 import java.util.Map;
@@ -28,6 +30,7 @@ public final class NetworkBrokerClient implements BrokerClient, MetricSource, Au
     private final Sockets sockets;
     private final PeerSecurity security;
     private final LongSupplier nanoTime;
+    private final BufferMemory buffers;
     private final Map<String, Transport> loops = new HashMap<>(); // guarded by this
     private final Map<String, PeerConnections> lanes = new HashMap<>(); // guarded by this
     private boolean closed; // guarded by this
@@ -35,10 +38,17 @@ public final class NetworkBrokerClient implements BrokerClient, MetricSource, Au
     /**
      * @param security the TLS and the credentials for the cluster
      */
-    public NetworkBrokerClient(Sockets sockets, PeerSecurity security, LongSupplier nanoTime) {
+    public NetworkBrokerClient(
+            Sockets sockets, PeerSecurity security, LongSupplier nanoTime, BufferMemory buffers) {
+        this.buffers = buffers;
         this.sockets = sockets;
         this.security = security;
         this.nanoTime = nanoTime;
+    }
+
+    /** Without a limit outside the heap. */
+    public NetworkBrokerClient(Sockets sockets, PeerSecurity security, LongSupplier nanoTime) {
+        this(sockets, security, nanoTime, MemoryBudget.ofWholeHeap().buffers());
     }
 
     @Override
@@ -128,7 +138,8 @@ public final class NetworkBrokerClient implements BrokerClient, MetricSource, Au
                             lane,
                             loops.computeIfAbsent(lane.threadName(), this::newLoop),
                             security,
-                            nanoTime);
+                            nanoTime,
+                            buffers);
             lanes.put(lane.name(), connections);
         }
         assert connections.lane().equals(lane) : "two lanes are named " + lane.name();

@@ -3,6 +3,7 @@ package io.mlog.broker.net;
 import io.mlog.features.client.Lane;
 import io.mlog.features.client.PeerRequest;
 import io.mlog.model.HostPort;
+import io.mlog.services.BufferMemory;
 import io.netty.bootstrap.Bootstrap;
 import io.netty.channel.ChannelOption;
 import io.netty.channel.EventLoop;
@@ -34,13 +35,18 @@ final class PeerConnections {
     private final LongAdder pendingRequests = new LongAdder();
     private final Map<HostPort, PeerPool> pools = new HashMap<>();
 
-    PeerConnections(Lane lane, Transport transport, PeerSecurity security, LongSupplier nanoTime) {
+    PeerConnections(
+            Lane lane,
+            Transport transport,
+            PeerSecurity security,
+            LongSupplier nanoTime,
+            BufferMemory buffers) {
         this.lane = lane;
         this.transport = transport;
         this.loop = transport.loops().next();
         this.security = security;
         this.nanoTime = nanoTime;
-        this.budget = new FrameBudget(lane.maxResponseBytes());
+        this.budget = FrameBudget.forResponses(buffers, lane.maxResponseBytes());
     }
 
     <R> CompletableFuture<R> send(HostPort address, PeerRequest<R> request) {

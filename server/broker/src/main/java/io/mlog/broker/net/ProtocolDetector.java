@@ -100,6 +100,7 @@ final class ProtocolDetector extends ChannelInboundHandlerAdapter {
             case HTTP -> {
                 connection.speaks(protocol, new HttpPhase(ctx.channel()));
                 connection.asked();
+                Transport.limitUnsentBytes(ctx.channel());
                 ctx.pipeline()
                         .addLast(new SentBytesCounter(connection.context().metrics().bytesOut));
                 connection.context().http().install(ctx.pipeline());

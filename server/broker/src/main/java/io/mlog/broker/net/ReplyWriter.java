@@ -61,9 +61,16 @@ final class ReplyWriter {
         return backlogBytes > 0 && isShort(memory);
     }
 
-    /** Whether this peer has a large backlog while all backlogs take twice their share. */
+    /**
+     * Whether this peer has a large backlog while all backlogs exhaust the reserve, or take twice
+     * the share that the heap alone would allow.
+     */
     boolean exceedsHardLimit() {
-        return backlogBytes > GATHER_BYTES && memory.isAbove(MemoryKind.RESPONSE_BUFFERS, 2);
+        return backlogBytes > GATHER_BYTES
+                && memory.isAbove(MemoryKind.RESPONSE_BUFFERS, 2)
+                && (memory.buffers().isExhausted()
+                        || memory.usedBytes(MemoryKind.RESPONSE_BUFFERS)
+                                > 2 * MemoryKind.RESPONSE_BUFFERS.shareOf(memory.totalBytes()));
     }
 
     /** Sends a whole frame, and takes over its buffers. */
@@ -71,7 +78,9 @@ final class ReplyWriter {
         frame(payload.sizeBytes());
         bytesOut.add(payload.sizeBytes());
         pass();
-        payload.handOver().forEach(this::write);
+        payload.handOver(this::write);
+        channel.flush();
+        payload.discard();
         flush();
     }
 

@@ -1,9 +1,11 @@
 package io.mlog.broker.net;
 
+import io.netty.channel.Channel;
 import io.netty.channel.EventLoopGroup;
 import io.netty.channel.MultiThreadIoEventLoopGroup;
 import io.netty.channel.ServerChannel;
 import io.netty.channel.epoll.Epoll;
+import io.netty.channel.epoll.EpollChannelOption;
 import io.netty.channel.epoll.EpollIoHandler;
 import io.netty.channel.epoll.EpollServerSocketChannel;
 import io.netty.channel.epoll.EpollSocketChannel;
@@ -33,6 +35,17 @@ record Transport(
     /** The same kind of sockets on one other event loop. */
     Transport withOwnLoop(String threadName) {
         return name.equals("epoll") ? epoll(1, threadName) : nio(1, threadName);
+    }
+
+    /**
+     * Keeps the kernel from buffering megabytes that the peer does not read, which would count
+     * against a container's limit. Bytes in flight are not limited. Java's own sockets have no such
+     * option.
+     */
+    static void limitUnsentBytes(Channel channel) {
+        if (channel instanceof SocketChannel && !(channel instanceof NioSocketChannel)) {
+            channel.config().setOption(EpollChannelOption.TCP_NOTSENT_LOWAT, 64L << 10);
+        }
     }
 
     private static Transport epoll(int eventLoops, String threadName) {

@@ -41,6 +41,17 @@ public record FetcherLimits(
                 DEFAULTS.partitionPauses);
     }
 
+    /** These limits with responses that fit into so much memory, including their last batch. */
+    FetcherLimits within(long memoryBytes) {
+        return new FetcherLimits(
+                maxWaitMs,
+                (int) Math.min(maxBytes, memoryBytes - maxPartitionBytes),
+                maxPartitionBytes,
+                maxAsks,
+                leaderPauses,
+                partitionPauses);
+    }
+
     public FetcherLimits {
         atLeastOne("maxWaitMs", maxWaitMs);
         atLeastOne("maxBytes", maxBytes);

@@ -42,7 +42,9 @@ public final class Replication implements Feature {
         IsrMember self = broker.self();
         RandomGenerator random = new SecureRandom();
         ReplicationConfig replication = config.replication();
-        FetcherLimits limits = FetcherLimits.forLagTime(replication.isrLagMs());
+        FetcherLimits limits =
+                FetcherLimits.forLagTime(replication.isrLagMs())
+                        .within(broker.memory().buffers().peerShareBytes());
         Lane lane =
                 Lane.kafka(
                         "replication",

@@ -178,6 +178,30 @@ class HttpExchangeTest {
         assertThat(channel.isOpen()).isFalse();
     }
 
+    @ParameterizedTest
+    @CsvSource({"4100", "60000"})
+    void aUrlThatIsTooLongGets414WithTheLimit(int length) {
+        assertThat(ask(head("GET /subjects/" + "x".repeat(4000)))).startsWith("HTTP/1.1 200");
+        assertThat(ask(head("GET /subjects/" + "x".repeat(length))))
+                .startsWith("HTTP/1.1 414")
+                .contains("4096 bytes");
+        assertThat(channel.isOpen()).isFalse();
+    }
+
+    @ParameterizedTest
+    @CsvSource({
+        "GET /api/value, 503",
+        "POST /api/search, 503",
+        "POST /api/%66ollow, 503",
+        "POST /api/write, 200"
+    })
+    void onlyTheResponseToAChangeIsAddedToTooManyUnreadOnes(String line, int status) {
+        fixture.recordResponse.complete(Http.Response.text(200, "x".repeat(100_000)));
+        fixture.site.unread().add(3 << 20);
+        assertThat(ask(head(line, OWN_PAGE))).startsWith("HTTP/1.1 " + status);
+        fixture.site.unread().add(-(3 << 20));
+    }
+
     @Test
     void aMalformedChunkIsAnsweredAndClosed() {
         assertThat(ask(head("PUT /config", "transfer-encoding: chunked") + "zz\r\n"))

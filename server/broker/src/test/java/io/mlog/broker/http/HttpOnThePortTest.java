@@ -112,7 +112,7 @@ class HttpOnThePortTest {
                     .contains("content-length: 3")
                     .endsWith("\r\n\r\n");
             assertThat(large.readTextToEnd()).startsWith("HTTP/1.1 413");
-            assertThat(endless.readTextToEnd()).startsWith("HTTP/1.1 400");
+            assertThat(endless.readTextToEnd()).startsWith("HTTP/1.1 414");
         }
     }
 }

@@ -299,7 +299,7 @@ class HttpSiteTest implements Frontends, Pages {
         String request = head + "x".repeat(16 << 10) + "\r\n\r\n";
         assertThat(end(send(head + "x".repeat(HeaderBudget.MAX_BYTES) + "\r\n\r\n")))
                 .startsWith("HTTP/1.1 431")
-                .contains("Cookie");
+                .contains("Cookie", "32768 bytes");
         List<EmbeddedChannel> taken =
                 Stream.generate(() -> send(request)).limit(HeaderBudget.MAX_LARGE).toList();
 

@@ -17,6 +17,7 @@ import io.mlog.model.TopicPartition;
 import io.mlog.protocol.DescribeCluster;
 import io.mlog.protocol.ErrorResponse;
 import io.mlog.protocol.ResponseCodec;
+import io.mlog.services.MemoryBudget;
 import java.io.ByteArrayOutputStream;
 import java.io.DataInputStream;
 import java.io.DataOutputStream;
@@ -52,7 +53,11 @@ final class BrokerClientTest {
     private final ServerSocket server = new ServerSocket(0, 50, InetAddress.getByName("127.0.0.1"));
     private final HostPort address = new HostPort("127.0.0.1", server.getLocalPort());
     private final NetworkBrokerClient client =
-            new NetworkBrokerClient(Sockets.FASTEST, PLAINTEXT, System::nanoTime);
+            new NetworkBrokerClient(
+                    Sockets.FASTEST,
+                    PLAINTEXT,
+                    System::nanoTime,
+                    MemoryBudget.ofWholeHeap().buffers());
     private final Map<Socket, Integer> responsesSent = new HashMap<>();
     private Lane lane = Lane.kafka("test", "test-peer", 1024);
     private Route route = Route.to(address);

@@ -4,6 +4,9 @@ import static java.util.Objects.requireNonNull;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.mlog.services.BufferMemory;
+import io.mlog.services.MemoryBudget;
+import io.mlog.services.MemoryKind;
 import io.netty.buffer.ByteBuf;
 import io.netty.buffer.ByteBufAllocator;
 import java.nio.ByteBuffer;
@@ -21,7 +24,10 @@ import org.junit.jupiter.params.provider.ValueSource;
 class FrameAssemblerTest {
     private static final int MAX_FRAME = 90 << 20;
 
-    private final FrameBudget budget = new FrameBudget(MAX_FRAME);
+    private final MemoryBudget memory =
+            new MemoryBudget(150 << 20, BufferMemory.MIN_BYTES, Runnable::run);
+    private final FrameBudget budget =
+            FrameBudget.forRequests(memory.buffers(), MAX_FRAME, () -> 0);
     private final FrameAssembler frames =
             new FrameAssembler(ByteBufAllocator.DEFAULT, budget, MAX_FRAME, false, () -> {});
 
@@ -128,7 +134,7 @@ class FrameAssemblerTest {
 
     @Test
     void framesBeyondTheBudgetWaitAndCompleteOneAfterTheOther() throws Exception {
-        FrameBudget small = new FrameBudget(10_000);
+        FrameBudget small = FrameBudget.forRequests(memory.buffers(), 10_000, () -> 0);
         AtomicInteger turns = new AtomicInteger();
         FrameAssembler first =
                 new FrameAssembler(ByteBufAllocator.DEFAULT, small, 90_000, false, () -> {});
@@ -167,6 +173,32 @@ class FrameAssemblerTest {
 
         assertThat(copy(requireNonNull(frames.next()))).containsExactly(1, 2, 3);
         assertThat(frames.next()).isNull();
+    }
+
+    @Test
+    void aLargeFrameAndALargeResponseTakeTurnsWhileOrdinaryFramesPass() {
+        int large = 50 << 20;
+        FrameBudget small = FrameBudget.forRequests(memory.buffers(), 10_000, () -> 0);
+        FrameBudget.Claim request = small.new Claim(() -> {});
+        FrameBudget.Claim replica =
+                FrameBudget.forResponses(memory.buffers(), 10_000).new Claim(() -> {});
+        assertThat(memory.buffers().tryAddResponse(large)).isTrue();
+
+        assertThat(request.grow(20_000, large)).isZero();
+        assertThat(small.new Claim(() -> {}).grow(20_000, 1 << 20)).isEqualTo(1 << 20);
+        assertThat(replica.grow(20_000, 9 << 20)).isEqualTo(9 << 20);
+        replica.release();
+
+        memory.add(MemoryKind.RESPONSE_BUFFERS, -large);
+        assertThat(request.grow(20_000, large)).isEqualTo(large);
+        assertThat(memory.buffers().tryAddResponse(large)).isFalse();
+        assertThat(memory.buffers().tryAddResponse(1 << 20)).isTrue();
+        assertThat(replica.grow(20_000, MAX_FRAME)).isZero();
+
+        request.release();
+        assertThat(replica.grow(20_000, MAX_FRAME))
+                .as("a replica rejects no size")
+                .isEqualTo(MAX_FRAME);
     }
 
     @Test

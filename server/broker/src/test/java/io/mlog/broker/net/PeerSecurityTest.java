@@ -12,6 +12,7 @@ import io.mlog.features.client.Lane;
 import io.mlog.features.client.PeerRequest;
 import io.mlog.features.client.Route;
 import io.mlog.protocol.DescribeCluster;
+import io.mlog.services.MemoryBudget;
 import io.mlog.storage.file.RealFileStore;
 import java.io.IOException;
 import java.nio.ByteBuffer;
@@ -101,7 +102,11 @@ class PeerSecurityTest {
         PeerSecurity security = security(tls);
         try (BrokerServer peer = start(tls(authority, "127.0.0.1", authority));
                 NetworkBrokerClient client =
-                        new NetworkBrokerClient(Sockets.FASTEST, security, System::nanoTime)) {
+                        new NetworkBrokerClient(
+                                Sockets.FASTEST,
+                                security,
+                                System::nanoTime,
+                                MemoryBudget.ofWholeHeap().buffers())) {
             Callable<?> call =
                     () ->
                             client.call(
@@ -171,7 +176,11 @@ class PeerSecurityTest {
 
     private static String call(BrokerServer peer, PeerSecurity security) throws Exception {
         try (NetworkBrokerClient client =
-                new NetworkBrokerClient(Sockets.FASTEST, security, System::nanoTime)) {
+                new NetworkBrokerClient(
+                        Sockets.FASTEST,
+                        security,
+                        System::nanoTime,
+                        MemoryBudget.ofWholeHeap().buffers())) {
             return client.call(peer.clientAddress(), new DescribeCluster.Request(), LIMIT_MS)
                     .get()
                     .clusterId();
@@ -180,7 +189,11 @@ class PeerSecurityTest {
 
     private static String send(BrokerServer peer, PeerSecurity security) throws Exception {
         try (NetworkBrokerClient client =
-                new NetworkBrokerClient(Sockets.FASTEST, security, System::nanoTime)) {
+                new NetworkBrokerClient(
+                        Sockets.FASTEST,
+                        security,
+                        System::nanoTime,
+                        MemoryBudget.ofWholeHeap().buffers())) {
             PeerRequest<String> metadata =
                     new PeerRequest<>(
                             "Metadata",

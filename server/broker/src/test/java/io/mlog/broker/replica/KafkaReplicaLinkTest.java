@@ -14,6 +14,7 @@ import io.mlog.model.HostPort;
 import io.mlog.model.TopicId;
 import io.mlog.model.TopicIdPartition;
 import io.mlog.services.LeaderAnswer;
+import io.mlog.services.MemoryBudget;
 import io.mlog.services.ReplicaFetchCommand;
 import io.mlog.services.ReplicaFetchPartition;
 import io.mlog.services.ReplicaIdentity;
@@ -48,7 +49,8 @@ final class KafkaReplicaLinkTest {
             new NetworkBrokerClient(
                     Sockets.FASTEST,
                     new PeerSecurity(BrokerConfig.ofFlags(), Optional.empty()),
-                    this::look);
+                    this::look,
+                    MemoryBudget.ofWholeHeap().buffers());
     private final BlockingQueue<FetchOutcome> outcomes = new LinkedBlockingQueue<>();
     private final BlockingQueue<String> threads = new LinkedBlockingQueue<>();
     private final ReplicaLink link = link(peer.port());

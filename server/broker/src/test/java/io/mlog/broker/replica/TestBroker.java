@@ -158,7 +158,8 @@ final class TestBroker implements AutoCloseable {
         return new NetworkBrokerClient(
                 Sockets.FASTEST,
                 new PeerSecurity(BrokerConfig.ofFlags(), Optional.empty()),
-                System::nanoTime);
+                System::nanoTime,
+                MemoryBudget.ofWholeHeap().buffers());
     }
 
     private ReplicaFetchers newFetchers() {

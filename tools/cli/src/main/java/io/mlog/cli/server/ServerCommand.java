@@ -109,6 +109,9 @@ public final class ServerCommand implements Callable<Integer> {
         Logger log = LoggerFactory.getLogger(ServerCommand.class);
         warnings.forEach(log::warn);
         config.settings().warnings().forEach(log::warn);
+        ProcessMemory memory = ProcessMemory.now();
+        memory.warning().ifPresent(log::warn);
+        memory.limitNettysPool();
         Path dataDir = config.storage().dataDir();
         StartScreen.temporaryDataDirectory(dataDir).ifPresent(log::warn);
         Optional<Path> others = FileOwner.ofAnother(dataDir);
@@ -118,7 +121,9 @@ public final class ServerCommand implements Callable<Integer> {
                             .formatted(dataDir, FileOwner.sentence(others.get())));
             return 1;
         }
-        try (BrokerServer broker = BrokerServer.startWithFrontends(config, frontends());
+        try (BrokerServer broker =
+                        BrokerServer.startWithFrontends(
+                                config, frontends(), memory.offHeapBytes());
                 ProcessEnd.Watch _ = ProcessEnd.onSignal(LONGEST_STOP, () -> stop(broker, log))) {
             broker.onConfig(now -> LogSetup.change(now.logLevel()));
             System.out.print(
