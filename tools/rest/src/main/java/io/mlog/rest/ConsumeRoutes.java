@@ -113,7 +113,7 @@ final class ConsumeRoutes {
     }
 
     private Follower follower(HttpSender caller, TopicReader reader) {
-        Subscription subscription = new Subscription(watchers, memory);
+        Subscription subscription = new Subscription(watchers, memory, threads, caller.principal());
         followers.incrementAndGet();
         var _ =
                 caller.finished()

@@ -3,7 +3,6 @@ package io.mlog.rest;
 import io.mlog.client.AdminClient;
 import io.mlog.model.TopicPartition;
 import io.mlog.protocol.ListOffsets;
-import io.mlog.services.MemoryQueue;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -46,7 +45,7 @@ final class EndWatchers implements AutoCloseable {
     }
 
     /** Calls the listener, which must not block, after each change of the last stable offset. */
-    synchronized void add(TopicPartition partition, Runnable listener) {
+    synchronized void add(String principal, TopicPartition partition, Runnable listener) {
         if (closed) {
             throw Problem.busy("the broker is stopping");
         }
@@ -55,7 +54,7 @@ final class EndWatchers implements AutoCloseable {
             present.add(listener);
             return;
         }
-        MemoryQueue.Lease lease = memory.forWatcher();
+        FollowerMemory.Lease lease = memory.forWatcher(principal);
         AdminClient client = admin != null ? admin : clients.connectAsBroker();
         admin = client;
         listeners.put(partition, new HashSet<>(Set.of(listener)));

@@ -44,7 +44,7 @@ final class EventStream implements Http.BodyStream {
     @Override
     public CompletableFuture<Optional<ByteBuffer>> next() {
         try {
-            return recordsLeft <= 0
+            return recordsLeft <= 0 || follower.subscription().isClosed()
                     ? CompletableFuture.completedFuture(Optional.empty())
                     : CompletableFuture.supplyAsync(() -> Optional.of(nextEvents()), threads);
         } catch (RejectedExecutionException stopping) {

@@ -5,7 +5,6 @@ import io.mlog.client.ShareStart;
 import io.mlog.model.MlogException;
 import io.mlog.model.TopicPartition;
 import io.mlog.services.HttpSender;
-import io.mlog.services.MemoryQueue;
 import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Semaphore;
@@ -101,7 +100,7 @@ final class Membership {
                             caller(),
                             session ->
                                     session.admin().describeTopic(key.topic).partitions().size());
-            try (MemoryQueue.Lease _ = memory.forMembership(count)) {
+            try (FollowerMemory.Lease _ = memory.forMembership(key.principal, count)) {
                 Duration interval = heartbeat();
                 partitions.complete(count);
                 while (awaitNextHeartbeat(interval)) {
@@ -206,7 +205,7 @@ final class Membership {
     private synchronized void watch() {
         try {
             for (; !closing && watched < Math.min(partitions.join(), MAX_WATCHED); watched++) {
-                watchers.add(new TopicPartition(key.topic, watched), listener);
+                watchers.add(key.principal, new TopicPartition(key.topic, watched), listener);
             }
         } catch (Problem noMemory) {
             // Polling finds the records too, only later.

@@ -87,7 +87,7 @@ final class Receive {
                     return out;
                 });
         if (!isDone()) {
-            try (MemoryQueue.Lease _ = memory.forFollower(0)) {
+            try (FollowerMemory.Lease _ = memory.forWorker(caller.principal())) {
                 await();
             } catch (InterruptedException e) {
                 throw Problem.interrupted(e);

@@ -32,7 +32,7 @@ final class RestMemory {
 
     private final MemoryBudget budget;
     private final MemoryQueue requests;
-    private final MemoryQueue followers;
+    private final FollowerMemory followers;
     private final MemoryQueue smallWrites;
     private final MemoryQueue writes;
     private final MemoryQueue reads;
@@ -41,7 +41,7 @@ final class RestMemory {
     RestMemory(MemoryBudget budget) {
         this.budget = budget;
         this.requests = new MemoryQueue(budget, MemoryKind.WAITING_REQUESTS, 15);
-        this.followers = new MemoryQueue(budget, MemoryKind.WAITING_REQUESTS, 60);
+        this.followers = new FollowerMemory(budget);
         this.smallWrites = new MemoryQueue(budget, MemoryKind.WORK, 10);
         this.writes = new MemoryQueue(budget, MemoryKind.WORK, 30);
         // The requests and followers that can wait here are already limited.
@@ -63,8 +63,13 @@ final class RestMemory {
         return withLease(caller, bytes <= SMALL_WORK_BYTES ? smallWrites : writes, bytes, work);
     }
 
+    /** The most memory that the records of one request may need. */
+    long maxWriteBytes() {
+        return budget.totalBytes() / 2;
+    }
+
     void checkFits(long writeBytes) {
-        long limit = budget.totalBytes() / 2;
+        long limit = maxWriteBytes();
         if (writeBytes > limit) {
             throw Problem.tooLarge(
                     "the records need about %d bytes of memory, and the limit is %d: send fewer per request, or raise MLOG_HEAP"
@@ -109,28 +114,27 @@ final class RestMemory {
     }
 
     /**
-     * The memory of a request that waits for new records. Does not wait, since none may end soon.
+     * The memory of a reader that waits for new records; see {@link FollowerMemory#forFollower}.
      */
-    Lease forFollower(int partitions) {
-        return leaseNow(FOLLOWER_BYTES + partitions * FOLLOWED_PARTITION_BYTES);
+    FollowerMemory.Lease forFollower(String principal, int partitions, Runnable end) {
+        return followers.forFollower(
+                principal, FOLLOWER_BYTES + partitions * FOLLOWED_PARTITION_BYTES, end);
     }
 
-    /** The same for a partition that has followers. */
-    Lease forWatcher() {
-        return leaseNow(WATCHER_BYTES);
+    /** The memory of a worker that waits for new records. */
+    FollowerMemory.Lease forWorker(String principal) {
+        return followers.forWorker(principal, FOLLOWER_BYTES);
+    }
+
+    /** The same for a partition that has followers. It counts for the first of them. */
+    FollowerMemory.Lease forWatcher(String principal) {
+        return followers.forWorker(principal, WATCHER_BYTES);
     }
 
     /** The same for a membership in a share group, with its thread. */
-    Lease forMembership(int partitions) {
-        return leaseNow(REQUEST_BYTES + partitions * FOLLOWED_PARTITION_BYTES);
-    }
-
-    private Lease leaseNow(long bytes) {
-        return followers
-                .tryLease(bytes)
-                .orElseThrow(() ->
-                        Problem.busy(
-                                "too many HTTP clients are waiting for records on this broker: use another broker, or raise MLOG_HEAP"));
+    FollowerMemory.Lease forMembership(String principal, int partitions) {
+        return followers.forWorker(
+                principal, REQUEST_BYTES + partitions * FOLLOWED_PARTITION_BYTES);
     }
 
     /** The size of a stream's next part, such that all followers can stall without a shortage. */

@@ -1,27 +1,33 @@
 package io.mlog.rest;
 
 import io.mlog.model.TopicPartition;
-import io.mlog.services.MemoryQueue;
 import java.util.BitSet;
 import java.util.HashMap;
 import java.util.Map;
+import java.util.concurrent.Executor;
+import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.TimeUnit;
+import org.jspecify.annotations.Nullable;
 
 /**
- * One reader's wait for new records, from its creation until it is closed. Guarded by its monitor.
+ * One reader's wait for new records, from its creation until it is closed or its memory is needed.
+ * Guarded by its monitor.
  */
 final class Subscription implements AutoCloseable {
     private final EndWatchers watchers;
     private final RestMemory memory;
+    private final Executor threads;
+    private final String principal;
     private final Map<TopicPartition, Runnable> listeners = new HashMap<>();
     private final BitSet moved = new BitSet();
-    private MemoryQueue.Lease lease;
+    private FollowerMemory.@Nullable Lease lease;
     private boolean closed;
 
-    Subscription(EndWatchers watchers, RestMemory memory) {
+    Subscription(EndWatchers watchers, RestMemory memory, Executor threads, String principal) {
         this.watchers = watchers;
         this.memory = memory;
-        this.lease = memory.forFollower(0);
+        this.threads = threads;
+        this.principal = principal;
     }
 
     /**
@@ -33,15 +39,26 @@ final class Subscription implements AutoCloseable {
         if (closed || listeners.size() == size) {
             return;
         }
-        MemoryQueue.Lease larger = memory.forFollower(size);
-        lease.close();
+        FollowerMemory.Lease larger = memory.forFollower(principal, size, this::closeSoon);
+        if (lease != null) {
+            lease.close();
+        }
         lease = larger;
         for (int i = listeners.size(); i < size; i++) {
             int index = i;
             Runnable listener = () -> signal(index);
-            watchers.add(reader.partition(index), listener);
+            watchers.add(principal, reader.partition(index), listener);
             listeners.put(reader.partition(index), listener);
             moved.set(index);
+        }
+    }
+
+    /** On another thread, because the caller may hold the monitor of another subscription. */
+    private void closeSoon() {
+        try {
+            threads.execute(this::close);
+        } catch (RejectedExecutionException stopping) {
+            // The request ends with its connection.
         }
     }
 
@@ -74,7 +91,9 @@ final class Subscription implements AutoCloseable {
     public synchronized void close() {
         closed = true;
         listeners.forEach(watchers::remove);
-        lease.close();
+        if (lease != null) {
+            lease.close();
+        }
         notifyAll();
     }
 }
