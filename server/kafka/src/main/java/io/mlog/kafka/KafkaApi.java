@@ -55,7 +55,6 @@ import io.mlog.services.ConfigService;
 import io.mlog.services.GroupApi;
 import io.mlog.services.GroupService;
 import io.mlog.services.MemoryBudget;
-import io.mlog.services.MemoryKind;
 import io.mlog.services.PlacementService;
 import io.mlog.services.RecordService;
 import io.mlog.services.SecurityService;
@@ -103,10 +102,9 @@ public final class KafkaApi {
         BrokerService broker = services.broker();
         this.limits = limits;
         sessions =
-                new FetchSessions(
-                        FetchSessions.Limits.within(memory.shareBytes(MemoryKind.FETCH_SESSIONS)),
-                        () -> TimeUnit.NANOSECONDS.toMillis(System.nanoTime()));
-        memory.measure(MemoryKind.FETCH_SESSIONS, sessions::heapBytes);
+                FetchSessions.within(
+                        memory, () -> TimeUnit.NANOSECONDS.toMillis(System.nanoTime()));
+
         BrokerAddresses addresses = new BrokerAddresses(broker);
         fetches =
                 new FetchHandler(

@@ -2,6 +2,7 @@ package io.mlog.kafka;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.mlog.fixtures.FakeCaller;
 import io.mlog.kafka.records.FetchPlan;
 import io.mlog.kafka.records.FetchSession;
 import io.mlog.kafka.records.FetchSessions;
@@ -15,16 +16,22 @@ import org.apache.kafka.common.message.FetchResponseData.PartitionData;
 import org.apache.kafka.common.protocol.Errors;
 import org.apache.kafka.common.record.internal.MemoryRecords;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** How many fetch sessions there are, who has to go for whom, and what one remembers. */
 final class FetchSessionsTest {
     private static final long MINUTE_MS = 60_000;
 
     private long nowMs = 1;
+    private long borrowableBytes;
 
     /** Three sessions, 100 partitions in all and 60 in one. */
     private final FetchSessions sessions =
-            new FetchSessions(new FetchSessions.Limits(3, 100, 60, 2 * MINUTE_MS), () -> nowMs);
+            new FetchSessions(
+                    new FetchSessions.Limits(3, 100, 60, 2 * MINUTE_MS),
+                    () -> nowMs,
+                    () -> borrowableBytes);
 
     private final FakeConnection a = new FakeConnection();
     private final FakeConnection b = new FakeConnection();
@@ -122,6 +129,35 @@ final class FetchSessionsTest {
         for (int expected = 1; expected < 4; expected++) {
             assertThat(session.nextEpoch()).isEqualTo(expected);
             assertThat(session.next().nextEpoch()).isEqualTo(expected + 1);
+        }
+    }
+
+    @Test
+    void sessionsBorrowMemoryAndReturnIt() {
+        borrowableBytes = 1 << 20;
+        int first = open(a, 60);
+        int second = open(b, 60);
+
+        borrowableBytes = 0;
+        sessions.shrink();
+
+        assertThat(goesOn(a, first, 1)).isFalse();
+        assertThat(goesOn(b, second, 1)).isTrue();
+        assertThat(sessions.partitions()).isEqualTo(60);
+    }
+
+    @ParameterizedTest
+    @ValueSource(ints = {2, 3})
+    void theUserWithTheMostMakesRoomAndCannotTakeItBack(int count) {
+        List<FakeConnection> flood = List.of(a, b, c).subList(0, count);
+        flood.forEach(each -> open(each, 100 / count));
+        d.security.caller = FakeCaller.user("bob");
+
+        int own = open(d, 1);
+        for (int epoch = 1; epoch <= 3; epoch++) {
+            pass(1);
+            flood.forEach(each -> plan(each, 0, 0, 100 / count));
+            assertThat(goesOn(d, own, epoch)).isTrue();
         }
     }
 

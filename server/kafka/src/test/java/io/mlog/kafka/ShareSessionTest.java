@@ -12,6 +12,7 @@ import static io.mlog.kafka.ShareRequests.fetch;
 import static io.mlog.kafka.ShareRequests.partition;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.mlog.fixtures.FakeCaller;
 import io.mlog.kafka.api.KafkaLimits;
 import io.mlog.model.ErrorCode;
 import io.mlog.model.MlogException;
@@ -190,6 +191,22 @@ final class ShareSessionTest {
 
         assertThat(tiny.kafka.timer.waiting()).isZero();
         assertThat(tiny.usedBytes()).isZero();
+    }
+
+    @Test
+    void theSessionsOfOneUserLeaveRoomForAnother() {
+        ShareExchange small = new ShareExchange(KafkaLimits.DEFAULTS, 1_000_000);
+        small.kafka.connection.security.caller = FakeCaller.user("ann");
+        for (int i = 0; i < 15; i++) {
+            assertThat(error(small.fetch(fetch(0, P0).setMemberId("" + (char) ('a' + i)))))
+                    .isEqualTo(Errors.NONE);
+        }
+        small.send(fetch(0, P0).setMaxWaitMs(500));
+        small.kafka.timer.pass(500);
+        assertThat(small.fetched().errorMessage()).contains("User:ann has reached its part");
+
+        small.kafka.connection.security.caller = FakeCaller.user("bob");
+        assertThat(error(small.fetch(fetch(0, P0)))).isEqualTo(Errors.NONE);
     }
 
     @Test

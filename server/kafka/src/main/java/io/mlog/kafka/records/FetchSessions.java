@@ -1,9 +1,13 @@
 package io.mlog.kafka.records;
 
 import io.mlog.kafka.api.KafkaConnection;
+import io.mlog.services.MemoryBudget;
+import io.mlog.services.MemoryKind;
+import io.mlog.services.UserParts;
 import java.util.IdentityHashMap;
 import java.util.LinkedHashMap;
 import java.util.List;
+import java.util.Optional;
 import java.util.function.LongSupplier;
 import org.apache.kafka.common.message.FetchRequestData;
 import org.apache.kafka.common.protocol.Errors;
@@ -17,7 +21,9 @@ import org.jspecify.annotations.Nullable;
  *
  * <p>Both numbers are limited. When a new session does not fit, one that was silent for long is
  * dropped, otherwise one that is old and smaller than the new one. Otherwise the client gets no
- * session and continues to name all partitions in every request. That is Kafka's rule.
+ * session and continues to name all partitions in every request. That is Kafka's rule. In addition,
+ * the user with the most makes room for other users, and sessions in borrowed memory are dropped
+ * when that memory is needed.
  */
 public final class FetchSessions {
     private static final int NEW = 0;
@@ -28,20 +34,26 @@ public final class FetchSessions {
 
     private final Limits limits;
     private final LongSupplier clockMs;
+    private final LongSupplier borrowableBytes;
+    private final UserParts sessionsOfUsers = new UserParts();
+    private final UserParts partitionsOfUsers = new UserParts();
 
     /** The session that was silent for the longest time comes first. */
     private final LinkedHashMap<Integer, Entry> byId = new LinkedHashMap<>();
 
     private final IdentityHashMap<KafkaConnection, Entry> byConnection = new IdentityHashMap<>();
     private int lastId;
-    private int partitions;
+
+    /** Written under the monitor. */
+    private volatile int partitions;
+
     private long evictions;
 
     /**
      * The bounds.
      *
      * @param maxSessions most sessions
-     * @param maxPartitions most partitions in all sessions together
+     * @param maxPartitions most partitions in all sessions together, without borrowing
      * @param maxPartitionsOfOne most partitions of one session, which each of its requests reads
      * @param evictionMs age and silence from which on a session may be dropped
      */
@@ -57,6 +69,7 @@ public final class FetchSessions {
     private static final class Entry {
         private final FetchSession session;
         private final KafkaConnection connection;
+        private final String principal;
         private final long createdMs;
         private long usedMs;
         private int size;
@@ -64,15 +77,31 @@ public final class FetchSessions {
         Entry(FetchSession session, KafkaConnection connection, long nowMs) {
             this.session = session;
             this.connection = connection;
+            this.principal = connection.login().caller().principal();
             this.createdMs = nowMs;
             this.usedMs = nowMs;
         }
     }
 
     /** No sessions yet; {@code clockMs} never goes back. */
-    public FetchSessions(Limits limits, LongSupplier clockMs) {
+    public FetchSessions(Limits limits, LongSupplier clockMs, LongSupplier borrowableBytes) {
         this.limits = limits;
         this.clockMs = clockMs;
+        this.borrowableBytes = borrowableBytes;
+    }
+
+    /** Sessions that count against the budget. HTTP followers may borrow the other half. */
+    public static FetchSessions within(MemoryBudget memory, LongSupplier clockMs) {
+        MemoryKind kind = MemoryKind.FETCH_SESSIONS;
+        long shareBytes = memory.shareBytes(kind);
+        FetchSessions sessions =
+                new FetchSessions(
+                        Limits.within(shareBytes),
+                        clockMs,
+                        () -> (memory.limitBytes(kind) - shareBytes) / 2);
+        memory.measure(kind, sessions::heapBytes);
+        memory.onShortage(kind, sessions::shrink);
+        return sessions;
     }
 
     /** The plan for a request; called on the connection's event loop. */
@@ -161,11 +190,13 @@ public final class FetchSessions {
             }
             entry = new Entry(session, connection, nowMs);
         }
-        if (size > limits.maxPartitionsOfOne || !makeRoom(entry, size, nowMs)) {
-            return false;
+        if (size != entry.size) {
+            if (size > limits.maxPartitionsOfOne
+                    || (size > entry.size && !makeRoom(entry, size, nowMs))) {
+                return false;
+            }
+            resize(entry, size);
         }
-        partitions += size - entry.size;
-        entry.size = size;
         entry.usedMs = nowMs;
         byId.putLast(session.id(), entry);
         byConnection.put(connection, entry);
@@ -174,7 +205,7 @@ public final class FetchSessions {
 
     private boolean makeRoom(Entry entry, int size, long nowMs) {
         while (sessionsWith(entry) > limits.maxSessions
-                || partitions - entry.size + size > limits.maxPartitions) {
+                || partitions - entry.size + size > maxPartitions()) {
             Entry victim = victim(entry, size, nowMs);
             if (victim == null) {
                 return false;
@@ -183,6 +214,30 @@ public final class FetchSessions {
             evictions++;
         }
         return true;
+    }
+
+    private long maxPartitions() {
+        return limits.maxPartitions + borrowableBytes.getAsLong() / PARTITION_BYTES;
+    }
+
+    /** Drops sessions until the rest fit. Their consumers continue with a full request. */
+    public synchronized void shrink() {
+        while (partitions > maxPartitions()) {
+            remove(partitionsOfUsers.largest().flatMap(this::longestSilent).orElseThrow());
+            evictions++;
+        }
+    }
+
+    private Optional<Entry> longestSilent(String principal) {
+        return byId.values().stream().filter(each -> each.principal.equals(principal)).findFirst();
+    }
+
+    /** Only a listed session has a size above 0. */
+    private synchronized void resize(Entry entry, int size) {
+        sessionsOfUsers.add(entry.principal, Integer.signum(size) - Integer.signum(entry.size));
+        partitionsOfUsers.add(entry.principal, size - entry.size);
+        partitions += size - entry.size;
+        entry.size = size;
     }
 
     private int sessionsWith(Entry entry) {
@@ -198,18 +253,25 @@ public final class FetchSessions {
             if (nowMs - other.usedMs > limits.evictionMs) {
                 return other;
             }
-            boolean mayGo = nowMs - other.createdMs > limits.evictionMs && other.size < size;
+            boolean mayGo =
+                    nowMs - other.createdMs > limits.evictionMs
+                            && other.size < size
+                            && other.principal.equals(entry.principal);
             if (mayGo && (smallest == null || other.size < smallest.size)) {
                 smallest = other;
             }
         }
-        return smallest;
+        Optional<String> larger =
+                sessionsWith(entry) > limits.maxSessions
+                        ? sessionsOfUsers.largerThan(entry.principal, 1)
+                        : partitionsOfUsers.largerThan(entry.principal, size - entry.size);
+        return larger.flatMap(this::longestSilent).orElse(smallest);
     }
 
     private void remove(Entry entry) {
         if (byId.remove(entry.session.id()) != null) {
             byConnection.remove(entry.connection);
-            partitions -= entry.size;
+            resize(entry, 0);
         }
     }
 
@@ -219,7 +281,7 @@ public final class FetchSessions {
     }
 
     /** Number of partitions in all sessions. */
-    public synchronized int partitions() {
+    public int partitions() {
         return partitions;
     }
 

@@ -4,6 +4,7 @@ import io.mlog.kafka.api.KafkaConnection;
 import io.mlog.kafka.shares.ShareRequest.PartitionKey;
 import io.mlog.services.MemoryBudget;
 import io.mlog.services.MemoryKind;
+import io.mlog.services.UserParts;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.Comparator;
@@ -30,6 +31,9 @@ final class ShareSessions {
     /** The rest of the share is for the records in flight and the stored state. */
     private static final int PARTS_OF_SHARE = 4;
 
+    /** The reserve for other users is this fraction of the limit, and lies above it. */
+    private static final int RESERVE_DIVISOR = 4;
+
     private final MemoryBudget memory;
     private final int maxPartitions;
     private final Consumer<Ended> ended;
@@ -37,7 +41,7 @@ final class ShareSessions {
             new TreeMap<>(Comparator.comparing(Member::id).thenComparing(Member::group));
     private final IdentityHashMap<KafkaConnection, Set<Session>> byConnection =
             new IdentityHashMap<>();
-    private long bytes;
+    private final UserParts users = new UserParts();
 
     /** A member of a share group. */
     record Member(String group, String id) {}
@@ -48,6 +52,7 @@ final class ShareSessions {
     private static final class Session {
         final Member member;
         final KafkaConnection connection;
+        final String principal;
         final Set<PartitionKey> partitions = new LinkedHashSet<>();
         int nextEpoch = 1;
         long bytes;
@@ -56,6 +61,7 @@ final class ShareSessions {
         Session(Member member, KafkaConnection connection) {
             this.member = member;
             this.connection = connection;
+            this.principal = connection.login().caller().principal();
         }
     }
 
@@ -93,8 +99,10 @@ final class ShareSessions {
         if (!resize(session)) {
             throw evict(
                     session,
-                    MemoryBudget.rejection(
-                            MemoryKind.SHARE_GROUPS, "the share session", limitBytes()));
+                    UserParts.rejection(
+                            session.principal,
+                            MemoryBudget.rejection(
+                                    MemoryKind.SHARE_GROUPS, "the share session", limitBytes())));
         }
         session.endFetch.run();
         session.endFetch = endFetch;
@@ -178,7 +186,13 @@ final class ShareSessions {
                 SESSION_BYTES
                         + 2L * (session.member.group.length() + session.member.id.length())
                         + (long) PARTITION_BYTES * session.partitions.size();
-        if (needed > session.bytes && bytes - session.bytes + needed > limitBytes()) {
+        if (needed == session.bytes) {
+            return true;
+        }
+        long more = needed - session.bytes;
+        long free = limitBytes() - users.total();
+        if (more > Math.max(0, free)
+                && !users.admits(session.principal, more, free + limitBytes() / RESERVE_DIVISOR)) {
             return false;
         }
         count(session, needed);
@@ -186,7 +200,7 @@ final class ShareSessions {
     }
 
     private void count(Session session, long newBytes) {
-        bytes += newBytes - session.bytes;
+        users.add(session.principal, newBytes - session.bytes);
         memory.add(MemoryKind.SHARE_GROUPS, newBytes - session.bytes);
         session.bytes = newBytes;
     }
