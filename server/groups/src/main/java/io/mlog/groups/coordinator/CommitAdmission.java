@@ -27,6 +27,7 @@ final class CommitAdmission {
 
     private final GroupAdmission admission;
     private final PartitionLedger ledger;
+    private final String principal;
     private final String group;
     private final boolean transactional;
     private final int maxMetadataLength;
@@ -38,9 +39,14 @@ final class CommitAdmission {
 
     /** Throws as {@link GroupAdmission#ledgerOf} does. */
     CommitAdmission(
-            GroupAdmission admission, String group, boolean transactional, int maxMetadataLength) {
+            GroupAdmission admission,
+            String principal,
+            String group,
+            boolean transactional,
+            int maxMetadataLength) {
         this.admission = admission;
         this.ledger = admission.ledgerOf(group);
+        this.principal = principal;
         this.group = group;
         this.transactional = transactional;
         this.maxMetadataLength = maxMetadataLength;
@@ -98,15 +104,18 @@ final class CommitAdmission {
         if (offsets.isEmpty()) {
             return;
         }
-        if (ledger.fits(growth, bytes)) {
-            reservations.add(ledger.reserve(bytes));
+        Runnable release = ledger.reserve(principal, group, growth, bytes);
+        if (release != null) {
+            reservations.add(release);
             return;
         }
         // The reserve for existing offsets is free again when other transactions have ended.
         boolean temporary = transactional && growth == Growth.EXISTING_OFFSET;
         offsets.forEach(offset ->
                 errors.put(offset, temporary ? Errors.COORDINATOR_LOAD_IN_PROGRESS : REJECTED));
-        rejection = admission.reject(ledger, group, growth, "a new or larger offset of group");
+        rejection =
+                admission.reject(
+                        ledger, principal, group, growth, "a new or larger offset of group");
     }
 
     /** Why offsets were rejected; null when all fitted. */

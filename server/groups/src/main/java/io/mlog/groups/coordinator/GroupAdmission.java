@@ -7,6 +7,7 @@ import io.mlog.groups.memory.HeapCosts;
 import io.mlog.groups.memory.PartitionLedger;
 import io.mlog.services.MemoryBudget;
 import io.mlog.services.MemoryKind;
+import io.mlog.services.UserParts;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Function;
@@ -66,8 +67,8 @@ final class GroupAdmission {
     }
 
     /** Begins to admit a commit; throws as {@link #ledgerOf} does. */
-    CommitAdmission commit(String group, boolean transactional) {
-        return new CommitAdmission(this, group, transactional, maxMetadataLength);
+    CommitAdmission commit(String principal, String group, boolean transactional) {
+        return new CommitAdmission(this, principal, group, transactional, maxMetadataLength);
     }
 
     /** The message for a request that an unloaded group cannot answer. */
@@ -84,6 +85,7 @@ final class GroupAdmission {
      */
     <R> CompletableFuture<R> members(
             PartitionLedger ledger,
+            String principal,
             String group,
             long bytes,
             Supplier<CompletableFuture<R>> request,
@@ -92,18 +94,21 @@ final class GroupAdmission {
             return request.get();
         }
         Growth growth;
-        Runnable release = null;
+        Runnable release;
         synchronized (ledger) {
             growth = ledger.growthOfMembers(group, bytes);
             long needed = bytes + (growth == Growth.NEW_GROUP ? HeapCosts.group(group) : 0);
-            if (ledger.fits(growth, needed)) {
-                release = ledger.reserveForMembers(group, needed);
-            }
+            release = ledger.reserveForMembers(principal, group, growth, needed);
         }
         return release == null
                 ? CompletableFuture.completedFuture(
                         rejected.apply(
-                                reject(ledger, group, growth, "a new or larger member of group")))
+                                reject(
+                                        ledger,
+                                        principal,
+                                        group,
+                                        growth,
+                                        "a new or larger member of group")))
                 : holding(release, request);
     }
 
@@ -113,6 +118,7 @@ final class GroupAdmission {
      */
     <R> CompletableFuture<R> shareState(
             PartitionLedger ledger,
+            String principal,
             String group,
             long bytes,
             Supplier<CompletableFuture<R>> request,
@@ -121,18 +127,21 @@ final class GroupAdmission {
             return request.get();
         }
         Growth growth;
-        Runnable release = null;
+        Runnable release;
         synchronized (ledger) {
             growth = ledger.exists(group) ? Growth.LARGER_GROUP : Growth.NEW_GROUP;
             long needed = bytes + (growth == Growth.NEW_GROUP ? HeapCosts.group(group) : 0);
-            if (ledger.fits(growth, needed)) {
-                release = ledger.reserve(needed);
-            }
+            release = ledger.reserve(principal, group, growth, needed);
         }
         return release == null
                 ? CompletableFuture.completedFuture(
                         rejected.apply(
-                                reject(ledger, group, growth, "a new partition of share group")))
+                                reject(
+                                        ledger,
+                                        principal,
+                                        group,
+                                        growth,
+                                        "a new partition of share group")))
                 : holding(release, request);
     }
 
@@ -145,7 +154,8 @@ final class GroupAdmission {
     }
 
     /** Returns the error message, and logs it since most responses have no field for one. */
-    String reject(PartitionLedger ledger, String group, Growth growth, String what) {
+    String reject(
+            PartitionLedger ledger, String principal, String group, Growth growth, String what) {
         String message =
                 MemoryBudget.rejection(
                         MemoryKind.GROUPS,
@@ -156,6 +166,7 @@ final class GroupAdmission {
                                         OffsetsTopic.NAME,
                                         OffsetsTopic.partitionFor(group)),
                         growth.of(ledger.limitBytes()));
+        message = UserParts.rejection(principal, message);
         log(message);
         return message;
     }

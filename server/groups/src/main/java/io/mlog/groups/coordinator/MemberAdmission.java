@@ -69,6 +69,7 @@ final class MemberAdmission {
                                 .sum();
         return admission.members(
                 ledger,
+                caller.access().principal(),
                 group,
                 bytes - ledger.classicMemberBytes(group, request.memberId()),
                 () ->
@@ -104,6 +105,7 @@ final class MemberAdmission {
                 request.assignments().stream().mapToLong(each -> each.assignment().length).sum();
         return admission.members(
                 ledger,
+                caller.access().principal(),
                 group,
                 bytes - ledger.classicAssignmentBytes(group),
                 () -> coordinator.syncGroup(caller, request, BufferSupplier.NO_CACHING),
@@ -152,6 +154,7 @@ final class MemberAdmission {
                         + HeapCosts.names(matched.stream());
         return admit(
                 ledger,
+                caller,
                 group,
                 growth(request.memberEpoch(), member, before),
                 request.memberEpoch() < 0 ? 0 : assignment,
@@ -197,6 +200,7 @@ final class MemberAdmission {
         }
         return admit(
                 ledger,
+                caller,
                 group,
                 bytes,
                 assignment,
@@ -218,6 +222,7 @@ final class MemberAdmission {
 
     <R> CompletableFuture<R> admit(
             PartitionLedger ledger,
+            CallerContext caller,
             String group,
             long memberBytes,
             long assignmentBytes,
@@ -226,6 +231,7 @@ final class MemberAdmission {
         long more = Math.max(0, assignmentBytes - ledger.assignmentBytes(group));
         return admission.members(
                 ledger,
+                caller.access().principal(),
                 group,
                 memberBytes + more,
                 () ->

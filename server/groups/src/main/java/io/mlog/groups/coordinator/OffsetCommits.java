@@ -70,7 +70,8 @@ final class OffsetCommits {
         if (known.isEmpty()) {
             return CompletableFuture.completedFuture(response.build().data());
         }
-        CommitAdmission commit = admission.commit(request.groupId(), false);
+        CommitAdmission commit =
+                admission.commit(caller.access().principal(), request.groupId(), false);
         Map<CommitAdmission.Offset, Errors> errors = commit.admit(offsets(known));
         if (!errors.isEmpty()) {
             Optional.ofNullable(commit.rejection()).ifPresent(rejection);

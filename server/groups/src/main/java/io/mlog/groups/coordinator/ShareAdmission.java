@@ -74,6 +74,7 @@ final class ShareAdmission {
                     () ->
                             admission.shareState(
                                     ledger,
+                                    caller.access().principal(),
                                     group,
                                     bytes,
                                     () -> member(ledger, request, names, assignment, caller),
@@ -99,6 +100,7 @@ final class ShareAdmission {
                                 .setMemberId(request.memberId()));
         return members.admit(
                 ledger,
+                caller,
                 group,
                 MemberAdmission.growth(request.memberEpoch(), bytes, before),
                 assignmentBytes,
@@ -127,6 +129,7 @@ final class ShareAdmission {
         }
         return admission.shareState(
                 ledger,
+                caller.access().principal(),
                 group,
                 bytes,
                 () -> coordinator.alterShareGroupOffsets(caller, group, request),

@@ -51,7 +51,7 @@ final class TransactionalOffsets {
         }
         CommitAdmission commit;
         try {
-            commit = admission.commit(message.data().groupId(), true);
+            commit = admission.commit(caller.access().principal(), message.data().groupId(), true);
         } catch (ApiException e) {
             throw knownTo(message.version(), Errors.forException(e)).exception();
         }

@@ -4,6 +4,7 @@ import io.mlog.groups.OffsetsTopic;
 import io.mlog.model.TopicPartition;
 import io.mlog.services.MemoryBudget;
 import io.mlog.services.MemoryKind;
+import io.mlog.services.UserParts;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.HashMap;
@@ -41,6 +42,15 @@ public final class PartitionLedger {
     /** Beyond its usual size one group may take this fraction of the reserve for members. */
     private static final int GROUPS_SHARING_RESERVE = 8;
 
+    /**
+     * The size of each reserve for authenticated users. That for new state ends at 110 % of the
+     * limit, because one user's members can fill 100 %. That for existing groups ends at 120 %,
+     * which a load still has room for.
+     */
+    private static final int USER_RESERVE_PERCENT = 10;
+
+    private final UserParts growingUsers = new UserParts();
+    private final UserParts continuingUsers = new UserParts();
     private final MemoryBudget budget;
     private final LongSupplier nowMs;
     private final Map<String, GroupAccount> accounts = new HashMap<>();
@@ -198,7 +208,7 @@ public final class PartitionLedger {
     }
 
     /** Whether state of that kind and size fits. */
-    public synchronized boolean fits(Growth growth, long bytes) {
+    private boolean fits(Growth growth, long bytes) {
         expireMembers();
         long limit = limitBytes();
         follow(limit);
@@ -227,19 +237,49 @@ public final class PartitionLedger {
                 : Growth.LARGER_GROUP;
     }
 
-    /** Counts bytes until the result is run, which is done once. */
-    public synchronized Runnable reserve(long bytes) {
-        return reserve(null, bytes);
+    /** Counts bytes until the result is run, which is done once. Null if they do not fit. */
+    public synchronized @Nullable Runnable reserve(
+            String principal, String group, Growth growth, long bytes) {
+        return reserve(principal, group, growth, bytes, null);
     }
 
     /** The same for members of that group. */
-    public synchronized Runnable reserveForMembers(String group, long bytes) {
-        return reserve(accounts.get(group), bytes);
+    public synchronized @Nullable Runnable reserveForMembers(
+            String principal, String group, Growth growth, long bytes) {
+        return reserve(principal, group, growth, bytes, accounts.get(group));
     }
 
-    private Runnable reserve(@Nullable GroupAccount account, long bytes) {
-        addReserved(account, bytes);
-        return () -> addReserved(account, -bytes);
+    private @Nullable Runnable reserve(
+            String principal,
+            String group,
+            Growth growth,
+            long bytes,
+            @Nullable GroupAccount members) {
+        if (fits(growth, bytes)) {
+            if (growth == Growth.NEW_GROUP) {
+                growingUsers.dropClaims();
+                continuingUsers.dropClaims();
+            }
+            addReserved(members, bytes);
+            return () -> addReserved(members, -bytes);
+        }
+        boolean grows = growth == Growth.NEW_GROUP || growth == Growth.LARGER_GROUP;
+        UserParts users = grows ? growingUsers : continuingUsers;
+        long reserve = limitBytes() / 100 * USER_RESERVE_PERCENT;
+        if (!users.admits(
+                principal, bytes, limitBytes() + (grows ? 1 : 2) * reserve - totalBytes, reserve)) {
+            return null;
+        }
+        long before = bytes(group);
+        Runnable answered = users.take(principal, bytes);
+        addReserved(members, bytes);
+        return () -> {
+            synchronized (this) {
+                users.claim(principal, group, bytes, () -> bytes(group) - before);
+                answered.run();
+                addReserved(members, -bytes);
+            }
+        };
     }
 
     private synchronized void addReserved(@Nullable GroupAccount account, long bytes) {

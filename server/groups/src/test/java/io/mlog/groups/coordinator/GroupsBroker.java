@@ -44,6 +44,7 @@ final class GroupsBroker implements AutoCloseable {
     static final GroupCaller CALLER = new GroupCaller("app", "10.0.0.7");
 
     final ManualTime time = new ManualTime();
+    GroupCaller caller = CALLER;
     final MemoryLogs logs;
     final MemoryShares shares;
     final KafkaGroups groups;
@@ -183,7 +184,12 @@ final class GroupsBroker implements AutoCloseable {
     /** One request of Kafka's protocol, as its client reads the answer. */
     <T extends ApiMessage> CompletableFuture<T> ask(
             ApiKeys key, int version, ApiMessage request, T response) {
-        return groups.handle(request(key, version, request))
+        return groups.handle(
+                        new GroupRequest(
+                                key.id,
+                                (short) version,
+                                request(key, version, request).body(),
+                                caller))
                 .thenApply(answer -> read(answer, version, response));
     }
 
@@ -206,7 +212,7 @@ final class GroupsBroker implements AutoCloseable {
                         group,
                         Optional.empty(),
                         Map.of(new TopicPartition(topic, partition), offset),
-                        CALLER));
+                        caller));
     }
 
     /** The committed offset; -1 when there is none. */

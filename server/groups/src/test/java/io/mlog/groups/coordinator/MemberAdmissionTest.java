@@ -2,10 +2,16 @@ package io.mlog.groups.coordinator;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.mlog.fixtures.FakeCaller;
 import io.mlog.groups.GroupsConfig;
+import io.mlog.groups.OffsetsTopic;
+import io.mlog.model.ErrorCode;
 import io.mlog.model.TopicId;
+import io.mlog.services.GroupCaller;
 import io.mlog.services.MemoryBudget;
 import io.mlog.services.MemoryKind;
+import java.util.Iterator;
+import java.util.stream.IntStream;
 import org.apache.kafka.common.message.ConsumerGroupHeartbeatResponseData;
 import org.apache.kafka.common.protocol.Errors;
 import org.junit.jupiter.api.AfterEach;
@@ -48,6 +54,45 @@ class MemberAdmissionTest {
 
     private short joinError(String group) {
         return GroupsBroker.await(new ClassicMember(broker, group).join()).errorCode();
+    }
+
+    @Test
+    void theGroupsAndMembersOfOneUserLeaveRoomForAnother() {
+        try (GroupsBroker larger =
+                new GroupsBroker(
+                        new MemoryLogs(), GroupsConfig.DEFAULTS, new MemoryBudget(16 << 20))) {
+            TopicId topic = larger.topic("orders", 4);
+            larger.lead(1);
+            Iterator<String> groups =
+                    IntStream.range(0, 100_000)
+                            .mapToObj(i -> "g" + i)
+                            .filter(name -> OffsetsTopic.partitionFor(name) == 0)
+                            .iterator();
+            larger.caller = new GroupCaller("app", "10.0.0.7", FakeCaller.user("ann"));
+            String flooded = groups.next();
+            String error = null;
+            for (int i = 0; error == null && i < MOST_ATTEMPTS; i++) {
+                error =
+                        new ConsumerMember(larger, flooded, "m" + i, topic)
+                                .heartbeat()
+                                .errorMessage();
+            }
+            assertThat(error).contains("User:ann has reached its part");
+            while (GroupsBroker.refusal(larger.commit(groups.next(), "orders", 0, 1))
+                    == ErrorCode.NONE) {
+                assertThat(groups).hasNext();
+            }
+
+            larger.caller = new GroupCaller("app", "10.0.0.7", FakeCaller.user("bob"));
+            for (int i = 0; i < 20; i++) {
+                String group = groups.next();
+                GroupsBroker.await(larger.commit(group, "orders", 0, 1));
+                ConsumerMember member = new ConsumerMember(larger, group, "a", topic);
+                assertThat(member.heartbeat().errorMessage()).isNull();
+                member.leave();
+                GroupsBroker.await(larger.groups.delete(group));
+            }
+        }
     }
 
     @Test
