@@ -22,8 +22,10 @@ public interface TransactionService {
      * Gives the id to a new epoch, after aborting what an earlier one has left open.
      *
      * @param producer with the id and epoch that it has, or -1 for both
+     * @param principal the user for whom a new id counts
      */
-    CompletableFuture<ProducerIdentity> init(TransactionalProducer producer, int timeoutMs);
+    CompletableFuture<ProducerIdentity> init(
+            TransactionalProducer producer, int timeoutMs, String principal);
 
     /** Adds partitions to the producer's transaction, and begins that if need be. */
     CompletableFuture<Void> add(TransactionalProducer producer, List<TopicPartition> partitions);

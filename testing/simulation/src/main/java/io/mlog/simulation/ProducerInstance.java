@@ -4,6 +4,7 @@ import io.mlog.core.transaction.TransactionVersion;
 import io.mlog.core.transaction.TransactionalProducer;
 import io.mlog.model.ErrorCode;
 import io.mlog.model.MlogException;
+import io.mlog.model.Principals;
 import io.mlog.model.TopicPartition;
 import io.mlog.services.ProducerIdentity;
 import java.util.ArrayList;
@@ -81,7 +82,7 @@ final class ProducerInstance {
         TransactionalProducer asker = self;
         ask(
                 "init",
-                life -> life.coordinator().init(asker, timeoutMs),
+                life -> life.coordinator().init(asker, timeoutMs, Principals.ANONYMOUS),
                 given -> {
                     become(given);
                     soon(this::begin);

@@ -7,6 +7,7 @@ import io.mlog.core.transaction.TransactionState;
 import io.mlog.core.transaction.TransactionVersion;
 import io.mlog.core.transaction.TransactionalProducer;
 import io.mlog.features.transactions.TransactionCoordinator;
+import io.mlog.model.Principals;
 import io.mlog.partitions.Partition;
 import io.mlog.partitions.PartitionWriter;
 import io.mlog.records.Codec;
@@ -135,7 +136,13 @@ final class TransactionScene {
 
         private Producer(TransactionVersion version) {
             this.version = version;
-            become(await(coordinator().init(self, ProducerInstance.MOST_TIMEOUT_MS)));
+            become(
+                    await(
+                            coordinator()
+                                    .init(
+                                            self,
+                                            ProducerInstance.MOST_TIMEOUT_MS,
+                                            Principals.ANONYMOUS)));
             intent = cluster.invariants().intents().begin(self);
         }
 

@@ -52,6 +52,16 @@ public final class TransactionMachine {
         return table.usedBytes();
     }
 
+    /** The part of {@link #usedBytes} of the ids without an open transaction. */
+    public long idleBytes() {
+        return table.idleBytes();
+    }
+
+    /** Whether the id has an open transaction or a pending record. */
+    public boolean isActive(String id) {
+        return table.isPending(id) || find(id).filter(each -> each.state().isOpen()).isPresent();
+    }
+
     /** InitProducerId; {@code producerId} and {@code epoch} are -1 for a producer that has none. */
     public Step init(String id, int timeoutMs, long producerId, short epoch, long nowMs) {
         var asker = new TransactionalProducer(id, producerId, epoch);

@@ -69,8 +69,10 @@ public final class TransactionCoordinator {
         return metrics;
     }
 
-    public CompletableFuture<ProducerIdentity> init(TransactionalProducer producer, int timeoutMs) {
-        return inTurn(() -> runnerOf(producer.transactionalId()).init(producer, timeoutMs));
+    public CompletableFuture<ProducerIdentity> init(
+            TransactionalProducer producer, int timeoutMs, String principal) {
+        return inTurn(
+                () -> runnerOf(producer.transactionalId()).init(producer, timeoutMs, principal));
     }
 
     public CompletableFuture<Void> add(

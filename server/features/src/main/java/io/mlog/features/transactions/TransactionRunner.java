@@ -65,6 +65,7 @@ final class TransactionRunner implements PartitionLoad.Target {
     private final Supplier<MetadataImage> metadata;
     private final TransactionMetrics metrics;
     private final TransactionMachine machine;
+    private final TransactionReserve reserve;
     private final OpenRequests requests;
     private final Map<Adder, Addition> additions = new HashMap<>();
 
@@ -92,6 +93,7 @@ final class TransactionRunner implements PartitionLoad.Target {
         this.metadata = metadata;
         this.metrics = metrics;
         this.machine = new TransactionMachine(context.limits());
+        this.reserve = new TransactionReserve(machine);
         this.requests = new OpenRequests(context.timer());
         this.load = log.newLoad(loads, name.partition(), this);
     }
@@ -156,7 +158,7 @@ final class TransactionRunner implements PartitionLoad.Target {
      * coordinate all of them after a failover.
      */
     private void limitMemory() {
-        machine.limitMemory(
+        reserve.limit(
                 context.memory().admissionBytes(MemoryKind.TRANSACTIONS) / StateTopic.PARTITIONS);
     }
 
@@ -188,13 +190,16 @@ final class TransactionRunner implements PartitionLoad.Target {
 
     // ---- requests
 
-    CompletableFuture<ProducerIdentity> init(TransactionalProducer producer, int timeoutMs) {
+    CompletableFuture<ProducerIdentity> init(
+            TransactionalProducer producer, int timeoutMs, String principal) {
         String id = producer.transactionalId();
-        return ask(
-                id,
-                () ->
-                        machine.init(
-                                id, timeoutMs, producer.producerId(), producer.epoch(), nowMs()));
+        Supplier<Step> decide =
+                () -> machine.init(id, timeoutMs, producer.producerId(), producer.epoch(), nowMs());
+        return ask(id, () -> reserve.init(principal, id, decide))
+                .thenApply(given -> {
+                    reserve.initialized(principal, given.producerId());
+                    return given;
+                });
     }
 
     /**
@@ -216,7 +221,7 @@ final class TransactionRunner implements PartitionLoad.Target {
         Request request =
                 requests.open(
                         producer.transactionalId(),
-                        () -> machine.add(producer, all, version, nowMs()));
+                        () -> reserve.add(producer, all, version, nowMs()));
         Addition addition = new Addition(all, request);
         additions.put(adder, addition);
         request.answer.whenComplete((done, failure) -> additions.remove(adder, addition));

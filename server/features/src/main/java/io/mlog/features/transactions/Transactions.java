@@ -79,8 +79,9 @@ public final class Transactions implements TransactionService {
     }
 
     @Override
-    public CompletableFuture<ProducerIdentity> init(TransactionalProducer producer, int timeoutMs) {
-        return coordinator.init(producer, timeoutMs);
+    public CompletableFuture<ProducerIdentity> init(
+            TransactionalProducer producer, int timeoutMs, String principal) {
+        return coordinator.init(producer, timeoutMs, principal);
     }
 
     @Override

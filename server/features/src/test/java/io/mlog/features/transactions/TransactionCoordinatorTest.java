@@ -4,6 +4,7 @@ import static io.mlog.features.transactions.CoordinatingBroker.HERE;
 import static io.mlog.features.transactions.CoordinatingBroker.STATE;
 import static io.mlog.features.transactions.CoordinatingBroker.there;
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.mlog.core.transaction.Transaction;
 import io.mlog.core.transaction.TransactionLimits;
@@ -12,11 +13,13 @@ import io.mlog.core.transaction.TransactionVersion;
 import io.mlog.core.transaction.TransactionalProducer;
 import io.mlog.model.ErrorCode;
 import io.mlog.model.MlogException;
+import io.mlog.model.Principals;
 import io.mlog.model.TopicPartition;
 import io.mlog.services.Enlistment;
 import io.mlog.services.MarkerCommand;
 import io.mlog.services.ProducerIdentity;
 import java.io.IOException;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.stream.IntStream;
@@ -240,6 +243,42 @@ final class TransactionCoordinatorTest {
     }
 
     @Test
+    void theIdsAndTransactionsOfOneUserLeaveRoomForAnother() {
+        broker.memory.smallestInCluster(8 << 20);
+        broker.pass(1000);
+        List<TransactionalProducer> flood = new ArrayList<>();
+        assertThatThrownBy(() ->
+                        IntStream.range(0, 5000)
+                                .forEach(i -> flood.add(producer("User:ann", "a".repeat(100) + i))))
+                .hasMessageContaining("User:ann has reached its part");
+        assertThatThrownBy(() -> flood.reversed().forEach(this::begin))
+                .hasMessageContaining("keep fewer transactions open");
+
+        TransactionalProducer other = producer("User:bob", "other");
+        for (int i = 0; i < 20; i++) {
+            begin(other);
+            ProducerIdentity next =
+                    broker.settled(coordinator.end(other, true, TransactionVersion.V2)).resultNow();
+            other = new TransactionalProducer("other", next.producerId(), next.producerEpoch());
+        }
+    }
+
+    private TransactionalProducer producer(String principal, String id) {
+        ProducerIdentity given =
+                broker.settled(
+                                coordinator.init(
+                                        new TransactionalProducer(id, -1, (short) -1),
+                                        TIMEOUT_MS,
+                                        principal))
+                        .join();
+        return new TransactionalProducer(id, given.producerId(), given.producerEpoch());
+    }
+
+    private void begin(TransactionalProducer producer) {
+        broker.settled(coordinator.add(producer, List.of(HERE), TransactionVersion.V2)).join();
+    }
+
+    @Test
     void leadersTellProducersOnlyErrorsThatTheyKnow() {
         assertThat(refusal(verify(5, 0))).isEqualTo(ErrorCode.INVALID_PRODUCER_EPOCH);
         assertThat(refusal(verify(0, 0))).isEqualTo(ErrorCode.TRANSACTION_ABORTABLE);
@@ -271,7 +310,10 @@ final class TransactionCoordinatorTest {
 
     private CompletableFuture<ProducerIdentity> init() {
         return broker.settled(
-                coordinator.init(new TransactionalProducer(ID, -1, (short) -1), TIMEOUT_MS));
+                coordinator.init(
+                        new TransactionalProducer(ID, -1, (short) -1),
+                        TIMEOUT_MS,
+                        Principals.ANONYMOUS));
     }
 
     private CompletableFuture<Void> add(int epoch, TopicPartition... partitions) {

@@ -72,7 +72,8 @@ public final class InitProducerIdHandler implements ApiHandler<InitProducerIdReq
         return transactions.init(
                 new TransactionalProducer(
                         request.transactionalId(), request.producerId(), request.producerEpoch()),
-                request.transactionTimeoutMs());
+                request.transactionTimeoutMs(),
+                caller.principal());
     }
 
     /**
