@@ -76,7 +76,6 @@ import io.mlog.services.RegisteredBudgets;
 import io.mlog.services.ScheduledTimer;
 import io.mlog.services.SecurityReport;
 import io.mlog.services.Services;
-import io.mlog.services.ValueValidation;
 import io.mlog.services.Workers;
 import io.mlog.services.Workers.OnFailure;
 import io.mlog.storage.DataDirectory;
@@ -136,7 +135,7 @@ final class BrokerStart {
     private final CompletableFuture<Reconciler> recovered = new CompletableFuture<>();
 
     /** The registry is created after the partitions. */
-    private final CompletableFuture<ValueValidation> validation = new CompletableFuture<>();
+    private final CompletableFuture<LazyRegistry> registry = new CompletableFuture<>();
 
     /**
      * The environment of a broker's start.
@@ -253,7 +252,7 @@ final class BrokerStart {
         ServiceAssembly assembly = new ServiceAssembly(given, broker, features);
         assembly.createConfiguredUsersAndTopics();
         beforeRequests(features, broker);
-        validation.complete(features.service(ValueValidation.class));
+        registry.complete(features.service(LazyRegistry.class));
         features.serve();
         Services services =
                 assembly.services(
@@ -374,7 +373,8 @@ final class BrokerStart {
         metrics.add(new LogMetrics(hosted, flushes));
         metrics.add(new ReplicaMetrics(hosted));
         LocalRecords records = new LocalRecords(hosted, timer, scans, clock, given.memory());
-        var _ = validation.thenAccept(records::validateBy);
+        var _ = registry.thenAccept(records::validateBy);
+        var _ = registry.thenAccept(records::authorizeBy);
         IsrMember self = member.registration().identity().asIsrMember();
         MetadataLog log = member.registration().log();
         MetadataTopics topics =

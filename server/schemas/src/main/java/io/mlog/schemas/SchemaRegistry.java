@@ -5,6 +5,7 @@ import io.mlog.schemas.api.Capacity;
 import io.mlog.schemas.api.Outcome;
 import io.mlog.schemas.api.Routes;
 import io.mlog.schemas.log.ChangeQueue;
+import io.mlog.schemas.log.DirectWrites;
 import io.mlog.schemas.log.LogFollower;
 import io.mlog.schemas.log.RegistryLog;
 import io.mlog.schemas.log.Worker;
@@ -24,10 +25,12 @@ import io.mlog.services.FindingReport;
 import io.mlog.services.MemoryBudget;
 import io.mlog.services.MemoryKind;
 import io.mlog.services.RegistryApi;
+import io.mlog.services.RegistryWrites;
 import io.mlog.services.SchemaService;
 import io.mlog.services.Timer;
 import io.mlog.services.UserParts;
 import io.mlog.services.ValueValidation;
+import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.OptionalInt;
@@ -61,6 +64,8 @@ public final class SchemaRegistry {
     private final ParsedSchemas parsed;
     private final LogFollower follower;
     private final ChangeQueue changes;
+    private final DirectWrites writes;
+    private final AmbiguousSubjects ambiguous;
     private final Routes routes;
     private final Catalog catalog;
     private final Validator validator;
@@ -92,11 +97,14 @@ public final class SchemaRegistry {
         parsed = new ParsedSchemas(state, texts, memory, worker::nowMs, this::forgetParsed);
         follower = new LogFollower(log, worker, state, this::stateChanged);
         changes = new ChangeQueue(log, follower, worker);
+        writes = new DirectWrites(log, follower, state, worker, memory);
+        ambiguous = new AmbiguousSubjects(state);
         routes =
                 new Routes(
                         state,
                         changes::highestReserved,
                         follower::lostIds,
+                        log::hasTopic,
                         parsed,
                         capacity,
                         worker::nowMs);
@@ -131,6 +139,7 @@ public final class SchemaRegistry {
         parsed.stateChanged();
         validator.stateChanged();
         capacity.stateChanged();
+        ambiguous.stateChanged();
     }
 
     private void forgetParsed() {
@@ -145,11 +154,21 @@ public final class SchemaRegistry {
     /** See {@link LogFollower#report}. */
     public void report(FindingReport report) {
         follower.report(report);
+        ambiguous.report(report);
     }
 
     /** See {@link LogFollower#lostIds}. */
     public Map<String, Integer> lostIds() {
         return follower.lostIds();
+    }
+
+    /** Takes the names of the topics that extend the name of a topic with validation. */
+    public void watch(List<String> topics) {
+        worker.thread().execute(() -> ambiguous.watch(topics));
+    }
+
+    public RegistryWrites writes() {
+        return writes;
     }
 
     public ValueValidation validation() {

@@ -115,6 +115,25 @@ class RegistryPermissionsTest extends RegistryFixture {
         assertFails(40301, "GET /subjects/secret/versions/latest");
     }
 
+    @ParameterizedTest
+    @CsvSource({"pay-eu", ":.test:pay-eu", "pay-eu-key"})
+    void aSubjectThatAnotherTopicAcceptsNeedsWriteOnThatTopic(String subject) {
+        cluster.topics.addAll(List.of("pay", "pay-eu"));
+        ok("PUT /config/pay-eu-key", json("{'alias':'pay-eu'}"));
+        grant("WRITE pay-eu", "WRITE team-common");
+
+        assertThat(assertFails(40301, "POST /subjects/" + subject + "/versions", body(V1)))
+                .contains("--operation write --topic pay");
+        assertThat(audit).containsExactly("denied WRITE pay");
+        register("pay-eu-value", V1);
+        register("team-common", V1);
+
+        grant("WRITE pay-eu", "WRITE pay");
+        int id = register(subject, V1);
+        grant("WRITE pay-eu");
+        assertThat(register(subject, V1)).isEqualTo(id);
+    }
+
     @Test
     void anAliasGrantsNothing() {
         ok("PUT /config/orders-key", json("{'alias':'secret'}"));

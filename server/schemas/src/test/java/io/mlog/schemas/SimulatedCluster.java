@@ -17,12 +17,14 @@ import io.mlog.services.Timer;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.PriorityQueue;
 import java.util.Random;
+import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Supplier;
@@ -43,6 +45,7 @@ final class SimulatedCluster {
 
     final Random random;
     final List<Entry> log = new ArrayList<>();
+    final Set<String> topics = new HashSet<>();
     final MemoryBudget memory;
 
     /** -1 while the partition has no leader. */
@@ -293,7 +296,7 @@ final class SimulatedCluster {
         }
 
         private Page page(long offset) {
-            if (!hasTopic()) {
+            if (!SimulatedCluster.this.hasTopic()) {
                 return Page.NO_TOPIC;
             }
             if (leader < 0) {
@@ -378,6 +381,11 @@ final class SimulatedCluster {
                         storedIds = ids;
                         return CompletableFuture.completedFuture(null);
                     });
+        }
+
+        @Override
+        public boolean hasTopic(String name) {
+            return topics.contains(name);
         }
 
         @Override

@@ -280,6 +280,7 @@ public final class ConnectionLogin implements Login {
         Caller caller =
                 chosen.onBehalfOf()
                         .orElseGet(() -> security.caller(Principals.ofUser(user), peer.host()));
+        security.spelling().authenticated(user);
         boolean ends = lifetimeMs != FOREVER;
         identity =
                 new Identity(

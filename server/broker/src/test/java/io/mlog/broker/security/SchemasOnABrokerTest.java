@@ -5,7 +5,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.assertj.core.api.Assertions.catchThrowable;
 
-import io.mlog.fixtures.Await;
 import io.mlog.model.Acks;
 import io.mlog.model.ErrorCode;
 import io.mlog.protocol.Authenticate;
@@ -25,7 +24,6 @@ import io.mlog.protocol.Search;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.file.Path;
-import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -37,6 +35,10 @@ import org.apache.kafka.clients.admin.NewTopic;
 import org.apache.kafka.clients.producer.ProducerRecord;
 import org.apache.kafka.common.InvalidRecordException;
 import org.apache.kafka.common.config.ConfigResource;
+import org.apache.kafka.common.message.JoinGroupRequestData;
+import org.apache.kafka.common.message.LeaveGroupRequestData;
+import org.apache.kafka.common.protocol.Errors;
+import org.apache.kafka.common.requests.JoinGroupResponse;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
@@ -286,17 +288,29 @@ class SchemasOnABrokerTest {
 
     @Test
     void nothingIsChangedWhileAnotherRegistrysGroupHasMembers() throws Exception {
-        try (var other =
-                broker.consumer(
-                        "admin",
-                        Map.of("group.id", "schema-registry", "group.protocol", "consumer"))) {
-            other.subscribe(List.of("open-new"));
-            Await.eventually(() ->
-                    other.poll(Duration.ofMillis(20)).isEmpty() && !other.assignment().isEmpty());
+        JoinGroupRequestData join =
+                new JoinGroupRequestData()
+                        .setGroupId("schema-registry")
+                        .setProtocolType("sr")
+                        .setSessionTimeoutMs(300_000)
+                        .setRebalanceTimeoutMs(300_000);
+        join.protocols().add(new JoinGroupRequestData.JoinGroupRequestProtocol().setName("v0"));
+        broker.addAcls("ANONYMOUS", List.of("ALLOW READ GROUP *"));
+        broker.admin().listConsumerGroupOffsets("schema-registry").all().get();
+        try (Wire other = broker.plain()) {
+            assertThat(((JoinGroupResponse) other.ask(join, 3)).error())
+                    .isEqualTo(Errors.GROUP_AUTHORIZATION_FAILED);
+
+            broker.addAcls("ANONYMOUS", List.of("ALLOW WRITE TOPIC _schemas"));
+            String member = ((JoinGroupResponse) other.ask(join, 3)).data().memberId();
+            broker.addAcls("ANONYMOUS", List.of("DENY WRITE TOPIC _schemas"));
 
             assertThat(register("open-new-key").body())
                     .contains("42205", "another schema registry is running");
             assertThat(register("open-kafka-value").status()).isEqualTo(200);
+            other.ask(
+                    new LeaveGroupRequestData().setGroupId("schema-registry").setMemberId(member),
+                    1);
         }
         assertThat(register("open-new-key").status()).isEqualTo(200);
     }

@@ -3,6 +3,7 @@ package io.mlog.features.schemas;
 import io.mlog.config.SchemaSettings;
 import io.mlog.core.metadata.image.MetadataImage;
 import io.mlog.core.metadata.image.MetadataLevel;
+import io.mlog.core.metadata.image.TopicConfigs;
 import io.mlog.features.FeatureContext;
 import io.mlog.model.ErrorCode;
 import io.mlog.model.MlogException;
@@ -15,6 +16,7 @@ import io.mlog.services.Feature;
 import io.mlog.services.FindingReport;
 import io.mlog.services.GroupService;
 import io.mlog.services.HttpRoutes;
+import io.mlog.services.RegistryWrites;
 import io.mlog.services.Retry;
 import io.mlog.services.SchemaService;
 import io.mlog.services.ValueValidation;
@@ -24,15 +26,18 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.OptionalInt;
+import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.function.LongSupplier;
+import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
 /**
  * The schema registry of a broker, which is created by its first use, or when the broker leads its
  * topic. Until then no class of the registry is loaded, and no thread runs. Any thread.
  */
-public final class LazyRegistry implements SchemaService, ValueValidation, Feature {
+public final class LazyRegistry implements SchemaService, ValueValidation, RegistryWrites, Feature {
     private static final Retry LOAD_RETRY = Retry.every(10_000);
     private static final String OFF =
             "the schema registry is off on this broker (schema-registry=off)";
@@ -43,6 +48,10 @@ public final class LazyRegistry implements SchemaService, ValueValidation, Featu
 
     private final AtomicBoolean starting = new AtomicBoolean();
     private final AtomicBoolean leading = new AtomicBoolean();
+    private final Object writes = new Object();
+    private CompletableFuture<Boolean> lastWrite =
+            CompletableFuture.completedFuture(true); // guarded by writes
+    private volatile List<String> watched = List.of();
     private volatile boolean unreadable;
     private final CompletableFuture<RunningRegistry> running = new CompletableFuture<>();
 
@@ -66,6 +75,30 @@ public final class LazyRegistry implements SchemaService, ValueValidation, Featu
         if (!leading.getAndSet(leads) && leads) {
             load();
         }
+        List<String> names = leads ? extendingValidatedTopics(image) : List.of();
+        if (!names.equals(watched)) {
+            watched = names;
+            var _ = started().thenAccept(registry -> registry.watch(watched));
+        }
+    }
+
+    /** Topics such as {@code pay-eu}, if {@code pay} has validation. */
+    private static List<String> extendingValidatedTopics(MetadataImage image) {
+        Set<String> validated =
+                image.topicsByName().values().stream()
+                        .filter(topic ->
+                                !topic.configs()
+                                        .getOrDefault(TopicConfigs.SCHEMA_VALIDATION, "off")
+                                        .equals("off"))
+                        .map(topic -> topic.name() + "-")
+                        .collect(Collectors.toSet());
+        return validated.isEmpty()
+                ? List.of()
+                : image.topicsByName().keySet().stream()
+                        .filter(name ->
+                                validated.contains(name.substring(0, name.lastIndexOf('-') + 1)))
+                        .sorted()
+                        .toList();
     }
 
     private void load() {
@@ -205,6 +238,22 @@ public final class LazyRegistry implements SchemaService, ValueValidation, Featu
             String topic, boolean full, ByteBuffer batches) {
         return started()
                 .thenCompose(registry -> registry.validation().validateLater(topic, full, batches));
+    }
+
+    @Override
+    public CompletableFuture<Long> authorize(
+            Caller caller, ByteBuffer batches, LongSupplier logEndOffset) {
+        // Batches are checked in the order of the calls, which callbacks of the start would
+        // reverse.
+        synchronized (writes) {
+            CompletableFuture<CompletableFuture<Long>> queued =
+                    lastWrite
+                            .thenCompose(_ -> started())
+                            .thenApply(registry ->
+                                    registry.writes().authorize(caller, batches, logEndOffset));
+            lastWrite = queued.handle((_, _) -> true);
+            return queued.thenCompose(result -> result);
+        }
     }
 
     private boolean isOff() {

@@ -47,6 +47,7 @@ import io.mlog.services.NewTopic;
 import io.mlog.services.OffsetFound;
 import io.mlog.services.OffsetWanted;
 import io.mlog.services.PartitionFetched;
+import io.mlog.services.RegistryAccess;
 import io.mlog.services.RegistryApi;
 import io.mlog.services.TopicService;
 import io.mlog.services.WorkMemory;
@@ -66,8 +67,6 @@ import org.jspecify.annotations.Nullable;
  * The registry's topic: read and written here while this broker leads it, otherwise at its leader.
  */
 final class SchemasTopic implements RegistryLog {
-    /** The group in which Confluent's registry and Karapace elect their writer, by default. */
-    private static final String OTHER_REGISTRY = "schema-registry";
 
     private static final int PAGE_BYTES = 512 << 10;
     private static final int PAGE_RECORDS = 2000;
@@ -386,6 +385,11 @@ final class SchemasTopic implements RegistryLog {
     }
 
     @Override
+    public boolean hasTopic(String name) {
+        return topics.metadata().topic(name).isPresent();
+    }
+
+    @Override
     public boolean leads() {
         return leaderId() == broker.self().brokerId();
     }
@@ -410,30 +414,39 @@ final class SchemasTopic implements RegistryLog {
         if (topics.metadata().topic(InternalTopics.CONSUMER_OFFSETS).isEmpty()) {
             return CompletableFuture.completedFuture(null);
         }
-        return groups.coordinatorOf(OTHER_REGISTRY)
+        return groups.coordinatorOf(RegistryAccess.GROUP)
                 .thenCompose(this::hasMembers)
                 .thenAccept(active -> {
                     if (active) {
                         throw notPermitted(
                                 "another schema registry is running, since the group '%s' has members: send changes to that registry, or stop it"
-                                        .formatted(OTHER_REGISTRY));
+                                        .formatted(RegistryAccess.GROUP));
                     }
                 });
     }
 
+    /** Anyone with READ on the group can join it as a consumer. */
+    private static boolean areRegistries(String protocolType, List<?> members) {
+        return protocolType.equals(RegistryAccess.PROTOCOL_TYPE) && !members.isEmpty();
+    }
+
     private CompletableFuture<Boolean> hasMembers(int coordinator) {
         if (coordinator == broker.self().brokerId()) {
-            return groups.describe(OTHER_REGISTRY)
-                    .thenApply(
-                            group -> group.filter(known -> !known.members().isEmpty()).isPresent());
+            return groups.describe(RegistryAccess.GROUP)
+                    .thenApply(group ->
+                            group.filter(known ->
+                                            areRegistries(
+                                                    known.listing().protocolType(),
+                                                    known.members()))
+                                    .isPresent());
         }
         return broker.client()
                 .call(
                         READS,
                         () -> addressOf(coordinator),
-                        new DescribeGroup.Request(OTHER_REGISTRY),
+                        new DescribeGroup.Request(RegistryAccess.GROUP),
                         READ_TIMEOUT_MS)
-                .thenApply(group -> !group.members().isEmpty())
+                .thenApply(group -> areRegistries(group.protocolType(), group.members()))
                 .exceptionallyCompose(failure ->
                         MlogException.causeOf(failure) instanceof MlogException refusal
                                         && refusal.code() == ErrorCode.GROUP_ID_NOT_FOUND

@@ -40,6 +40,21 @@ public final class Permissions {
                 : caller.may(operation, ResourceType.TOPIC, subject.topic());
     }
 
+    /** What the ACLs say, also while they are on trial. */
+    public boolean isGranted(Operation operation, Subject subject) {
+        return subject.isWholeContext()
+                ? caller.isGrantedOnCluster(operation)
+                : caller.isGranted(operation, ResourceType.TOPIC, subject.topic());
+    }
+
+    /** The same for a registration; see {@link #requireTopicThatAccepts}. */
+    public boolean isGrantedNewVersion(Subject subject, Predicate<String> topics) {
+        return isGranted(Operation.WRITE, subject)
+                && topicThatAccepts(subject).filter(topics).stream()
+                        .allMatch(topic ->
+                                caller.isGranted(Operation.WRITE, ResourceType.TOPIC, topic));
+    }
+
     /** The settings of a whole context count as the cluster's. */
     void require(Operation operation, Subject subject) {
         try {

@@ -51,6 +51,7 @@ final class Registration {
         if (existing.isPresent()) {
             return unchanged(existing.get());
         }
+        scope.permissions().requireTopicThatAccepts(subject, scope.topics());
         scope.settingsOf(subject).requireWritable();
         requireLiveReferences();
         return importing ? imported() : registered();

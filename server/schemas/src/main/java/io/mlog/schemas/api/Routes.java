@@ -11,6 +11,7 @@ import java.util.Map;
 import java.util.Set;
 import java.util.function.Function;
 import java.util.function.LongSupplier;
+import java.util.function.Predicate;
 import java.util.function.Supplier;
 import java.util.function.ToIntFunction;
 import java.util.stream.Collectors;
@@ -71,6 +72,7 @@ public final class Routes {
     private final RegistryState state;
     private final ToIntFunction<String> highestReserved;
     private final Supplier<Map<String, Integer>> lostIds;
+    private final Predicate<String> topics;
     private final ParsedSchemas parsed;
     private final Capacity capacity;
     private final LongSupplier nowMs;
@@ -91,12 +93,14 @@ public final class Routes {
             RegistryState state,
             ToIntFunction<String> highestReserved,
             Supplier<Map<String, Integer>> lostIds,
+            Predicate<String> topics,
             ParsedSchemas parsed,
             Capacity capacity,
             LongSupplier nowMs) {
         this.state = state;
         this.highestReserved = highestReserved;
         this.lostIds = lostIds;
+        this.topics = topics;
         this.parsed = parsed;
         this.capacity = capacity;
         this.nowMs = nowMs;
@@ -136,6 +140,7 @@ public final class Routes {
                                 state,
                                 highestReserved,
                                 lostIds.get(),
+                                topics,
                                 parsed,
                                 new Permissions(state, given.caller()),
                                 capacity,

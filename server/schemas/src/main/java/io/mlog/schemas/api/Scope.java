@@ -10,6 +10,7 @@ import io.mlog.schemas.state.Version;
 import java.util.List;
 import java.util.Map;
 import java.util.function.LongSupplier;
+import java.util.function.Predicate;
 import java.util.function.ToIntFunction;
 
 /** One request with everything that deciding it needs. */
@@ -19,6 +20,7 @@ record Scope(
         RegistryState state,
         ToIntFunction<String> highestReserved,
         Map<String, Integer> lostIds,
+        Predicate<String> topics,
         ParsedSchemas parsed,
         Permissions permissions,
         Capacity capacity,

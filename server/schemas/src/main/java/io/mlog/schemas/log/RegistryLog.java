@@ -54,6 +54,9 @@ public interface RegistryLog {
      */
     boolean allowsLegacyBrokers();
 
+    /** Whether the cluster has a topic with that name. */
+    boolean hasTopic(String name);
+
     /** The log start offset. */
     CompletableFuture<Long> startOffset();
 
