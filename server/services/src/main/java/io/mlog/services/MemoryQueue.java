@@ -2,6 +2,7 @@ package io.mlog.services;
 
 import io.mlog.model.ErrorCode;
 import io.mlog.model.MlogException;
+import io.mlog.model.Principals;
 import java.util.Comparator;
 import java.util.HashMap;
 import java.util.LinkedHashSet;
@@ -14,8 +15,9 @@ import java.util.concurrent.TimeUnit;
 /**
  * A part of one {@link MemoryKind}'s share, granted in the order of the requests. A request that
  * exceeds the whole part is granted when no other memory is leased. An owner gets at most half of
- * the part, or a single larger lease; others pass its requests while it is at that limit. Any
- * thread; guarded by its monitor.
+ * the part, or a single larger lease; others pass its requests while it is at that limit.
+ * Authenticated users keep the other half even during a larger lease. Any thread; guarded by its
+ * monitor.
  */
 public final class MemoryQueue {
     private static final int MAX_WAITING = 2000;
@@ -74,17 +76,6 @@ public final class MemoryQueue {
         return waitingCount > 0;
     }
 
-    /** Takes memory only if it is free now. */
-    public synchronized Optional<Lease> tryLease(long bytes) {
-        if (hasWaiting() || leasedBytes + bytes > limitBytes) {
-            return Optional.empty();
-        }
-        Lease lease = new Lease(this, bytes);
-        lease.count(bytes);
-        lease.granted.complete(true);
-        return Optional.of(lease);
-    }
-
     private synchronized boolean enqueue(Lease lease) {
         if (waitingCount >= maxWaiting || lease.owner().waiting.size() >= maxWaiting / 2) {
             return false;
@@ -117,13 +108,24 @@ public final class MemoryQueue {
                         : owners.values().stream()
                                 .flatMap(owner -> firstWithinLimit(owner).stream())
                                 .min(Comparator.comparingLong(lease -> lease.position))
-                                .filter(lease -> lease.fits(leasedBytes, limitBytes));
+                                .filter(lease ->
+                                        lease.fits(leasedBytes, limitBytes)
+                                                || fitsBesideLargest(lease));
         next.ifPresent(lease -> {
             lease.stopWaiting();
             lease.count(lease.wantedBytes);
         });
         granting = next.isPresent();
         return next;
+    }
+
+    private boolean fitsBesideLargest(Lease lease) {
+        long largest =
+                owners.values().stream().mapToLong(owner -> owner.leasedBytes).max().orElse(0);
+        return lease.ownerKey instanceof String principal
+                && Principals.isWellFormed(principal)
+                && UserParts.isUser(principal)
+                && leasedBytes - largest + lease.wantedBytes <= limitBytes / 2;
     }
 
     private Optional<Lease> firstWithinLimit(Owner owner) {

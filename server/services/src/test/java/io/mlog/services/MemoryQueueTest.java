@@ -32,14 +32,13 @@ class MemoryQueueTest {
     }
 
     @Test
-    void aLeaseWithoutWaitingNeverExceedsTheLimit() {
-        assertThat(queue.tryLease(limit + 1)).isEmpty();
-        MemoryQueue.Lease held = queue.tryLease(1).orElseThrow();
+    void aGrownLeaseDelaysLaterRequests() {
+        MemoryQueue.Lease held = queue.request(1);
 
         held.grow(limit);
         held.grow(1);
 
-        assertThat(queue.tryLease(1)).isEmpty();
+        assertThat(queue.request(1).granted()).isNotDone();
     }
 
     @Test
@@ -77,6 +76,15 @@ class MemoryQueueTest {
         assertThat(ofTwo.request("ann", 1).granted()).isCompletedExceptionally();
         assertThat(ofTwo.request("bob", 1).granted()).isNotDone();
         assertThat(ofTwo.request("cem", 1).granted()).isCompletedExceptionally();
+    }
+
+    @Test
+    void anOversizedLeaseOfOneUserLeavesHalfToTheOthers() {
+        assertThat(queue.request("User:ann", 2 * limit).granted()).isCompleted();
+
+        assertThat(queue.request("User:ann", 1).granted()).isNotDone();
+        assertThat(queue.request("User:bob", limit / 2).granted()).isCompleted();
+        assertThat(queue.request("User:cem", 1).granted()).isNotDone();
     }
 
     @Test

@@ -9,6 +9,7 @@ import io.mlog.services.Http.Response;
 import io.mlog.services.HttpRoutes;
 import io.mlog.services.HttpSender;
 import io.mlog.services.RequestUri;
+import io.mlog.services.UserParts;
 import io.netty.channel.ChannelHandlerContext;
 import io.netty.handler.codec.http.HttpContent;
 import io.netty.handler.codec.http.HttpRequest;
@@ -132,6 +133,13 @@ final class HttpExchange {
         switch (verdict) {
             case HttpAccess.Answered(Response response) -> respond(response);
             case HttpAccess.Admitted sender -> {
+                Optional<String> tooMany =
+                        Peers.countFor(context.channel(), sender.who().caller().principal());
+                if (tooMany.isPresent()) {
+                    keepAlive = false;
+                    reject(503, tooMany.get());
+                    return;
+                }
                 admitted = sender;
                 handler = site.handler(route.api(), Objects.requireNonNull(head));
                 handler.authorize(requestWith(ByteBuffer.allocate(0)))
@@ -194,7 +202,7 @@ final class HttpExchange {
         } else if (body.needsReservation()) {
             enter(State.RESERVING);
             await(
-                    body.reserve(site.bodies(route.api()), peer.host(), received),
+                    body.reserve(site.bodies(route.api()), bodyOwner(), received),
                     _ -> {
                         body.reserved();
                         read();
@@ -209,6 +217,11 @@ final class HttpExchange {
                 writer.sendContinue();
             }
         }
+    }
+
+    private String bodyOwner() {
+        String principal = Objects.requireNonNull(admitted).who().caller().principal();
+        return UserParts.isUser(principal) ? principal : peer.host();
     }
 
     private void rejectTooLarge() {

@@ -16,6 +16,7 @@ import io.mlog.services.MemoryQueue;
 import io.mlog.services.RecordApi;
 import io.mlog.services.RecordService;
 import io.mlog.services.TopicService;
+import io.mlog.services.UserParts;
 import java.nio.ByteBuffer;
 import java.util.List;
 import java.util.Map;
@@ -183,9 +184,11 @@ public final class HttpSite {
         if (bodyBytes <= RequestBody.SMALL_BYTES || api.heapFactor() == 0) {
             return handler.call(request);
         }
+        String principal = request.client().principal();
+        Object owner = UserParts.isUser(principal) ? principal : new Object();
         MemoryQueue.Lease heap =
                 heaps.computeIfAbsent(api, _ -> new MemoryQueue(memory, MemoryKind.WORK, 20))
-                        .request(api.heapFactor() * bodyBytes);
+                        .request(owner, api.heapFactor() * bodyBytes);
         return heap.granted()
                 .thenCompose(_ ->
                         request.client().finished().isDone()

@@ -67,8 +67,8 @@ final class RequestBody {
     }
 
     /** Requests the memory; call {@link #reserved} when the future has completed. */
-    CompletableFuture<Void> reserve(MemoryQueue queue, String host, boolean complete) {
-        lease = queue.request(host, complete ? receivedBytes : chunked ? maxBytes : declaredBytes);
+    CompletableFuture<Void> reserve(MemoryQueue queue, String owner, boolean complete) {
+        lease = queue.request(owner, complete ? receivedBytes : chunked ? maxBytes : declaredBytes);
         return lease.granted();
     }
 

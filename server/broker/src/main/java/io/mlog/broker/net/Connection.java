@@ -1,7 +1,9 @@
 package io.mlog.broker.net;
 
 import io.mlog.config.ConnectionRules;
+import io.mlog.model.Principals;
 import io.mlog.services.BufferMemory;
+import io.mlog.services.UserParts;
 import io.netty.buffer.ByteBufAllocatorMetricProvider;
 import io.netty.channel.Channel;
 import io.netty.channel.ChannelHandlerContext;
@@ -10,6 +12,7 @@ import io.netty.channel.ChannelOutboundBuffer;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
+import java.util.Optional;
 import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -41,6 +44,8 @@ final class Connection extends ChannelInboundHandlerAdapter {
     private boolean admitted;
     private boolean asked;
     private @Nullable Protocol protocol;
+    private String user = Principals.ANONYMOUS;
+    private @Nullable Runnable uncountUser;
 
     private long startedNanos;
     private long lastByteNanos;
@@ -118,6 +123,36 @@ final class Connection extends ChannelInboundHandlerAdapter {
         protocol = decided;
         phase = newPhase;
         context.metrics().open(decided).increment();
+    }
+
+    /** Counts the connection for that principal. Returns the reason if the caller must close it. */
+    Optional<String> countFor(String principal) {
+        if (principal.equals(user) || !channel.isActive()) {
+            return Optional.empty();
+        }
+        uncountUser();
+        if (UserParts.isUser(principal) && !principal.equals(Principals.NODE)) {
+            uncountUser = context.connections().countFor(principal);
+            if (uncountUser == null) {
+                String reason =
+                        UserParts.rejection(
+                                principal,
+                                "the limit of %d connections is almost reached: close connections, or raise max-connections"
+                                        .formatted(context.limits().maxConnections()));
+                report(CloseReason.TOO_MANY, reason);
+                return Optional.of(reason);
+            }
+        }
+        user = principal;
+        return Optional.empty();
+    }
+
+    private void uncountUser() {
+        if (uncountUser != null) {
+            uncountUser.run();
+            uncountUser = null;
+        }
+        user = Principals.ANONYMOUS;
     }
 
     /** A complete request arrived. */
@@ -227,6 +262,7 @@ final class Connection extends ChannelInboundHandlerAdapter {
     public void channelInactive(ChannelHandlerContext ctx) {
         if (admitted) {
             context.connections().remove(this);
+            uncountUser();
             LOG.debug("connection from {} closed ({})", channel.remoteAddress(), protocol);
         }
         if (protocol != null) {

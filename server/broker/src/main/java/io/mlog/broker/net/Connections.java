@@ -1,12 +1,21 @@
 package io.mlog.broker.net;
 
+import io.mlog.services.UserParts;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Consumer;
+import org.jspecify.annotations.Nullable;
 
 /** The open connections, never more than the limit, and when they are to end. Any thread. */
 final class Connections {
+    /**
+     * The last connections are a reserve for other users: file descriptors allow none above the
+     * limit.
+     */
+    private static final int RESERVE_DIVISOR = 20;
+
+    private final UserParts users = new UserParts();
     private final int max;
     private final AtomicInteger count = new AtomicInteger();
     private final Set<Connection> open = ConcurrentHashMap.newKeySet();
@@ -24,6 +33,17 @@ final class Connections {
         }
         open.add(connection);
         return true;
+    }
+
+    /**
+     * Counts an admitted connection for its user until the result is run; null if the user has too
+     * many.
+     */
+    @Nullable Runnable countFor(String principal) {
+        int free = max - count.get() + 1;
+        return free > max / RESERVE_DIVISOR || users.admits(principal, 1, free)
+                ? users.take(principal, 1)
+                : null;
     }
 
     /** The connection is gone. Idempotent. */

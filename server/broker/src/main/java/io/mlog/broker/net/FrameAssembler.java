@@ -298,6 +298,11 @@ final class FrameAssembler {
         toDrop = 0;
     }
 
+    /** Sets the user for whom further memory is taken. */
+    void sentBy(String sender) {
+        budget.sentBy(sender);
+    }
+
     /** Sets the limit for the frames whose length has not been read yet. */
     void limit(int newMaxFrameBytes) {
         maxFrameBytes = newMaxFrameBytes;

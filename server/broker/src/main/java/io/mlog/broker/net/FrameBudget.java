@@ -1,6 +1,8 @@
 package io.mlog.broker.net;
 
+import io.mlog.model.Principals;
 import io.mlog.services.BufferMemory;
+import io.mlog.services.UserParts;
 import java.util.ArrayDeque;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.LongSupplier;
@@ -13,7 +15,8 @@ import org.jspecify.annotations.Nullable;
  * <p>Frames grow as their bytes arrive, so several half-received frames could wait for each other
  * forever. Therefore one ordinary and one large frame at a time, in the order of their requests,
  * get their whole length outside the limit. The large one waits for the reserve of the {@link
- * BufferMemory}. A quarter of the limit is kept for ordinary frames.
+ * BufferMemory}. A quarter of the limit is kept for ordinary frames. Other users can pass the user
+ * whose ordinary frame is first, within a small reserve.
  */
 final class FrameBudget {
     /** How often a waiting connection checks whether memory was released before its turn. */
@@ -27,6 +30,12 @@ final class FrameBudget {
     /** Frames of this size, such as heartbeats, may exceed the limit by half. */
     private static final int SMALL_FRAME_BYTES = 16 << 10;
 
+    /** A user's half of this holds a batch of the default size. */
+    private static final long MIN_USER_RESERVE_BYTES = 3 << 20;
+
+    private static final int USER_RESERVE_DIVISOR = 8;
+
+    private final UserParts users = new UserParts();
     private final BufferMemory buffers;
     private final long maxBytes;
     private final int ordinaryBytes;
@@ -69,10 +78,23 @@ final class FrameBudget {
     private synchronized boolean isFirst(Claim claim, ArrayDeque<Claim> waiting) {
         if (claim.queue == null) {
             claim.queue = waiting;
+            claim.waitingAs = claim.principal;
             waiting.add(claim);
             noteContention();
         }
         return claim.equals(waiting.peek());
+    }
+
+    /** Whether a waiting frame gets its whole length from its user's part of the reserve. */
+    private synchronized boolean passes(Claim claim, int frameBytes) {
+        if (!claim.principal.equals(waitingOrdinary.element().waitingAs)) {
+            claim.releasePart =
+                    users.tryTake(
+                            claim.principal,
+                            frameBytes,
+                            Math.max(MIN_USER_RESERVE_BYTES, maxBytes / USER_RESERVE_DIVISOR));
+        }
+        return claim.releasePart != null;
     }
 
     /** Returns the claim whose turn has come. */
@@ -94,6 +116,12 @@ final class FrameBudget {
         private long bytes;
         private long reservedBytes;
         private boolean whole;
+        private String principal = Principals.ANONYMOUS;
+        private @Nullable Runnable releasePart;
+
+        /** The principal when the frame began to wait. Guarded by the budget. */
+        private String waitingAs = Principals.ANONYMOUS;
+
         private @Nullable ArrayDeque<Claim> queue;
 
         /**
@@ -119,8 +147,9 @@ final class FrameBudget {
             growingBytes.addAndGet(-more);
             // A replica cannot reject a batch that a leader with more memory has accepted.
             long reserve = large ? Math.min(frameBytes, buffers.largestBytes()) : 0;
-            if (isFirst(this, large ? waitingLarge : waitingOrdinary)
-                    && (!large || buffers.tryReserve(reserve))) {
+            if (large
+                    ? isFirst(this, waitingLarge) && buffers.tryReserve(reserve)
+                    : isFirst(this, waitingOrdinary) || passes(this, frameBytes)) {
                 growingBytes.addAndGet(-bytes);
                 wholeBytes.addAndGet(frameBytes);
                 bytes = frameBytes;
@@ -135,8 +164,16 @@ final class FrameBudget {
             return contended && !whole;
         }
 
+        void sentBy(String sender) {
+            principal = sender;
+        }
+
         /** The frame is done. */
         void release() {
+            if (releasePart != null) {
+                releasePart.run();
+                releasePart = null;
+            }
             (whole ? wholeBytes : growingBytes).addAndGet(-bytes);
             bytes = 0;
             whole = false;

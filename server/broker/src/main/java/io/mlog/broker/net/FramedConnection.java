@@ -91,6 +91,10 @@ final class FramedConnection extends ChannelInboundHandlerAdapter implements Con
         return login;
     }
 
+    String principal() {
+        return login.caller().principal();
+    }
+
     Throttle throttle() {
         return throttle;
     }
@@ -318,6 +322,12 @@ final class FramedConnection extends ChannelInboundHandlerAdapter implements Con
         boolean starved = false;
         try {
             while (mayTake()) {
+                String principal = principal();
+                if (connection.countFor(principal).isPresent()) {
+                    closeAfterReplies();
+                    break;
+                }
+                frames.sentBy(principal);
                 frames.limit(maxFrameBytes());
                 ByteBuffer request = frames.next();
                 if (request == null) {

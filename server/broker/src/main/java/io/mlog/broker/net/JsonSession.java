@@ -47,6 +47,9 @@ final class JsonSession implements ProtocolSession {
 
     private long inFlightBytes;
 
+    /** Whether the next request counts against the {@link PipeliningReserve}. */
+    private boolean needsReserve;
+
     /** The estimate for the request that waits for memory; 0 if there is none. */
     private long offeredHeapBytes;
 
@@ -63,9 +66,10 @@ final class JsonSession implements ProtocolSession {
 
     @Override
     public boolean takesMore() {
+        needsReserve = !inFlight.isEmpty() && isShort();
         return inFlight.size() < maxInFlight
                 && inFlightBytes < MAX_IN_FLIGHT_BYTES
-                && (inFlight.isEmpty() || !isShort());
+                && (!needsReserve || context.pipelining().admits(connection.principal(), 0));
     }
 
     private boolean isShort() {
@@ -95,6 +99,10 @@ final class JsonSession implements ProtocolSession {
             offeredHeapBytes = 0;
             Pending pending = new Pending(payload.remaining());
             count(pending.requestBytes);
+            if (needsReserve) {
+                pending.releaseReserve =
+                        context.pipelining().take(connection.principal(), pending.requestBytes);
+            }
             inFlight.add(pending);
             context.gate().json().handle(payload, pending);
             return true;
@@ -137,6 +145,7 @@ final class JsonSession implements ProtocolSession {
         for (Pending pending = ready.poll(); pending != null; pending = ready.poll()) {
             inFlight.remove(pending);
             count(-pending.requestBytes);
+            pending.releaseReserve.run();
             EncodedResponse encoded = pending.encoded;
             if (encoded != null) {
                 connection.replies().frame(encoded);
@@ -161,12 +170,14 @@ final class JsonSession implements ProtocolSession {
         Set<Pending> abandoned = Set.copyOf(inFlight);
         inFlight.clear();
         count(-inFlightBytes);
+        abandoned.forEach(pending -> pending.releaseReserve.run());
         abandoned.forEach(Pending::abandon);
     }
 
     /** One request; guarded by its own monitor, since answers come from any thread. */
     private final class Pending implements JsonExchange {
         private final int requestBytes;
+        private Runnable releaseReserve = () -> {}; // owned by the event loop
         private volatile @Nullable Supplier<ByteBuffer> payload;
         private volatile @Nullable EncodedResponse encoded;
         private boolean answered; // guarded by this

@@ -38,6 +38,9 @@ final class KafkaSession implements ProtocolSession {
 
     private long countedReadyBytes;
 
+    /** Whether the next request counts against the {@link PipeliningReserve}. */
+    private boolean needsReserve;
+
     KafkaSession(FramedConnection connection, ListenerContext context) {
         this.connection = connection;
         this.context = context;
@@ -47,8 +50,11 @@ final class KafkaSession implements ProtocolSession {
 
     @Override
     public boolean takesMore() {
+        needsReserve =
+                !places.isEmpty() && context.memory().isAbove(MemoryKind.WAITING_REQUESTS, 1);
         return places.size() < maxInFlight
-                && (places.isEmpty() || !context.memory().isAbove(MemoryKind.WAITING_REQUESTS, 1))
+                && (!needsReserve
+                        || context.pipelining().admits(connection.principal(), readyBytes.get()))
                 && readyBytes.get() < context.limits().maxReplyBytes()
                 && context.gate().isOpen();
     }
@@ -90,6 +96,14 @@ final class KafkaSession implements ProtocolSession {
             // A waiting produce request does not hold its records.
             boolean produce = place.apiKey == PRODUCE_KEY;
             place.count(WAITING_BYTES + (produce ? 0 : (long) PARSED_FACTOR * sizeBytes));
+        }
+        if (needsReserve && !places.isEmpty()) {
+            KafkaReply reply = place.reply;
+            place.releaseReserve =
+                    context.pipelining()
+                            .take(
+                                    connection.principal(),
+                                    reply == null ? place.countedBytes : bytesInMemory(reply));
         }
         return true;
     }
@@ -198,6 +212,7 @@ final class KafkaSession implements ProtocolSession {
         private volatile @Nullable KafkaReply reply;
         private @Nullable WaitingFetch waiting;
         private long countedBytes;
+        private @Nullable Runnable releaseReserve;
 
         Place(int apiKey, long startedNanos) {
             this.apiKey = apiKey;
@@ -222,6 +237,10 @@ final class KafkaSession implements ProtocolSession {
         }
 
         void uncount() {
+            if (releaseReserve != null) {
+                releaseReserve.run();
+                releaseReserve = null;
+            }
             if (countedBytes > 0) {
                 context.memory().add(MemoryKind.WAITING_REQUESTS, -countedBytes);
                 countedBytes = 0;

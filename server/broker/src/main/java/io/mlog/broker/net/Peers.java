@@ -26,6 +26,12 @@ public final class Peers {
                 : new Peer(host, listener(channel), false, Optional.empty());
     }
 
+    /** Counts the channel for that principal. Returns the reason if the caller must close it. */
+    public static Optional<String> countFor(Channel channel, String principal) {
+        Connection connection = channel.pipeline().get(Connection.class);
+        return connection == null ? Optional.empty() : connection.countFor(principal);
+    }
+
     /** The listener that has accepted the channel. */
     static String listener(Channel channel) {
         return Objects.requireNonNullElse(

@@ -7,6 +7,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import io.mlog.services.BufferMemory;
 import io.mlog.services.MemoryBudget;
 import io.mlog.services.MemoryKind;
+import io.mlog.storage.remote.Claim;
 import io.netty.buffer.ByteBuf;
 import io.netty.buffer.ByteBufAllocator;
 import java.nio.ByteBuffer;
@@ -199,6 +200,26 @@ class FrameAssemblerTest {
         assertThat(replica.grow(20_000, MAX_FRAME))
                 .as("a replica rejects no size")
                 .isEqualTo(MAX_FRAME);
+    }
+
+    @Test
+    void theUnfinishedFramesOfOneUserDoNotDelayAnotherUser() {
+        FrameBudget shared = FrameBudget.forRequests(memory.buffers(), 10 << 20, () -> 0);
+        int size = 1 << 20;
+        for (int i = 0; i < 20; i++) {
+            FrameBudget.Claim stalled = shared.new Claim(() -> {});
+            stalled.sentBy("User:ann");
+            assertThat(stalled.grow(size, size)).isEqualTo(i <= 10 ? size : 0);
+        }
+
+        FrameBudget.Claim other = shared.new Claim(() -> {});
+        assertThat(other.grow(1, size)).isZero();
+        other.sentBy("User:bob");
+        for (int i = 0; i < 10; i++) {
+            assertThat(other.grow(1, size)).isEqualTo(size);
+            other.release();
+        }
+        assertThat(shared.heldBytes()).isEqualTo(11L * size);
     }
 
     @Test

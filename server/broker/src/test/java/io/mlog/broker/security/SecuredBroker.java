@@ -56,6 +56,10 @@ final class SecuredBroker implements AutoCloseable {
      * {@code client} is trusted.
      */
     SecuredBroker(Path folder, String... settings) throws Exception {
+        this(folder, Runtime.getRuntime().maxMemory(), settings);
+    }
+
+    SecuredBroker(Path folder, long heapBytes, String... settings) throws Exception {
         SelfSigned own = SelfSigned.named("broker");
         Map<String, Object> all =
                 new HashMap<>(
@@ -98,7 +102,8 @@ final class SecuredBroker implements AutoCloseable {
                                 new RealFileStore(),
                                 new LibrariesInMemory(),
                                 Sockets.FASTEST,
-                                bug::complete));
+                                bug::complete,
+                                heapBytes));
     }
 
     static String password(String user) {

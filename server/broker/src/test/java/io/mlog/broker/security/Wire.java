@@ -110,6 +110,11 @@ final class Wire implements AutoCloseable {
                 "SCRAM-SHA-512", new String(scram.proof(challenge.token().toByteArray()), UTF_8));
     }
 
+    /** Everything until the broker closes the connection. */
+    String rest() throws IOException {
+        return new String(in.readAllBytes(), UTF_8);
+    }
+
     /** Reads until the broker closes; fails when it does not. */
     void awaitClosed() throws SocketTimeoutException {
         try {
