@@ -177,7 +177,11 @@ final class BrokerStart {
         this.metrics = given.metrics();
         this.client =
                 closing.begun(
-                        new NetworkBrokerClient(given.sockets(), given.peers(), System::nanoTime));
+                        new NetworkBrokerClient(
+                                given.sockets(),
+                                given.peers(),
+                                System::nanoTime,
+                                given.memory().buffers()));
         this.workers = given.workers();
     }
 

@@ -12,7 +12,6 @@ import io.mlog.model.MlogException;
 import io.mlog.protocol.RpcRequest;
 import io.mlog.protocol.RpcResponse;
 import io.mlog.services.BufferMemory;
-import io.mlog.services.MemoryBudget;
 import java.nio.ByteBuffer;
 import java.util.HashMap;
 import java.util.Map;
@@ -44,11 +43,6 @@ public final class NetworkBrokerClient implements BrokerClient, MetricSource, Au
         this.sockets = sockets;
         this.security = security;
         this.nanoTime = nanoTime;
-    }
-
-    /** Without a limit outside the heap. */
-    public NetworkBrokerClient(Sockets sockets, PeerSecurity security, LongSupplier nanoTime) {
-        this(sockets, security, nanoTime, MemoryBudget.ofWholeHeap().buffers());
     }
 
     @Override
