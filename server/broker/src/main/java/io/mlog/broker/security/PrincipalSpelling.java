@@ -42,6 +42,7 @@ final class PrincipalSpelling {
     private final boolean tokens;
     private final Supplier<AccessImage> access;
     private final Set<String> authenticated = ConcurrentHashMap.newKeySet();
+    private final Set<String> subjects = ConcurrentHashMap.newKeySet();
 
     /** The users of the certificates that have connected, by {@link #unordered} subject. */
     private final Map<String, String> certified = new ConcurrentHashMap<>();
@@ -171,7 +172,7 @@ final class PrincipalSpelling {
 
     /** Notes the user name that a client's certificate has. */
     void certified(String subject, String user) {
-        if (!authenticated.contains(subject) && fits(subject, certified.size())) {
+        if (fits(subject, subjects.size()) && subjects.add(subject)) {
             certified.putIfAbsent(unordered(subject), user);
         }
         authenticated(user);

@@ -30,6 +30,7 @@ import org.jspecify.annotations.Nullable;
  */
 public final class DirectWrites implements RegistryWrites {
     private static final long PATIENCE_MS = 10_000;
+    private static final long MAX_WORK_MS = 5000;
     private static final long RETRY_MS = 5;
     private static final long MEMORY_WAIT_MS = 1000;
 
@@ -117,12 +118,19 @@ public final class DirectWrites implements RegistryWrites {
         RecordEffects effects = new RecordEffects(state, follower.lostIds());
         Permissions permissions = new Permissions(state, write.caller);
         ByteBuffer batches = write.batches;
+        long endMs = worker.nowMs() + MAX_WORK_MS;
         for (int at = batches.position();
                 at < batches.limit();
                 at += BatchHeader.sizeBytes(batches, at)) {
             try (WorkMemory room = new WorkMemory(memory, MEMORY_WAIT_MS);
                     RecordReader records = RecordReader.open(batches, at, MAX_BATCH_BYTES, room)) {
                 while (records.hasNext()) {
+                    if (worker.nowMs() > endMs) {
+                        throw new MlogException(
+                                ErrorCode.MESSAGE_TOO_LARGE,
+                                "checking the batch takes more than %d ms: send smaller batches"
+                                        .formatted(MAX_WORK_MS));
+                    }
                     LogRecord record = records.next();
                     Bytes key = copy(record.key());
                     room.take(RECORD_BYTES + (key == null ? 0L : key.length()));

@@ -20,6 +20,10 @@ import io.mlog.systemtests.harness.Commands;
 import io.mlog.systemtests.harness.KafkaClients;
 import io.mlog.systemtests.harness.Launch;
 import io.mlog.systemtests.harness.Ran;
+import java.net.URI;
+import java.net.http.HttpClient;
+import java.net.http.HttpRequest;
+import java.net.http.HttpResponse;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -127,6 +131,18 @@ final class IndirectAccessTest {
         assertThatThrownBy(() -> anonymous.produce(SCHEMAS, tombstone))
                 .hasMessageContaining(
                         "mlog acl add --user 'ANONYMOUS' --operation write --topic _schemas");
+        try (HttpClient http = HttpClient.newHttpClient()) {
+            URI uri =
+                    URI.create(
+                            "http://" + broker.address() + "/v1/topics/_schemas/records?key=junk");
+            HttpRequest post =
+                    HttpRequest.newBuilder(uri)
+                            .header("content-type", "application/json")
+                            .POST(HttpRequest.BodyPublishers.ofString("{}"))
+                            .build();
+            assertThat(http.send(post, HttpResponse.BodyHandlers.ofString()).body())
+                    .contains("--operation write --topic _schemas");
+        }
         assertThatThrownBy(() -> anonymous.deleteRecords(SCHEMAS, 1))
                 .hasMessageContaining("not allowed");
         assertThatThrownBy(() ->
