@@ -49,7 +49,7 @@ class DirectWritesTest extends RegistryFixture {
     }
 
     private long authorize(NewRecord... records) {
-        RecordBatchBuilder batch = new RecordBatchBuilder(1024, 1 << 20);
+        RecordBatchBuilder batch = new RecordBatchBuilder(1024, 16 << 20);
         for (NewRecord each : records) {
             batch.append(
                     0,
@@ -121,6 +121,11 @@ class DirectWritesTest extends RegistryFixture {
                 assertDenied(action, record(key, value));
             }
         }
+    }
+
+    @Test
+    void aRecordThatOtherBrokersCouldNotReadIsDenied() {
+        assertDenied("more than", record("NOOP  0", "x".repeat(8 << 20)));
     }
 
     @Test

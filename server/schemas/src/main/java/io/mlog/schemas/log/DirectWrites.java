@@ -37,6 +37,12 @@ public final class DirectWrites implements RegistryWrites {
     /** After decompression. More would hold up the registry's thread for too long. */
     private static final int MAX_BATCH_BYTES = 32 << 20;
 
+    /** Other brokers read a record in one JSON response, in which its headers grow most. */
+    private static final int MAX_RECORD_BYTES = 8 << 20;
+
+    private static final int MAX_HEADERS = 100;
+    private static final int ESCAPED_CHAR_BYTES = 6;
+
     /** What {@link RecordEffects} keeps of a record, without its key. */
     private static final int RECORD_BYTES = 160;
 
@@ -132,8 +138,15 @@ public final class DirectWrites implements RegistryWrites {
                                         .formatted(MAX_WORK_MS));
                     }
                     LogRecord record = records.next();
+                    if (isOversized(record)) {
+                        RegistryAccess.requireControl(
+                                write.caller,
+                                log.topic(),
+                                "write a record with more than %d bytes or %d headers"
+                                        .formatted(MAX_RECORD_BYTES, MAX_HEADERS));
+                    }
                     Bytes key = copy(record.key());
-                    room.take(RECORD_BYTES + (key == null ? 0L : key.length()));
+                    room.take(RECORD_BYTES + size(record.key()));
                     denied(effects.of(key, copy(record.value())), permissions)
                             .ifPresent(action ->
                                     RegistryAccess.requireControl(
@@ -161,6 +174,21 @@ public final class DirectWrites implements RegistryWrites {
                                     .map("reference the subject '%s'"::formatted)
                             : Optional.of("add a version to the subject '" + it.subject() + "'");
         };
+    }
+
+    private static boolean isOversized(LogRecord record) {
+        long headerBytes =
+                record.headers().stream()
+                        .mapToLong(each ->
+                                (long) ESCAPED_CHAR_BYTES * each.key().length()
+                                        + size(each.value()))
+                        .sum();
+        return record.headers().size() > MAX_HEADERS
+                || size(record.key()) + size(record.value()) + headerBytes > MAX_RECORD_BYTES;
+    }
+
+    private static long size(@Nullable ByteBuffer bytes) {
+        return bytes == null ? 0 : bytes.remaining();
     }
 
     private static @Nullable Bytes copy(@Nullable ByteBuffer bytes) {
