@@ -1,5 +1,6 @@
 package io.mlog.rest;
 
+import io.mlog.client.AdminClient;
 import io.mlog.model.ErrorCode;
 import io.mlog.model.MlogException;
 import io.mlog.model.TopicPartition;
@@ -119,7 +120,7 @@ final class Receive {
     private void await() throws InterruptedException {
         var _ = caller.finished().thenRun(membership::wake);
         while (!isDone()) {
-            Problem.checkConnected(caller);
+            checkCaller();
             if (problem.isPresent()) {
                 long waitedMs = TimeUnit.NANOSECONDS.toMillis(System.nanoTime() - startedNanos);
                 RestMemory.pause(Math.clamp(waitedMs / 8, MIN_RETRY_MS, MAX_RETRY_MS));
@@ -174,7 +175,7 @@ final class Receive {
 
     private RecordLines acquire(
             Clients.Session session, List<Locked> locked, MemoryQueue.Lease lease) {
-        Problem.checkConnected(caller);
+        checkCaller();
         ShareFetch.Response fetched =
                 membership
                         .member()
@@ -219,7 +220,29 @@ final class Receive {
                 throw failure;
             }
         }
+        checkCaller();
         return out;
+    }
+
+    /** The leaders check the ACLs at each attempt, but only this broker knows the credentials. */
+    private void checkCaller() {
+        Problem.checkConnected(caller);
+        if (!caller.isAuthenticated().getAsBoolean()) {
+            throw new Problem(
+                    401,
+                    ErrorCode.SASL_AUTHENTICATION_FAILED,
+                    "the credentials are no longer valid");
+        }
+    }
+
+    private boolean hasLostAccess() {
+        try {
+            caller.require(HttpSender.Permission.READ_GROUP, options.group());
+            caller.require(HttpSender.Permission.READ_TOPIC, options.topic());
+            return !caller.isAuthenticated().getAsBoolean();
+        } catch (MlogException denied) {
+            return true;
+        }
     }
 
     /**
@@ -274,14 +297,27 @@ final class Receive {
 
     private void reportUndelivered(
             Clients.Session session, List<Locked> locked, ShareAcknowledge.Action action) {
-        if (!locked.isEmpty()) {
-            // After a failure the locks expire.
-            new Acknowledgements(
-                            session.admin().records()::acknowledge,
-                            options.group(),
-                            options.topic(),
-                            new CompletableFuture<>())
-                    .applyUndelivered(locked.stream().map(Locked::receipt).toList(), action);
+        if (locked.isEmpty()) {
+            return;
         }
+        if (hasLostAccess()) {
+            // The caller cannot release the records, and an expired lock would count as a delivery.
+            try (AdminClient broker = clients.connectAsBroker()) {
+                acknowledge(broker, locked, ShareAcknowledge.Action.RELEASE);
+            }
+        } else {
+            acknowledge(session.admin(), locked, action);
+        }
+    }
+
+    /** After a failure the locks expire. */
+    private void acknowledge(
+            AdminClient client, List<Locked> locked, ShareAcknowledge.Action action) {
+        new Acknowledgements(
+                        client.records()::acknowledge,
+                        options.group(),
+                        options.topic(),
+                        new CompletableFuture<>())
+                .applyUndelivered(locked.stream().map(Locked::receipt).toList(), action);
     }
 }
