@@ -17,6 +17,7 @@ import io.mlog.config.TopicDefaultConfigs;
 import io.mlog.core.metadata.command.MetadataLog;
 import io.mlog.features.FeatureContext;
 import io.mlog.features.groups.ConsumerGroups;
+import io.mlog.features.shares.ShareGroupTopics;
 import io.mlog.model.Principals;
 import io.mlog.services.BalanceService;
 import io.mlog.services.Caller;
@@ -99,7 +100,8 @@ final class ServiceAssembly {
                         log,
                         reconciler::actedOn,
                         new BrokerConfigs(self, broker.live(), given.ports().bound()),
-                        groups::configTable),
+                        groups::configTable,
+                        new ShareGroupTopics(broker, groups.service())::of),
                 access,
                 features.service(SchemaService.class),
                 features.service(HistoryService.class),

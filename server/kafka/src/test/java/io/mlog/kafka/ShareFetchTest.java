@@ -16,6 +16,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.mlog.fixtures.Unused;
 import io.mlog.kafka.api.KafkaLimits;
+import io.mlog.model.Principals;
 import io.mlog.model.QuotaKey;
 import io.mlog.services.Acknowledgement;
 import io.mlog.services.AcquiredRecords;
@@ -77,7 +78,8 @@ final class ShareFetchTest {
                                 50,
                                 false,
                                 true,
-                                shares.fetches.getFirst().isAllowed()));
+                                shares.fetches.getFirst().isAllowed(),
+                                Principals.ANONYMOUS));
         assertThat(response.acquisitionLockTimeoutMs()).isEqualTo(FakeShares.LOCK_MS);
         assertThat(response.responses().iterator().next().topicId()).isEqualTo(P0.topicId());
         var partition = partitions(response).getFirst();

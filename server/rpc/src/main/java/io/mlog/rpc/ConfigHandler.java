@@ -2,6 +2,7 @@ package io.mlog.rpc;
 
 import io.mlog.core.metadata.image.BrokerImage;
 import io.mlog.core.metadata.image.ConfigOwner;
+import io.mlog.core.metadata.image.DeadLetterConfigs;
 import io.mlog.core.metadata.image.MetadataImage;
 import io.mlog.model.ErrorCode;
 import io.mlog.model.MlogException;
@@ -60,7 +61,10 @@ final class ConfigHandler {
                         .toList();
         call.answerWhenDone(
                 services.configs().changeBy(call.caller(), owner, changes, false, false),
-                _ -> new AlterConfigs.Response(services.topics().metadata().configs(owner)));
+                _ ->
+                        new AlterConfigs.Response(
+                                DeadLetterConfigs.withoutAuthors(
+                                        services.topics().metadata().configs(owner))));
     }
 
     /** A reset of what does not exist is a person's typing error. */

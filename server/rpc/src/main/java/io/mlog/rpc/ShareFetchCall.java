@@ -101,7 +101,8 @@ final class ShareFetchCall {
                         request.maxRecords(),
                         request.exact(),
                         request.opening(),
-                        () -> call.denial() == null);
+                        () -> call.denial() == null,
+                        call.caller().principal());
         waiting = context.shares.fetch(command, acquired -> call.execute(() -> deliver(acquired)));
     }
 

@@ -25,11 +25,16 @@ public interface ConfigService {
      * Makes all of these changes, or none; completes once this broker acts on them. Fails with
      * {@link io.mlog.model.MlogException}.
      *
+     * @param caller needs the permissions for the work that the configs make the broker do
      * @param replace whether everything else that was set for the owner goes back to its default
      * @param validateOnly whether the changes are only checked
      */
     CompletableFuture<Void> change(
-            ConfigOwner owner, List<ConfigChange> changes, boolean replace, boolean validateOnly);
+            Caller caller,
+            ConfigOwner owner,
+            List<ConfigChange> changes,
+            boolean replace,
+            boolean validateOnly);
 
     /** {@link #change} if the caller may, with its audit line. */
     default CompletableFuture<Void> changeBy(
@@ -39,7 +44,7 @@ public interface ConfigService {
             boolean replace,
             boolean validateOnly) {
         require(caller, Operation.ALTER_CONFIGS, owner);
-        CompletableFuture<Void> change = change(owner, changes, replace, validateOnly);
+        CompletableFuture<Void> change = change(caller, owner, changes, replace, validateOnly);
         String onWhat =
                 owner.equals(ConfigOwner.ALL_BROKERS)
                         ? "all brokers"

@@ -18,7 +18,7 @@ public record GroupEvent(long atMs, Kind kind, int epoch, String what) {
         EXPIRED,
         /** Partitions were assigned again. */
         REBALANCED,
-        /** A Kafka Streams application lacks topics. */
+        /** A Kafka Streams application lacks topics, or a share group was denied a topic. */
         NOT_READY,
         /** Committed offsets were set back, set by hand or deleted. */
         OFFSETS_RESET,

@@ -28,4 +28,5 @@ public record ShareFetchCommand(
         int batchSize,
         boolean exact,
         boolean opening,
-        BooleanSupplier isAllowed) {}
+        BooleanSupplier isAllowed,
+        String principal) {}

@@ -6,11 +6,14 @@ import io.mlog.core.metadata.image.ConfigOwner;
 import io.mlog.core.metadata.image.MetadataImage;
 import io.mlog.core.metadata.image.PartitionImage;
 import io.mlog.core.metadata.image.TopicImage;
+import io.mlog.fixtures.FakeCaller;
 import io.mlog.fixtures.FakeTopics;
 import io.mlog.fixtures.Unused;
 import io.mlog.model.HostPort;
 import io.mlog.model.InternalTopics;
 import io.mlog.model.TopicId;
+import io.mlog.services.Caller;
+import io.mlog.services.Callers;
 import io.mlog.services.MemoryBudget;
 import io.mlog.services.MemoryKind;
 import io.mlog.services.NewTopic;
@@ -20,6 +23,7 @@ import io.mlog.shares.cluster.DeadLetterRules;
 import io.mlog.shares.cluster.Peers;
 import io.mlog.shares.cluster.ShareContext;
 import io.mlog.shares.cluster.StateLogs;
+import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -32,6 +36,8 @@ public final class TestBroker {
     public MemoryBudget memory = new MemoryBudget(1L << 30);
     public DeadLetterRules rules = new DeadLetterRules("dlq.", false, 1 << 20);
     public Peers peers = Unused.service(Peers.class);
+    public FakeCaller.Grants grants = (_, _, _) -> true;
+    public final List<String> audit = new ArrayList<>();
     public StateLogs stateLogs = Unused.service(StateLogs.class);
 
     private final Map<String, TopicImage> topics = new HashMap<>();
@@ -107,6 +113,18 @@ public final class TestBroker {
                         AccessImage.EMPTY);
     }
 
+    private final class Users implements Callers {
+        @Override
+        public Caller caller(String principal, String host) {
+            return new FakeCaller(principal, grants, audit);
+        }
+
+        @Override
+        public int chargeTime(Caller caller, String clientId, long nanos) {
+            return 0;
+        }
+    }
+
     public long usedBytes() {
         return memory.usedBytes(MemoryKind.SHARE_GROUPS)
                 + memory.usedBytes(MemoryKind.WAITING_REQUESTS)
@@ -141,6 +159,7 @@ public final class TestBroker {
                 (_, _) -> {
                     throw new AssertionError("this metadata version cannot store a loss");
                 },
+                new Users(),
                 timer,
                 memory);
     }

@@ -8,12 +8,14 @@ import io.mlog.core.metadata.command.MetadataCommand.SetConfigs;
 import io.mlog.core.metadata.command.MetadataLog;
 import io.mlog.core.metadata.image.ConfigEdit;
 import io.mlog.core.metadata.image.ConfigOwner;
+import io.mlog.core.metadata.image.DeadLetterConfigs;
 import io.mlog.core.metadata.image.MetadataImage;
 import io.mlog.core.metadata.image.MetadataLevel;
 import io.mlog.groups.embed.GroupConfigTable;
 import io.mlog.groups.embed.OwnGroupConfigs;
 import io.mlog.model.ErrorCode;
 import io.mlog.model.MlogException;
+import io.mlog.services.Caller;
 import io.mlog.services.ConfigChange;
 import io.mlog.services.ConfigChange.Operation;
 import io.mlog.services.ConfigEntry;
@@ -22,7 +24,9 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Set;
 import java.util.concurrent.CompletableFuture;
+import java.util.function.Function;
 import java.util.function.LongFunction;
 import java.util.function.Supplier;
 
@@ -38,6 +42,7 @@ public final class StoredConfigs implements ConfigService {
     private final LongFunction<CompletableFuture<MetadataImage>> actedOn;
     private final BrokerConfigs brokers;
     private final Supplier<GroupConfigTable> groups;
+    private final Function<String, CompletableFuture<Set<String>>> topicsOfGroup;
 
     /**
      * @param actedOn completes once this broker has acted on the command of that index
@@ -48,12 +53,14 @@ public final class StoredConfigs implements ConfigService {
             MetadataLog log,
             LongFunction<CompletableFuture<MetadataImage>> actedOn,
             BrokerConfigs brokers,
-            Supplier<GroupConfigTable> groups) {
+            Supplier<GroupConfigTable> groups,
+            Function<String, CompletableFuture<Set<String>>> topicsOfGroup) {
         this.brokerId = brokerId;
         this.log = log;
         this.actedOn = actedOn;
         this.brokers = brokers;
         this.groups = groups;
+        this.topicsOfGroup = topicsOfGroup;
     }
 
     @Override
@@ -85,17 +92,30 @@ public final class StoredConfigs implements ConfigService {
 
     @Override
     public CompletableFuture<Void> change(
-            ConfigOwner owner, List<ConfigChange> changes, boolean replace, boolean validateOnly) {
+            Caller caller,
+            ConfigOwner owner,
+            List<ConfigChange> changes,
+            boolean replace,
+            boolean validateOnly) {
         MetadataImage image = log.image();
         SetConfigs command;
         try {
             command = new SetConfigs(owner, replace, edits(owner, changes));
             if (owner.kind() == ConfigOwner.Kind.GROUP) {
-                groups.get().check(after(command, image.configs(owner)));
+                Map<String, String> after = after(command, image.configs(owner));
+                groups.get().check(after);
+                return new DeadLetterChange(caller, command, image, after)
+                        .authorize(topicsOfGroup)
+                        .thenCompose(authorized -> submit(authorized, image, validateOnly));
             }
         } catch (MlogException refusal) {
             return CompletableFuture.failedFuture(refusal);
         }
+        return submit(command, image, validateOnly);
+    }
+
+    private CompletableFuture<Void> submit(
+            SetConfigs command, MetadataImage image, boolean validateOnly) {
         if (image.level() < MetadataLevel.CONFIGS_OF_OTHERS && onlyTakesAway(command)) {
             return CompletableFuture.completedFuture(null);
         }
@@ -123,6 +143,11 @@ public final class StoredConfigs implements ConfigService {
     private ConfigEdit edit(ConfigOwner owner, ConfigChange change) {
         boolean group = owner.kind() == ConfigOwner.Kind.GROUP;
         String name = group ? change.name() : BrokerConfigs.storedName(change.name());
+        if (DeadLetterConfigs.configOf(name).isPresent()) {
+            throw new MlogException(
+                    ErrorCode.INVALID_CONFIG,
+                    name + " is maintained by the broker and cannot be changed");
+        }
         if (change.operation() == Operation.DELETE) {
             return new ConfigEdit.Reset(name);
         }

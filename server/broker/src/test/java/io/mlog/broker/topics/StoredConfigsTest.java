@@ -1,6 +1,10 @@
 package io.mlog.broker.topics;
 
+import static io.mlog.core.metadata.image.DeadLetterConfigs.COPY;
+import static io.mlog.core.metadata.image.DeadLetterConfigs.TOPIC;
+import static io.mlog.core.metadata.image.DeadLetterConfigs.authorEntry;
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.mlog.config.BoundListener;
 import io.mlog.config.BrokerConfig;
@@ -16,24 +20,29 @@ import io.mlog.core.metadata.image.ConfigEdit;
 import io.mlog.core.metadata.image.ConfigOwner;
 import io.mlog.core.metadata.image.MetadataImage;
 import io.mlog.core.metadata.image.MetadataLevel;
+import io.mlog.fixtures.FakeCaller;
 import io.mlog.groups.GroupsConfig;
 import io.mlog.groups.embed.GroupConfigTable;
 import io.mlog.model.HostPort;
 import io.mlog.services.AdvertisedAddresses;
+import io.mlog.services.Caller;
 import io.mlog.services.ConfigChange;
 import io.mlog.services.ConfigChange.Operation;
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import org.junit.jupiter.api.Test;
 
-/** Changes that reach a broker whose image has no config yet. */
+/** Changes that reach a broker whose image does not follow them. */
 class StoredConfigsTest {
     private static final ConfigOwner BILLING = ConfigOwner.group("billing");
 
     private final List<MetadataCommand> submitted = new ArrayList<>();
+    private final Map<ConfigOwner, Map<String, String>> stored = new HashMap<>();
 
     /** Another broker may have set it a moment ago. */
     @Test
@@ -41,7 +50,8 @@ class StoredConfigsTest {
         StoredConfigs configs = configs(MetadataLevel.CONFIGS_OF_OTHERS);
         reset(configs, ConfigOwner.ALL_BROKERS, "log.retention.ms", false);
         reset(configs, BILLING, "consumer.session.timeout.ms", false);
-        assertThat(configs.change(BILLING, List.of(), true, false)).isCompleted();
+        assertThat(configs.change(Caller.UNRESTRICTED, BILLING, List.of(), true, false))
+                .isCompleted();
         assertThat(submitted)
                 .containsExactly(
                         new SetConfigs(
@@ -69,15 +79,105 @@ class StoredConfigsTest {
         StoredConfigs configs = configs(MetadataLevel.CONFIGS_OF_OTHERS - 1);
         ConfigChange change = new ConfigChange("retention-ms", Operation.SET, "1000");
 
-        assertThat(configs.change(ConfigOwner.ALL_BROKERS, List.of(change), false, false))
+        assertThat(
+                        configs.change(
+                                Caller.UNRESTRICTED,
+                                ConfigOwner.ALL_BROKERS,
+                                List.of(change),
+                                false,
+                                false))
                 .isCompletedExceptionally();
         assertThat(submitted).isEmpty();
+    }
+
+    @Test
+    void eachDeadLetterConfigNeedsReadOnTheGroupsTopicsAndWriteOnTheTarget() {
+        stored.put(BILLING, Map.of(TOPIC, "dlq.a"));
+        StoredConfigs configs = configs(MetadataLevel.SAFEGUARDS);
+
+        assertThatThrownBy(() -> set(configs, ann("READ jobs"), TOPIC, "dlq.b"))
+                .hasMessageEndingWith("mlog acl add --user ann --operation WRITE --topic dlq.b");
+        assertThatThrownBy(() -> set(configs, ann("READ jobs"), COPY, " TRUE"))
+                .hasMessageEndingWith("WRITE --topic dlq.a");
+        assertThatThrownBy(() -> set(configs, ann("WRITE dlq.a", "DESCRIBE jobs"), COPY, "true"))
+                .hasMessageEndingWith("READ --topic jobs");
+        assertThatThrownBy(() -> set(configs, ann("WRITE dlq.b"), TOPIC, "dlq.b"))
+                .hasMessageContaining("--operation READ")
+                .hasMessageNotContaining("jobs");
+        assertThat(submitted).isEmpty();
+
+        assertThat(set(configs, ann("READ jobs", "WRITE dlq.a"), COPY, "true"))
+                .endsWith(new ConfigEdit.Put(authorEntry(COPY), " User:ann"));
+        assertThat(set(configs, ann(), COPY, "false"))
+                .endsWith(new ConfigEdit.Reset(authorEntry(COPY)));
+    }
+
+    @Test
+    void onlySettingItsConfigChangesAnAuthor() {
+        stored.put(BILLING, Map.of(TOPIC, "dlq.a", authorEntry(TOPIC), " User:ann"));
+        StoredConfigs configs = configs(MetadataLevel.SAFEGUARDS);
+        var deletion = new ConfigChange(authorEntry(TOPIC), Operation.DELETE, null);
+
+        assertThat(configs.describe(BILLING)).asString().doesNotContain("User:ann");
+        assertThat(configs.change(ann(), BILLING, List.of(deletion), false, false))
+                .isCompletedExceptionally();
+        assertThatThrownBy(() -> set(configs, ann(), authorEntry(TOPIC), " User:admin"))
+                .hasMessageContaining("maintained by the broker");
+        assertThat(set(configs, Caller.UNRESTRICTED, TOPIC, "dlq.a"))
+                .endsWith(new ConfigEdit.Reset(authorEntry(TOPIC)));
+    }
+
+    @Test
+    void aDeadLetterConfigThatIsSentAgainNeedsNoPermissionAndKeepsItsAuthor() {
+        stored.put(BILLING, Map.of(TOPIC, "dlq.a", authorEntry(TOPIC), " User:bob", COPY, "true"));
+        var same = new ConfigChange(TOPIC, Operation.SET, "dlq.a");
+
+        configs(MetadataLevel.SAFEGUARDS).change(ann(), BILLING, List.of(same), true, false).join();
+
+        assertThat(submitted)
+                .containsExactly(
+                        new SetConfigs(
+                                BILLING,
+                                false,
+                                List.of(
+                                        new ConfigEdit.Reset(COPY),
+                                        new ConfigEdit.Reset(authorEntry(COPY)))));
+    }
+
+    @Test
+    void anOlderVersionStoresNoAuthorSoCopyingNeedsReadOnAllTopics() {
+        StoredConfigs configs = configs(MetadataLevel.SAFEGUARDS - 1);
+
+        assertThat(set(configs, ann("READ jobs", "WRITE dlq.a"), TOPIC, "dlq.a"))
+                .containsExactly(new ConfigEdit.Put(TOPIC, "dlq.a"));
+        assertThatThrownBy(() -> set(configs, ann("READ jobs"), COPY, "true"))
+                .hasMessageContainingAll("metadata version 11", "READ --topic '*'");
+        assertThat(set(configs, ann("READ jobs", "READ *"), COPY, "true"))
+                .containsExactly(new ConfigEdit.Put(COPY, "true"));
+    }
+
+    private static Caller ann(String... grants) {
+        return new FakeCaller(
+                (operation, _, name) -> List.of(grants).contains(operation + " " + name));
+    }
+
+    /** Returns the edits that were submitted. */
+    private List<ConfigEdit> set(StoredConfigs configs, Caller caller, String name, String value) {
+        configs.change(
+                        caller,
+                        BILLING,
+                        List.of(new ConfigChange(name, Operation.SET, value)),
+                        false,
+                        false)
+                .join();
+        return ((SetConfigs) submitted.getLast()).edits();
     }
 
     private static void reset(
             StoredConfigs configs, ConfigOwner owner, String name, boolean validateOnly) {
         ConfigChange change = new ConfigChange(name, Operation.DELETE, null);
-        assertThat(configs.change(owner, List.of(change), false, validateOnly)).isCompleted();
+        assertThat(configs.change(Caller.UNRESTRICTED, owner, List.of(change), false, validateOnly))
+                .isCompleted();
     }
 
     private StoredConfigs configs(int level) {
@@ -92,7 +192,7 @@ class StoredConfigsTest {
                         Map.of(),
                         1,
                         0,
-                        Map.of(),
+                        stored,
                         AccessImage.EMPTY);
         return new StoredConfigs(
                 1,
@@ -107,7 +207,8 @@ class StoredConfigsTest {
                                         HostPort.parse("127.0.0.1:9094"),
                                         HostPort.parse("127.0.0.1:9094"),
                                         ListenerProtocol.PLAINTEXT))),
-                () -> new GroupConfigTable(GroupsConfig.DEFAULTS));
+                () -> new GroupConfigTable(GroupsConfig.DEFAULTS),
+                _ -> CompletableFuture.completedFuture(Set.of("jobs")));
     }
 
     /** Accepts every command, and its image stays behind. */

@@ -42,6 +42,7 @@ record RunningShares(Shares shares) {
                         new SharePeers(broker.client(), topics::metadata),
                         () -> deadLetterRules(broker.config()),
                         (group, offsets) -> DeletedRecords.note(broker, group, offsets),
+                        broker.callers(),
                         broker.timer(),
                         broker.memory());
         return new RunningShares(new Shares(context, broker.workers()));

@@ -1,5 +1,6 @@
 package io.mlog.features.shares;
 
+import io.mlog.core.metadata.image.DeadLetterConfigs;
 import io.mlog.core.metadata.image.MetadataImage;
 import io.mlog.core.metadata.image.MetadataLevel;
 import io.mlog.features.FeatureContext;
@@ -8,6 +9,7 @@ import io.mlog.groups.embed.ShareStorage;
 import io.mlog.metrics.Samples;
 import io.mlog.model.ErrorCode;
 import io.mlog.model.MlogException;
+import io.mlog.services.DeadLetterAccess;
 import io.mlog.services.Feature;
 import io.mlog.services.FindingReport;
 import io.mlog.services.ShareService;
@@ -47,7 +49,12 @@ public final class ShareGroups implements Feature, ShareService.Source {
 
     /** What the group coordinator needs. This starts nothing. */
     public ShareStorage storage() {
-        return new DeferredShareStorage(this::unavailable, () -> started().shares());
+        return new DeferredShareStorage(
+                this::unavailable,
+                () -> started().shares(),
+                (caller, group, topic) ->
+                        DeadLetterAccess.denialOfNewTopic(
+                                caller, DeadLetterConfigs.of(broker.log().image(), group), topic));
     }
 
     private Optional<String> unavailable() {

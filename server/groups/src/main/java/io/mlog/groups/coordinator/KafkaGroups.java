@@ -110,9 +110,10 @@ public final class KafkaGroups implements GroupCoordination {
         ShareAdmission growth = new ShareAdmission(service, admission, () -> topics);
         JournaledRequests requests =
                 new JournaledRequests(service, journal, admission, growth, () -> topics);
+        NewShareTopics newTopics = new NewShareTopics(storage, admission, journal);
         ShareHeartbeats members =
                 new ShareHeartbeats(
-                        requests, memory, coordinator::forgetTopics, time::hiResClockMs);
+                        requests, memory, newTopics, coordinator::forgetTopics, time::hiResClockMs);
         Descriptions described = new Descriptions(service, memory);
         Deletions deletions = new Deletions(requests, memory, coordinator, states);
         answers =
@@ -127,7 +128,8 @@ public final class KafkaGroups implements GroupCoordination {
                                 storage,
                                 members,
                                 described,
-                                new ShareOffsets(service, storage, admission, growth, journal)));
+                                new ShareOffsets(
+                                        service, storage, admission, growth, newTopics, journal)));
         shares = new JsonShares(storage, members, admission, states);
         markers = new TransactionalOffsets(service, admission);
         commits = new JsonCommits(service, requests, journal, admission);

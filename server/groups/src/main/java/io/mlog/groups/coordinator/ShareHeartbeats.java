@@ -8,6 +8,7 @@ import io.mlog.services.ShareService;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Consumer;
@@ -35,6 +36,7 @@ final class ShareHeartbeats {
 
     private final JournaledRequests requests;
     private final GroupMemory memory;
+    private final NewShareTopics newTopics;
     private final Consumer<Set<Uuid>> forgetTopics;
     private final LongSupplier nowMs;
     private final Map<String, Long> waitingSinceMs = new LinkedHashMap<>(); // guarded by this
@@ -42,11 +44,13 @@ final class ShareHeartbeats {
     ShareHeartbeats(
             JournaledRequests requests,
             GroupMemory memory,
+            NewShareTopics newTopics,
             Consumer<Set<Uuid>> forgetTopics,
             LongSupplier nowMs) {
         this.forgetTopics = forgetTopics;
         this.requests = requests;
         this.memory = memory;
+        this.newTopics = newTopics;
         this.nowMs = nowMs;
     }
 
@@ -60,6 +64,17 @@ final class ShareHeartbeats {
                             .setErrorMessage(
                                     "the member ID has %d characters; it must have 1 to %d"
                                             .formatted(length, ShareService.MAX_MEMBER_ID_LENGTH)));
+        }
+        Optional<String> denial =
+                request.subscribedTopicNames() == null || request.memberEpoch() < 0
+                        ? Optional.empty()
+                        : newTopics.denial(
+                                caller, request.groupId(), request.subscribedTopicNames());
+        if (denial.isPresent()) {
+            return CompletableFuture.completedFuture(
+                    new ShareGroupHeartbeatResponseData()
+                            .setErrorCode(Errors.TOPIC_AUTHORIZATION_FAILED.code())
+                            .setErrorMessage(denial.get()));
         }
         SharePartitions before = partitions(request.groupId());
         forgetDeleted(before, topics);

@@ -12,6 +12,7 @@ import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.stream.Stream;
@@ -49,6 +50,7 @@ final class ShareOffsets {
     private final ShareStorage storage;
     private final GroupAdmission admission;
     private final ShareAdmission growth;
+    private final NewShareTopics newTopics;
     private final GroupJournal journal;
 
     ShareOffsets(
@@ -56,11 +58,13 @@ final class ShareOffsets {
             ShareStorage storage,
             GroupAdmission admission,
             ShareAdmission growth,
+            NewShareTopics newTopics,
             GroupJournal journal) {
         this.coordinator = coordinator;
         this.storage = storage;
         this.admission = admission;
         this.growth = growth;
+        this.newTopics = newTopics;
         this.journal = journal;
     }
 
@@ -169,6 +173,17 @@ final class ShareOffsets {
                 valid.topics().add(topic);
             }
         });
+        Optional<String> denial =
+                newTopics.denial(
+                        caller,
+                        request.groupId(),
+                        valid.topics().stream()
+                                .map(AlterShareGroupOffsetsRequestTopic::topicName)
+                                .toList());
+        if (denial.isPresent()) {
+            return CompletableFuture.completedFuture(
+                    AlterShareGroupOffsetsRequest.getErrorResponseData(TOPIC_DENIED, denial.get()));
+        }
         return growth.alter(valid, caller)
                 .thenApply(altered -> {
                     if (altered.errorCode() != Errors.NONE.code()) {

@@ -2,6 +2,7 @@ package io.mlog.groups.embed;
 
 import io.mlog.model.OffsetGap;
 import io.mlog.model.TopicPartition;
+import io.mlog.services.Caller;
 import java.util.List;
 import java.util.Optional;
 import java.util.function.Supplier;
@@ -15,8 +16,19 @@ import org.apache.kafka.server.util.PartitionMetadataClient;
  * @param started starts share groups on its first call
  */
 public record DeferredShareStorage(
-        Supplier<Optional<String>> reason, Supplier<? extends ShareStorage> started)
+        Supplier<Optional<String>> reason,
+        Supplier<? extends ShareStorage> started,
+        Admission admission)
         implements ShareStorage {
+    /** See {@link ShareStorage#denialOfNewTopic}. */
+    public interface Admission {
+        Optional<String> denial(Caller caller, String group, String topic);
+    }
+
+    @Override
+    public Optional<String> denialOfNewTopic(Caller caller, String group, String topic) {
+        return admission.denial(caller, group, topic);
+    }
 
     @Override
     public Optional<String> unavailable() {

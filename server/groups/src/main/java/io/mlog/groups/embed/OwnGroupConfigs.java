@@ -1,5 +1,6 @@
 package io.mlog.groups.embed;
 
+import io.mlog.core.metadata.image.DeadLetterConfigs;
 import java.util.HashMap;
 import java.util.Map;
 import org.apache.kafka.common.config.ConfigDef;
@@ -25,7 +26,7 @@ public final class OwnGroupConfigs {
 
     /** The configs that Kafka's coordinator knows. */
     static Map<String, String> without(Map<String, String> set) {
-        Map<String, String> rest = new HashMap<>(set);
+        Map<String, String> rest = new HashMap<>(DeadLetterConfigs.withoutAuthors(set));
         rest.keySet().removeAll(DEFINITIONS.names());
         return rest;
     }

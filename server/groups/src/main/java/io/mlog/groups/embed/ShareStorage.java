@@ -2,6 +2,7 @@ package io.mlog.groups.embed;
 
 import io.mlog.model.OffsetGap;
 import io.mlog.model.TopicPartition;
+import io.mlog.services.Caller;
 import java.util.List;
 import java.util.Optional;
 import org.apache.kafka.server.share.persister.Persister;
@@ -15,6 +16,11 @@ import org.apache.kafka.server.util.PartitionMetadataClient;
 public interface ShareStorage {
     /** Why share groups cannot be used in this cluster yet; empty if they can. Starts nothing. */
     Optional<String> unavailable();
+
+    /** Why the caller may not add the topic to the group; empty if allowed. Starts nothing. */
+    default Optional<String> denialOfNewTopic(Caller caller, String group, String topic) {
+        return Optional.empty();
+    }
 
     /** Reaches the stored state on any broker, and retries while it is unavailable. */
     Persister persister();

@@ -326,6 +326,15 @@ final class GroupHistory {
         }
     }
 
+    /** A client that repeats its request adds no further event. */
+    synchronized void topicDenied(long atMs, String reason) {
+        String what = "a new topic was denied: " + reason;
+        List<GroupEvent> earlier = events();
+        if (earlier.isEmpty() || !earlier.getLast().what().equals(what)) {
+            add(atMs, Kind.NOT_READY, what);
+        }
+    }
+
     /** A client has changed start offsets of a share group; no record of the group shows that. */
     synchronized void startOffsetsChanged(long atMs, String who, OffsetMoves changes) {
         add(atMs, Kind.OFFSETS_RESET, changes.sentence(" by " + who));

@@ -237,6 +237,12 @@ public final class GroupJournal {
         }
     }
 
+    /** A client was not allowed to add a topic to a share group. */
+    public void topicDenied(String group, String reason) {
+        known(group, history -> history.topicDenied(nowMs.getAsLong(), reason));
+        trim();
+    }
+
     private void known(String group, Consumer<GroupHistory> told) {
         GroupHistory history = histories.get(group);
         if (history != null) {

@@ -239,7 +239,8 @@ final class ShareFetchHandler implements ApiHandler<ShareRequest> {
                 asked.batchSize(),
                 asked.acquireMode() == Limits.RECORD_LIMIT,
                 request.epoch() == ShareRequest.OPEN,
-                () -> share.isStillAllowed(partitions));
+                () -> share.isStillAllowed(partitions),
+                call.caller().principal());
     }
 
     /** Ends a waiting fetch early. The session keeps it, so it forgets a fetch that has ended. */

@@ -3,6 +3,7 @@ package io.mlog.shares.cluster;
 import io.mlog.core.metadata.image.MetadataImage;
 import io.mlog.core.metadata.image.MissedOffsets;
 import io.mlog.core.metadata.image.TopicImage;
+import io.mlog.services.Callers;
 import io.mlog.services.MemoryBudget;
 import io.mlog.services.RecordService;
 import io.mlog.services.Timer;
@@ -30,6 +31,7 @@ public record ShareContext(
         Peers peers,
         Supplier<DeadLetterRules> deadLetterRules,
         BiFunction<String, @Nullable MissedOffsets, CompletableFuture<?>> storeMissed,
+        Callers callers,
         Timer timer,
         MemoryBudget memory) {
 

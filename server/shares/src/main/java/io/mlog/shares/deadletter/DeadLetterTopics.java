@@ -6,6 +6,7 @@ import io.mlog.kafka.api.KafkaErrors;
 import io.mlog.model.Acks;
 import io.mlog.model.ErrorCode;
 import io.mlog.model.MlogException;
+import io.mlog.model.Principals;
 import io.mlog.model.TopicPartition;
 import io.mlog.records.RecordsCheck;
 import io.mlog.services.CommittedReader;
@@ -40,7 +41,7 @@ import org.jspecify.annotations.Nullable;
  * Checks or creates a dead-letter topic, and produces to it. Each write blocks one worker, so the
  * number of workers bounds the memory.
  *
- * <p>The broker writes with its own permissions. As in Kafka, two rules keep a group's owner from
+ * <p>The caller has checked the permissions. As in Kafka, two rules keep a group's owner from
  * writing to other topics that way: the prefix of the name, and a config of the topic.
  */
 public final class DeadLetterTopics implements DeadLetterWriter {
@@ -163,6 +164,9 @@ public final class DeadLetterTopics implements DeadLetterWriter {
                             + rules.prefix()
                             + "', the broker's dead-letter-topic-prefix",
                     replaceCommand(letters));
+        }
+        if (name.equals(broker.callers().caller(Principals.NODE, "").schemasTopic())) {
+            throw misconfigured(letters, "stores the schema registry", replaceCommand(letters));
         }
         Optional<TopicImage> known = broker.image().topic(name).filter(DeadLetterTopics::isEnabled);
         if (known.isPresent()) {

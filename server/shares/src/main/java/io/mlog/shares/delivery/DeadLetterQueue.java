@@ -1,6 +1,8 @@
 package io.mlog.shares.delivery;
 
+import io.mlog.core.metadata.image.DeadLetterConfigs;
 import io.mlog.model.MlogException;
+import io.mlog.services.DeadLetterAccess;
 import io.mlog.services.LogSummary;
 import io.mlog.shares.deadletter.DeadLetterWriter;
 import io.mlog.shares.deadletter.DeadLetters;
@@ -19,7 +21,8 @@ import org.slf4j.LoggerFactory;
  * stored state already marks them, so the next leader continues if this one fails.
  *
  * <p>Kafka gives up after five attempts. Here only a permanent error, such as a missing topic,
- * discards records, and only if the group is not configured to wait.
+ * discards records, and only if the group is not configured to wait. A missing permission never
+ * discards them.
  */
 final class DeadLetterQueue implements ShareGroupDLQManager {
     private static final Logger LOG = LoggerFactory.getLogger(DeadLetterQueue.class);
@@ -81,9 +84,22 @@ final class DeadLetterQueue implements ShareGroupDLQManager {
             return;
         }
         List<DeadLetters.Range> ranges = ascending();
-        Optional<String> topic = settings.deadLetterTopic();
+        DeadLetterConfigs configs = settings.deadLetters();
+        Optional<String> topic = configs.topic();
         if (topic.isEmpty()) {
             discard(ranges, "the group no longer has a dead-letter topic");
+            return;
+        }
+        Optional<String> denial =
+                DeadLetterAccess.denialOfWrite(
+                        context.broker().callers(),
+                        lead.key().group(),
+                        configs,
+                        lead.partition().topic(),
+                        !context.totals().blocked.containsKey(lead));
+        if (denial.isPresent()) {
+            reportDeleted();
+            block(denial.get());
             return;
         }
         DeadLetters letters =
@@ -92,7 +108,7 @@ final class DeadLetterQueue implements ShareGroupDLQManager {
                         lead.partition(),
                         lead.key().topic(),
                         topic.get(),
-                        settings.copiesRecords(),
+                        configs.copiesRecords(),
                         settings.waitsForDeadLetters(),
                         ranges);
         context.whenDone(

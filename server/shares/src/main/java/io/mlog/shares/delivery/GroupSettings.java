@@ -1,6 +1,7 @@
 package io.mlog.shares.delivery;
 
 import io.mlog.core.metadata.image.ConfigOwner;
+import io.mlog.core.metadata.image.DeadLetterConfigs;
 import io.mlog.core.metadata.image.MetadataImage;
 import io.mlog.groups.embed.OwnGroupConfigs;
 import io.mlog.services.Isolation;
@@ -65,13 +66,11 @@ public final class GroupSettings extends ShareGroupConfigProvider {
 
     /** The dead-letter topic; empty if the group has none. */
     Optional<String> deadLetterTopic() {
-        return Optional.of(text("errors.deadletterqueue.topic.name"))
-                .filter(name -> !name.isEmpty());
+        return deadLetters().topic();
     }
 
-    /** Whether a dead letter has the key and the value of its record. */
-    boolean copiesRecords() {
-        return text("errors.deadletterqueue.copy.record.enable").equalsIgnoreCase("true");
+    DeadLetterConfigs deadLetters() {
+        return new DeadLetterConfigs(set);
     }
 
     /** Whether records wait while the dead-letter topic cannot take them. */

@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.mlog.model.ErrorCode;
 import io.mlog.model.MlogException;
+import io.mlog.model.Principals;
 import io.mlog.model.TopicPartition;
 import io.mlog.services.Acknowledgement;
 import io.mlog.services.AcquiredRecords;
@@ -70,6 +71,7 @@ abstract class DeliveryScene {
         int maxRecords = 500;
         boolean exact;
         boolean opening;
+        String principal = Principals.ANONYMOUS;
         boolean allowed = true;
         @Nullable String result;
         final List<Long> baseOffsets = new ArrayList<>();
@@ -88,7 +90,8 @@ abstract class DeliveryScene {
                             500,
                             exact,
                             opening,
-                            () -> allowed);
+                            () -> allowed,
+                            principal);
             waiting = deliveries.fetch(command, this::receive);
             steps.run();
             return this;

@@ -4,6 +4,7 @@ import static io.mlog.services.Acknowledgement.ACCEPT;
 import static io.mlog.services.Acknowledgement.REJECT;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.mlog.core.metadata.image.DeadLetterConfigs;
 import io.mlog.model.ErrorCode;
 import io.mlog.services.Acknowledgement;
 import io.mlog.shares.delivery.FakeStore.Fault;
@@ -369,6 +370,31 @@ class DurableDeliveryTest extends DeliveryScene {
 
         assertThat(denied.result).isEmpty();
         assertThat(next.result).isEqualTo("0-1");
+    }
+
+    @Test
+    void recordsWaitWhileTheAuthorOfADeadLetterConfigLacksAPermission() {
+        configure(DeadLetterConfigs.TOPIC, "dlq.jobs");
+        configure(DeadLetterConfigs.COPY, true);
+        configure(
+                DeadLetterConfigs.authorEntry(DeadLetterConfigs.COPY), "10.0.0.1 User:CN=Ann Lee");
+        broker.grants = (_, _, _) -> false;
+        log.append(2);
+        fetch("a");
+        acknowledged("a", 0, 1, REJECT);
+        steps.pass(100_000);
+        assertThat(findings()).contains("--user 'CN=Ann Lee' --operation READ --topic jobs");
+        assertThat(broker.audit).containsExactly("denied READ jobs");
+
+        broker.grants = (_, _, topic) -> topic.equals("jobs");
+        steps.pass(2_000);
+        assertThat(findings()).contains("--operation WRITE --topic dlq.jobs");
+        assertThat(deadLetters.requests).isEmpty();
+
+        broker.grants = (_, _, _) -> true;
+        steps.pass(2_000);
+        assertThat(deadLetters.written).containsExactly(0L, 1L);
+        assertThat(findings()).isEmpty();
     }
 
     @Test

@@ -142,7 +142,7 @@ class EmbeddingTest {
                         broker.context(Unused.service(RecordService.class), new Steps()).image());
 
         assertThat(settings.deadLetterTopic()).contains("dlq.a");
-        assertThat(settings.copiesRecords()).isTrue();
+        assertThat(settings.deadLetters().copiesRecords()).isTrue();
     }
 
     /** SharePartition, and the classes of Kafka's share packages that it reaches. */

@@ -8,6 +8,7 @@ import static io.mlog.services.Acknowledgement.RENEW;
 
 import io.mlog.model.ErrorCode;
 import io.mlog.model.MlogException;
+import io.mlog.model.Principals;
 import io.mlog.model.TopicPartition;
 import io.mlog.services.Acknowledgement;
 import io.mlog.services.AcquiredRecords;
@@ -230,7 +231,8 @@ final class Simulation {
                             oneOf(1, 7, 500),
                             oneIn(2),
                             oneIn(10),
-                            () -> true);
+                            () -> true,
+                            Principals.ANONYMOUS);
             leader.deliveries.fetch(
                     command,
                     results -> {

@@ -5,10 +5,13 @@ import io.mlog.core.access.AccessImage;
 import io.mlog.core.metadata.command.MetadataCommand;
 import io.mlog.core.metadata.image.ConfigEdit;
 import io.mlog.core.metadata.image.ConfigOwner;
+import io.mlog.core.metadata.image.DeadLetterConfigs;
 import io.mlog.core.metadata.image.MetadataImage;
+import io.mlog.core.metadata.image.MetadataLevel;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.TreeMap;
 
 /**
@@ -58,6 +61,13 @@ final class RestoredSettings {
                 && one.user().equals(other.user());
     }
 
+    /** The author of a dead-letter config is restored only with that config. */
+    private static boolean isWanted(ConfigOwner owner, String name, MetadataImage target) {
+        Optional<String> authored = DeadLetterConfigs.configOf(name);
+        return !target.configs(owner).containsKey(authored.orElse(name))
+                && (authored.isEmpty() || target.level() >= MetadataLevel.SAFEGUARDS);
+    }
+
     static List<MetadataCommand> configs(
             Map<ConfigOwner, Map<String, String>> source, MetadataImage target) {
         List<MetadataCommand> commands = new ArrayList<>();
@@ -65,7 +75,7 @@ final class RestoredSettings {
                 .forEach((owner, configs) -> {
                     List<ConfigEdit> edits = new ArrayList<>();
                     configs.forEach((name, value) -> {
-                        if (!target.configs(owner).containsKey(name)) {
+                        if (isWanted(owner, name, target)) {
                             edits.add(new ConfigEdit.Put(name, value));
                         }
                     });

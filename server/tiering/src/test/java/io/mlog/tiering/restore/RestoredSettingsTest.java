@@ -1,5 +1,8 @@
 package io.mlog.tiering.restore;
 
+import static io.mlog.core.metadata.image.DeadLetterConfigs.COPY;
+import static io.mlog.core.metadata.image.DeadLetterConfigs.TOPIC;
+import static io.mlog.core.metadata.image.DeadLetterConfigs.authorEntry;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.mlog.core.access.AccessEdit;
@@ -8,6 +11,7 @@ import io.mlog.core.access.Credential;
 import io.mlog.core.metadata.command.MetadataCommand;
 import io.mlog.core.metadata.image.ConfigEdit;
 import io.mlog.core.metadata.image.ConfigOwner;
+import io.mlog.core.metadata.image.MetadataImage;
 import io.mlog.model.ScramMechanism;
 import io.mlog.tiering.StoredCluster;
 import java.io.IOException;
@@ -55,6 +59,36 @@ class RestoredSettingsTest {
                 AccessImage.EMPTY.with(List.of(new AccessEdit.SetCredential("admin", FIRST)));
 
         assertThat(RestoredSettings.access(source, target)).isEmpty();
+    }
+
+    @Test
+    void theAuthorOfADeadLetterConfigIsRestoredOnlyWithItAndNotIntoAnOlderVersion() {
+        ConfigOwner group = ConfigOwner.group("g");
+        var source =
+                Map.of(
+                        group,
+                        Map.of(
+                                TOPIC,
+                                "dlq.old",
+                                authorEntry(TOPIC),
+                                "::1 User:ann",
+                                COPY,
+                                "true",
+                                authorEntry(COPY),
+                                "::1 User:bob"));
+        cluster.apply(
+                new MetadataCommand.SetConfigs(
+                        group, false, List.of(new ConfigEdit.Put(TOPIC, "dlq.new"))));
+
+        RestoredSettings.configs(source, cluster.image()).forEach(cluster::apply);
+
+        assertThat(cluster.image().configs(group))
+                .isEqualTo(
+                        Map.of(TOPIC, "dlq.new", COPY, "true", authorEntry(COPY), "::1 User:bob"));
+        assertThat(RestoredSettings.configs(source, MetadataImage.EMPTY))
+                .asString()
+                .contains("dlq.old")
+                .doesNotContain("User:");
     }
 
     @Test

@@ -2,8 +2,12 @@ package io.mlog.systemtests.clients;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
+import static org.assertj.core.api.Assertions.catchThrowable;
 
+import io.mlog.client.AdminClient;
 import io.mlog.fixtures.Await;
+import io.mlog.model.HostPort;
+import io.mlog.protocol.AlterConfigs;
 import io.mlog.systemtests.clients.ShareMember.Delivery;
 import io.mlog.systemtests.harness.ClusterProcesses;
 import io.mlog.systemtests.harness.JsonRpc;
@@ -13,6 +17,7 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import org.apache.kafka.clients.admin.Admin;
 import org.apache.kafka.clients.admin.NewTopic;
 import org.apache.kafka.clients.admin.OffsetSpec;
@@ -108,6 +113,46 @@ class SecureShareGroupsTest {
                                 .values())
                 .singleElement()
                 .satisfies(end -> assertThat(end.offset()).isEqualTo(BROKERS));
+    }
+
+    @Test
+    void everyBrokerChecksADeadLetterConfigAgainstTheTopicsOfTheGroup() throws Exception {
+        Stage stage = filled("configured");
+        try (ShareMember member = member(stage, Map.of())) {
+            member.process(1, _ -> AcknowledgeType.ACCEPT);
+        }
+        logins.files().security("add-client", "--name", "tuner").ok();
+        logins.files()
+                .mlog(
+                        "acl",
+                        "add",
+                        "--user=CN=tuner",
+                        "--operation=write,alter_configs",
+                        "--topic=*",
+                        "--group=*")
+                .ok();
+        var change =
+                new AlterConfigs.Request(
+                        Optional.empty(),
+                        Optional.of(stage.group()),
+                        Map.of("errors.deadletterqueue.topic.name", Optional.of("dlq.tuner")));
+
+        for (int node = 1; node <= BROKERS; node++) {
+            var address = new HostPort("127.0.0.1", cluster.node(node).rpcPort());
+            try (AdminClient tuner =
+                    AdminClient.connect(
+                            logins.files()
+                                    .connection("tuner")
+                                    .addresses(List.of(address))
+                                    .build())) {
+                Await.until(
+                        LIMIT,
+                        "the denial by " + address,
+                        () ->
+                                String.valueOf(catchThrowable(() -> tuner.alterConfigs(change)))
+                                        .endsWith("--operation READ --topic " + stage.topic()));
+            }
+        }
     }
 
     @Test

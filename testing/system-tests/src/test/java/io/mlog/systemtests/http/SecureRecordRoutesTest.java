@@ -1,7 +1,6 @@
 package io.mlog.systemtests.http;
 
 import static io.mlog.systemtests.http.Web.records;
-import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.fasterxml.jackson.databind.JsonNode;
@@ -16,7 +15,6 @@ import io.mlog.systemtests.harness.BrokerProcess;
 import io.mlog.systemtests.harness.SecureFiles;
 import java.net.http.HttpClient;
 import java.nio.file.Path;
-import java.util.Base64;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -199,11 +197,6 @@ final class SecureRecordRoutesTest {
     }
 
     private static Web as(String user, String password) {
-        String credentials =
-                Base64.getEncoder().encodeToString((user + ":" + password).getBytes(UTF_8));
-        return new Web(
-                client,
-                "https://" + broker.address(),
-                List.of("authorization", "Basic " + credentials));
+        return Web.secure(client, broker.address(), user, password);
     }
 }

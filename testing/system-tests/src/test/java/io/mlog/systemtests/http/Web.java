@@ -15,17 +15,18 @@ import java.net.http.HttpRequest;
 import java.net.http.HttpResponse;
 import java.net.http.HttpResponse.BodyHandlers;
 import java.nio.charset.StandardCharsets;
+import java.util.Base64;
 import java.util.List;
 import java.util.stream.Stream;
 
 /** An HTTP client of one broker. Headers are given as a name followed by its value. */
-record Web(HttpClient client, String site, List<String> headers) {
+public record Web(HttpClient client, String site, List<String> headers) {
     static final String[] NDJSON = {"content-type", "application/x-ndjson"};
     private static final ObjectMapper JSON = new ObjectMapper();
 
     /** A response. */
-    record Reply(HttpResponse<String> response) {
-        Reply expect(int status) {
+    public record Reply(HttpResponse<String> response) {
+        public Reply expect(int status) {
             assertThat(response.statusCode()).as(response.body()).isEqualTo(status);
             if (status >= 400) {
                 assertThat(header("content-type")).isEqualTo("application/problem+json");
@@ -33,11 +34,11 @@ record Web(HttpClient client, String site, List<String> headers) {
             return this;
         }
 
-        String body() {
+        public String body() {
             return response.body();
         }
 
-        String header(String name) {
+        public String header(String name) {
             return response.headers().firstValue(name).orElseThrow();
         }
 
@@ -45,11 +46,11 @@ record Web(HttpClient client, String site, List<String> headers) {
             return parse(body());
         }
 
-        List<JsonNode> records() {
+        public List<JsonNode> records() {
             return expect(200).body().lines().map(Web::parse).toList();
         }
 
-        List<String> values() {
+        public List<String> values() {
             return records().stream().map(record -> record.path("value").asText()).toList();
         }
     }
@@ -100,11 +101,21 @@ record Web(HttpClient client, String site, List<String> headers) {
         return new Web(client, "http://" + address, List.of());
     }
 
-    Reply get(String path, String... more) throws IOException, InterruptedException {
+    /** A client with HTTPS and Basic authentication. */
+    public static Web secure(HttpClient client, String address, String user, String password) {
+        String credentials =
+                Base64.getEncoder()
+                        .encodeToString((user + ":" + password).getBytes(StandardCharsets.UTF_8));
+        return new Web(
+                client, "https://" + address, List.of("authorization", "Basic " + credentials));
+    }
+
+    public Reply get(String path, String... more) throws IOException, InterruptedException {
         return new Reply(client.send(request(path, more).build(), BodyHandlers.ofString()));
     }
 
-    Reply post(String path, String body, String... more) throws IOException, InterruptedException {
+    public Reply post(String path, String body, String... more)
+            throws IOException, InterruptedException {
         return new Reply(
                 client.send(
                         request(path, more).POST(HttpRequest.BodyPublishers.ofString(body)).build(),
@@ -137,7 +148,7 @@ record Web(HttpClient client, String site, List<String> headers) {
     }
 
     /** The path of a topic's records, with a query or the empty string. */
-    static String records(String topic, String query) {
+    public static String records(String topic, String query) {
         return "/v1/topics/" + topic + "/records?" + query;
     }
 }

@@ -1,0 +1,253 @@
+package io.mlog.systemtests.security;
+
+import static io.mlog.systemtests.http.Web.records;
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import io.mlog.client.AdminClient;
+import io.mlog.fixtures.Await;
+import io.mlog.model.Acl;
+import io.mlog.model.Operation;
+import io.mlog.model.ResourceType;
+import io.mlog.systemtests.harness.BrokerProcess;
+import io.mlog.systemtests.harness.SecureFiles;
+import io.mlog.systemtests.http.Web;
+import java.net.http.HttpClient;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.FutureTask;
+import java.util.stream.Stream;
+import org.apache.kafka.clients.admin.Admin;
+import org.apache.kafka.clients.admin.AlterConfigOp;
+import org.apache.kafka.clients.admin.ConfigEntry;
+import org.apache.kafka.common.TopicPartition;
+import org.apache.kafka.common.config.ConfigResource;
+import org.apache.kafka.common.errors.TopicAuthorizationException;
+import org.assertj.core.api.ThrowableAssert.ThrowingCallable;
+import org.junit.jupiter.api.AfterAll;
+import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+
+/** Waiting requests and dead letters give a user nothing that the user's ACLs do not allow. */
+@Timeout(180)
+final class QueuePermissionsTest {
+    private static final String PASSWORD = "a password for queues";
+    private static final String TOPIC = "errors.deadletterqueue.topic.name";
+    private static final String COPY = "errors.deadletterqueue.copy.record.enable";
+
+    private static BrokerProcess broker;
+    private static SecureFiles files;
+    private static AdminClient admin;
+    private static HttpClient client;
+    private static Web superUser;
+
+    @BeforeAll
+    static void start(@TempDir Path directory) throws Exception {
+        broker = BrokerProcess.in(directory.resolve("data")).inSmallContainer();
+        files = SecureFiles.secure(directory.resolve("security"), broker);
+        broker.flag("--dead-letter-topic-prefix", "");
+        broker.start();
+        admin = AdminClient.connect(files.connection(SecureFiles.ADMIN).build());
+        client = HttpClient.newBuilder().sslContext(files.trust()).build();
+        superUser = web(SecureFiles.ADMIN, files.password(SecureFiles.ADMIN));
+    }
+
+    @AfterAll
+    static void stop() throws Exception {
+        try (BrokerProcess stopped = broker) {
+            client.shutdownNow();
+            admin.close();
+            stopped.assertFitsSmallContainer();
+        }
+    }
+
+    @ParameterizedTest
+    @CsvSource({"deleted,401", "password,401", "acl,403"})
+    void aWaitingRequestGetsNoRecordAfterItsUserHasLostAccess(String name, int status)
+            throws Exception {
+        admin.createTopic(name);
+        Web user = user(name, "READ TOPIC " + name, "READ GROUP " + name);
+        var read = new FutureTask<>(() -> user.get(records(name, "wait=60s")));
+        var receive = new FutureTask<>(() -> receive(user, name, name));
+        Thread.startVirtualThread(read);
+        Thread.startVirtualThread(receive);
+        Await.eventually(
+                "the worker's first fetch",
+                () -> files.mlog("why", "group", name).out().contains("backlog is 0"));
+
+        switch (name) {
+            case "deleted" -> admin.deleteUser(name);
+            case "password" -> admin.setUser(name, "another password");
+            default -> admin.alterAcls(List.of(), acls(name, "READ TOPIC " + name));
+        }
+        superUser.post(records(name, ""), "secret").expect(200);
+
+        receive.get().expect(status);
+        read.get().expect(status);
+        assertThat(receive(superUser, name, name).records())
+                .extracting(job -> job.required("deliveryCount").asInt())
+                .containsExactly(1);
+    }
+
+    @Test
+    void configuringDeadLettersNeedsReadOnTheTopicsOfTheGroup() throws Exception {
+        createDeadLetterTopic("dlq.ann");
+        produceAndReject(superUser, "payroll", "salaries");
+        user("ann", "ALTER_CONFIGS GROUP payroll", "READ TOPIC dlq.ann", "DESCRIBE TOPIC salaries");
+
+        assertDenied(
+                () -> configure("ann", "payroll", "dlq.ann"),
+                "--user ann --operation WRITE --topic dlq.ann");
+        admin.alterAcls(acls("ann", "WRITE TOPIC dlq.ann"), List.of());
+        assertDenied(
+                () -> configure("ann", "payroll", "dlq.ann"),
+                "--user ann --operation READ --topic salaries");
+    }
+
+    @Test
+    void theRecordsOfALaterTopicWaitUntilTheUserWhoSetTheConfigMayReadThem() throws Exception {
+        createDeadLetterTopic("dlq.bob");
+        Web bob = user("bob", "ALTER_CONFIGS GROUP hiring", "ALL TOPIC dlq.bob");
+        configure("bob", "hiring", "dlq.bob");
+
+        produceAndReject(
+                user("recruiter", "READ GROUP hiring", "READ TOPIC offers"), "hiring", "offers");
+
+        String command = "acl add --user bob --operation READ --topic offers";
+        Await.eventually(
+                "the explanation",
+                () -> files.mlog("why", "group", "hiring").out().contains(command));
+        assertThat(bob.get(records("dlq.bob", "")).values()).isEmpty();
+        files.mlog(command.split(" ")).ok();
+        assertThat(bob.get(records("dlq.bob", "wait=60s")).values()).containsExactly("offers");
+    }
+
+    @Test
+    void aUserCannotFeedTheDeadLetterTopicOfAnotherTeamFromAnOwnTopic() throws Exception {
+        createDeadLetterTopic("dlq.team");
+        admin.createTopic("own");
+        files.mlog("config", "--group=team", "--set", TOPIC + "=dlq.team", "--set", COPY + "=true")
+                .ok();
+        Web cem =
+                user("cem", "ALL TOPIC own", "ALL GROUP own", "READ GROUP team", "READ TOPIC jobs");
+        produceAndReject(cem, "team", "jobs");
+        String acl = "--user cem --operation WRITE --topic dlq.team";
+
+        assertDenied(() -> configure("cem", "own", "dlq.team"), acl);
+        assertThat(receive(cem, "team", "own").expect(403).body()).contains(acl);
+        try (Admin kafka = kafka("cem")) {
+            assertDenied(
+                    () ->
+                            kafka.alterShareGroupOffsets(
+                                            "team", Map.of(new TopicPartition("own", 0), 0L))
+                                    .all()
+                                    .get(),
+                    acl);
+        }
+        assertThat(files.mlog("why", "group", "team").out()).containsOnlyOnce(acl);
+
+        // A topic that the group already has needs no WRITE on the dead-letter topic.
+        produceAndReject(user("dana", "READ GROUP team", "ALL TOPIC jobs"), "team", "jobs");
+        Await.eventually(
+                "both dead letters",
+                () ->
+                        superUser
+                                .get(records("dlq.team", ""))
+                                .values()
+                                .equals(List.of("jobs", "jobs")));
+    }
+
+    @Test
+    void theTopicOfTheSchemaRegistryGetsNoDeadLetters() throws Exception {
+        files.mlog("config", "--group=schemas", "--set", TOPIC + "=_schemas").ok();
+
+        produceAndReject(superUser, "schemas", "drafts");
+
+        Await.eventually(
+                "the explanation",
+                () ->
+                        files.mlog("why", "group", "schemas")
+                                .out()
+                                .contains("stores the schema registry"));
+    }
+
+    private static void assertDenied(ThrowingCallable request, String acl) {
+        assertThatThrownBy(request)
+                .hasCauseInstanceOf(TopicAuthorizationException.class)
+                .hasMessageContaining("mlog acl add " + acl);
+    }
+
+    private static void createDeadLetterTopic(String name) throws Exception {
+        files.mlog("topic", "create", name, "--config", "errors.deadletterqueue.group.enable=true")
+                .ok();
+    }
+
+    private static void configure(String user, String group, String topic) throws Exception {
+        var changes =
+                List.of(
+                        new AlterConfigOp(new ConfigEntry(TOPIC, topic), AlterConfigOp.OpType.SET),
+                        new AlterConfigOp(new ConfigEntry(COPY, "true"), AlterConfigOp.OpType.SET));
+        try (Admin kafka = kafka(user)) {
+            kafka.incrementalAlterConfigs(
+                            Map.of(new ConfigResource(ConfigResource.Type.GROUP, group), changes))
+                    .all()
+                    .get();
+        }
+    }
+
+    /** The value of the record is the name of its topic. */
+    private static void produceAndReject(Web worker, String group, String topic) throws Exception {
+        files.mlog("config", "--group", group, "--set", "share.auto.offset.reset=earliest").ok();
+        superUser.post(records(topic, ""), topic).expect(200);
+        JsonNode job = receive(worker, group, topic).records().getFirst();
+        worker.post(
+                        "/v1/groups/%s/topics/%s/reject".formatted(group, topic),
+                        job.path("receipt").asText())
+                .expect(200);
+    }
+
+    private static Web.Reply receive(Web worker, String group, String topic) throws Exception {
+        return worker.post("/v1/groups/%s/topics/%s/receive?wait=60s".formatted(group, topic), "");
+    }
+
+    private static Web user(String name, String... rules) {
+        admin.setUser(name, PASSWORD);
+        admin.alterAcls(acls(name, rules), List.of());
+        return web(name, PASSWORD);
+    }
+
+    /** Rules such as {@code READ TOPIC jobs}. */
+    private static List<Acl> acls(String user, String... rules) {
+        return Stream.of(rules)
+                .map(rule -> rule.split(" "))
+                .map(words ->
+                        new Acl(
+                                ResourceType.valueOf(words[1]),
+                                words[2],
+                                false,
+                                "User:" + user,
+                                Acl.ANY,
+                                Operation.valueOf(words[0]),
+                                true))
+                .toList();
+    }
+
+    private static Web web(String user, String password) {
+        return Web.secure(client, broker.address(), user, password);
+    }
+
+    private static Admin kafka(String user) throws Exception {
+        Map<String, Object> settings = files.kafka(SecureFiles.ADMIN);
+        settings.put(
+                "sasl.jaas.config",
+                "org.apache.kafka.common.security.scram.ScramLoginModule required username=\"%s\" password=\"%s\";"
+                        .formatted(user, PASSWORD));
+        return Admin.create(settings);
+    }
+}
