@@ -9,6 +9,7 @@ import io.mlog.protocol.FetchedRecord;
 import io.mlog.protocol.RpcRequest;
 import io.mlog.protocol.RpcResponse;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.Iterator;
 import java.util.List;
 import java.util.Optional;
@@ -51,19 +52,50 @@ public final class Schemas {
      * not sent to a broker.
      */
     public List<DecodedRecord> decode(String topic, List<FetchedRecord> records) {
-        List<FetchedRecord> sent = records.stream().filter(DecodedRecord::mayHaveSchema).toList();
-        List<DecodedRecord> decoded = new ArrayList<>();
-        while (decoded.size() < sent.size()) {
-            List<FetchedRecord> next =
-                    next(sent, decoded.size(), DecodeRecords.MAX_RECORDS, Schemas::sizeBytes);
-            decoded.addAll(ask(new DecodeRecords.Request(topic, next)).records());
-        }
-        Iterator<DecodedRecord> results = decoded.iterator();
         List<DecodedRecord> all = new ArrayList<>();
-        for (FetchedRecord record : records) {
-            all.add(DecodedRecord.mayHaveSchema(record) ? results.next() : DecodedRecord.NONE);
+        while (all.size() < records.size()) {
+            all.addAll(
+                    decodeSome(
+                            topic,
+                            records.subList(all.size(), records.size()),
+                            OptionalInt.empty()));
         }
         return all;
+    }
+
+    /**
+     * Decodes as many of the first records as one response holds. This bounds the memory, since a
+     * few bytes can decode to megabytes.
+     *
+     * @param maxBytes limits the JSON of all results; without it, there is at least one result
+     */
+    public List<DecodedRecord> decodeSome(
+            String topic, List<FetchedRecord> records, OptionalInt maxBytes) {
+        List<FetchedRecord> sent =
+                first(
+                        records.stream()
+                                .filter(DecodedRecord::mayHaveSchema)
+                                .limit(DecodeRecords.MAX_RECORDS)
+                                .toList(),
+                        DecodeRecords.MAX_RECORDS,
+                        Schemas::sizeBytes);
+        Iterator<DecodedRecord> results =
+                sent.isEmpty()
+                        ? Collections.emptyIterator()
+                        : ask(new DecodeRecords.Request(topic, sent, maxBytes))
+                                .records()
+                                .iterator();
+        List<DecodedRecord> some = new ArrayList<>();
+        for (FetchedRecord record : records) {
+            if (!DecodedRecord.mayHaveSchema(record)) {
+                some.add(DecodedRecord.NONE);
+            } else if (results.hasNext()) {
+                some.add(results.next());
+            } else {
+                break;
+            }
+        }
+        return some;
     }
 
     /**
@@ -79,24 +111,48 @@ public final class Schemas {
         List<EncodeValues.Encoded> encoded = new ArrayList<>();
         OptionalInt id = schemaId;
         do {
-            List<Bytes> next =
-                    next(documents, encoded.size(), EncodeValues.MAX_VALUES, Bytes::length);
-            EncodeValues.Response some = ask(new EncodeValues.Request(topic, id, message, next));
+            EncodeValues.Response some =
+                    encodeSome(
+                            topic,
+                            id,
+                            message,
+                            documents.subList(encoded.size(), documents.size()),
+                            OptionalInt.empty());
             id = OptionalInt.of(some.schemaId());
             encoded.addAll(some.values());
         } while (encoded.size() < documents.size());
         return new EncodeValues.Response(id.getAsInt(), encoded);
     }
 
-    private static <T> List<T> next(List<T> all, int from, int maxCount, ToLongFunction<T> size) {
-        int to = from;
-        for (long bytes = 0; to < all.size() && to - from < maxCount; to++) {
+    /**
+     * As {@link #encode}, for as many of the first documents as one response holds.
+     *
+     * @param maxBytes limits the size of all values; without it, there is at least one result
+     */
+    public EncodeValues.Response encodeSome(
+            String topic,
+            OptionalInt schemaId,
+            Optional<String> message,
+            List<Bytes> documents,
+            OptionalInt maxBytes) {
+        return ask(
+                new EncodeValues.Request(
+                        topic,
+                        schemaId,
+                        message,
+                        first(documents, EncodeValues.MAX_VALUES, Bytes::length),
+                        maxBytes));
+    }
+
+    private static <T> List<T> first(List<T> all, int maxCount, ToLongFunction<T> size) {
+        int to = 0;
+        for (long bytes = 0; to < all.size() && to < maxCount; to++) {
             bytes += size.applyAsLong(all.get(to));
-            if (bytes > REQUEST_BYTES && to > from) {
+            if (bytes > REQUEST_BYTES && to > 0) {
                 break;
             }
         }
-        return all.subList(from, to);
+        return all.subList(0, to);
     }
 
     private static long sizeBytes(FetchedRecord record) {

@@ -1,6 +1,7 @@
 package io.mlog.protocol;
 
 import java.util.List;
+import java.util.OptionalInt;
 
 /** Decodes records to JSON with the schemas that they name. Any broker responds. */
 public final class DecodeRecords {
@@ -9,9 +10,18 @@ public final class DecodeRecords {
 
     private DecodeRecords() {}
 
-    /** The request, with the topic from which the records were read. */
-    public record Request(String topic, List<FetchedRecord> records)
+    /**
+     * The request, with the topic from which the records were read.
+     *
+     * @param maxBytes limits the JSON in the response, which may then have no results
+     */
+    public record Request(String topic, List<FetchedRecord> records, OptionalInt maxBytes)
             implements RpcRequest<Response> {
+        /** Without a limit. */
+        public Request(String topic, List<FetchedRecord> records) {
+            this(topic, records, OptionalInt.empty());
+        }
+
         public Request {
             records = List.copyOf(records);
             Range.check(
@@ -27,7 +37,7 @@ public final class DecodeRecords {
 
     /**
      * The results, in the order of the request. If they are large or take long, the response has
-     * only the first ones, but at least one.
+     * only the first ones, but at least one unless the request has {@code maxBytes}.
      */
     public record Response(List<DecodedRecord> records) implements RpcResponse {
         public Response {

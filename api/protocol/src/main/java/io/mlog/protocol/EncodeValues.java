@@ -17,13 +17,21 @@ public final class EncodeValues {
      * @param schemaId empty for the latest version of the subject {@code TOPIC-value}
      * @param message the name of a Protobuf message; empty for the first in the schema
      * @param values JSON documents in UTF-8
+     * @param maxBytes limits the values in the response, which may then have no results
      */
     public record Request(
             String topic,
             @RejectNull OptionalInt schemaId,
             @RejectNull Optional<String> message,
-            List<Bytes> values)
+            List<Bytes> values,
+            OptionalInt maxBytes)
             implements RpcRequest<Response> {
+        /** Without a limit. */
+        public Request(
+                String topic, OptionalInt schemaId, Optional<String> message, List<Bytes> values) {
+            this(topic, schemaId, message, values, OptionalInt.empty());
+        }
+
         public Request {
             values = List.copyOf(values);
             Range.check(
@@ -39,7 +47,7 @@ public final class EncodeValues {
 
     /**
      * The results, in the order of the request. If they are large or take long, the response has
-     * only the first ones, but at least one if the request has any.
+     * only the first ones, but at least one if the request has any and no {@code maxBytes}.
      */
     public record Response(int schemaId, List<Encoded> values) implements RpcResponse {
         public Response {

@@ -34,6 +34,9 @@ final class BackwardScan implements Scan {
     private long searchedFrom;
     private long width = FIRST_WIDTH;
 
+    /** False once the records have turned out to be slow to decode. */
+    private boolean wholeBatches = true;
+
     BackwardScan(LedLogs logs, RecordTest test, Search.Span span, TopicPartition partition) {
         this.logs = logs;
         this.test = test;
@@ -137,7 +140,9 @@ final class BackwardScan implements Scan {
         @Override
         public boolean visit(CommittedReader.Batch batch) {
             Iterator<LogRecord> records = batch.records();
-            start = Math.max(state.from, Math.min(start, batch.baseOffset()));
+            if (wholeBatches) {
+                start = Math.max(state.from, Math.min(start, batch.baseOffset()));
+            }
             long openedBytes = 0;
             while (records.hasNext()) {
                 FetchedRecord record = FetchedRecords.fetched(records.next());
@@ -147,6 +152,11 @@ final class BackwardScan implements Scan {
                 long recordBytes = FetchedRecords.sizeBytes(record);
                 openedBytes += recordBytes;
                 if (record.offset() >= start) {
+                    if (work.isTooSlow()) {
+                        wholeBatches = false;
+                        tooWide = true;
+                        return false;
+                    }
                     test(record);
                 }
                 work.pace.passed(recordBytes + RecordTest.OBJECT_BYTES);

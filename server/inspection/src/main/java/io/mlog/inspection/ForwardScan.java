@@ -131,7 +131,8 @@ final class ForwardScan implements Scan {
                 matchBytes += RecordTest.weight(match);
             }
             return state.matches.size() < test.maxCount()
-                    && matchBytes < RecordTest.MAX_MATCH_BYTES;
+                    && matchBytes < RecordTest.MAX_MATCH_BYTES
+                    && !work.isTooSlow();
         }
     }
 }

@@ -19,21 +19,24 @@ import io.mlog.protocol.EncodeValues;
 import io.mlog.protocol.FetchedRecord;
 import io.mlog.protocol.ListFindings;
 import io.mlog.protocol.Search;
+import io.mlog.services.Backlog;
 import io.mlog.services.Caller;
 import io.mlog.services.LogSummary;
 import io.mlog.services.MemoryBudget;
 import io.mlog.services.MemoryKind;
 import io.mlog.services.SchemaService;
 import io.mlog.services.Services;
+import io.mlog.services.Turns;
 import io.mlog.services.Workers;
 import io.mlog.services.Workers.OnFailure;
 import java.time.InstantSource;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.OptionalInt;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
 import java.util.concurrent.RejectedExecutionException;
-import java.util.concurrent.atomic.AtomicLong;
+import java.util.concurrent.TimeUnit;
 import java.util.function.Function;
 import java.util.function.Supplier;
 
@@ -57,11 +60,34 @@ public final class Inspections {
     private final InstantSource clock;
     private final LedLogs logs;
     private final MemoryBudget memory;
-    private final AtomicLong convertingBytes = new AtomicLong();
-    private final Executor searches;
+    private final Backlog convertingBytes = new Backlog();
+    private final SharedThread searches;
     private final Executor lookups;
-    private final Executor conversions;
+    private final SharedThread conversions;
     private final Executor sums;
+
+    /** A thread on which users and topics take turns. */
+    private static final class SharedThread {
+        private final Turns turns;
+        private final Backlog tasks = new Backlog();
+        private final int maxWaiting;
+
+        SharedThread(Workers workers, String name, int maxWaiting) {
+            this.turns =
+                    new Turns(
+                            workers.limitedByCallers(name, 1, OnFailure.LOG),
+                            () -> TimeUnit.NANOSECONDS.toMillis(System.nanoTime()));
+            this.maxWaiting = maxWaiting;
+        }
+
+        <T> CompletableFuture<T> submit(String principal, String topic, Supplier<T> work) {
+            if (!tasks.tryAdd(principal, topic, 1, maxWaiting + 1L)) {
+                throw busy();
+            }
+            return turns.submit(principal, topic, work)
+                    .whenComplete((_, _) -> tasks.remove(principal, topic, 1));
+        }
+    }
 
     /** Starts no thread yet. */
     public Inspections(Services services, InstantSource clock, MemoryBudget memory) {
@@ -70,25 +96,28 @@ public final class Inspections {
         this.logs = new LedLogs(services);
         this.memory = memory;
         Workers workers = services.workers();
-        this.searches = workers.bounded("mlog-search", 1, MAX_WAITING_SEARCHES, OnFailure.LOG);
+        this.searches = new SharedThread(workers, "mlog-search", MAX_WAITING_SEARCHES);
         this.lookups = workers.bounded("mlog-lookup", 1, MAX_WAITING_LOOKUPS, OnFailure.LOG);
-        this.conversions =
-                workers.bounded("mlog-convert", 1, MAX_WAITING_CONVERSIONS, OnFailure.LOG);
+        this.conversions = new SharedThread(workers, "mlog-convert", MAX_WAITING_CONVERSIONS);
         this.sums = workers.bounded("mlog-sums", 1, MAX_WAITING_LOOKUPS, OnFailure.LOG);
     }
 
     /** Runs one step of a record search. */
     public CompletableFuture<Search.Response> search(Search.Request request, Caller caller) {
-        return on(
-                searches,
+        return searches.submit(
+                caller.principal(),
+                request.topic(),
                 () -> {
-                    Function<FetchedRecord, DecodedRecord> decoding = _ -> DecodedRecord.NONE;
-                    if (request.filter().decode()) {
-                        SchemaService.Decoder decoder =
-                                services.schemas().decoder(request.topic(), caller);
-                        decoding = record -> RecordConversion.decode(record, decoder);
+                    try (RecordConversion conversion =
+                            new RecordConversion(memory, OptionalInt.empty())) {
+                        Function<FetchedRecord, DecodedRecord> decoding = _ -> DecodedRecord.NONE;
+                        if (request.filter().decode()) {
+                            SchemaService.Decoder decoder =
+                                    services.schemas().decoder(request.topic(), caller);
+                            decoding = record -> conversion.decode(record, decoder);
+                        }
+                        return new SearchStep(logs, request, decoding, memory).run();
                     }
-                    return new SearchStep(logs, request, decoding, memory).run();
                 });
     }
 
@@ -96,13 +125,16 @@ public final class Inspections {
     public CompletableFuture<DecodeRecords.Response> decode(
             DecodeRecords.Request request, Caller caller) {
         return converting(
+                caller.principal(),
+                request.topic(),
+                request.maxBytes(),
                 request.records().stream()
                         .mapToLong(each ->
                                 FetchedRecords.sizeBytes(each)
                                         + RECORD_BYTES * (1L + each.headers().size()))
                         .sum(),
-                () ->
-                        RecordConversion.decode(
+                conversion ->
+                        conversion.decode(
                                 request, services.schemas().decoder(request.topic(), caller)));
     }
 
@@ -110,9 +142,12 @@ public final class Inspections {
     public CompletableFuture<EncodeValues.Response> encode(
             EncodeValues.Request request, Caller caller) {
         return converting(
+                caller.principal(),
+                request.topic(),
+                request.maxBytes(),
                 request.values().stream().mapToLong(each -> each.length() + RECORD_BYTES).sum(),
-                () ->
-                        RecordConversion.encode(
+                conversion ->
+                        conversion.encode(
                                 request,
                                 services.schemas()
                                         .encoder(
@@ -123,22 +158,39 @@ public final class Inspections {
     }
 
     /** Counts a request while it waits. One is admitted however large it is. */
-    private <T> CompletableFuture<T> converting(long bytes, Supplier<T> work) {
-        if (convertingBytes.get() > 0
-                && memory.usedBytes(MemoryKind.WAITING_REQUESTS) + bytes
-                        > memory.shareBytes(MemoryKind.WAITING_REQUESTS)) {
+    private <T> CompletableFuture<T> converting(
+            String principal,
+            String topic,
+            OptionalInt maxResultBytes,
+            long bytes,
+            Function<RecordConversion, T> work) {
+        long freeBytes =
+                memory.shareBytes(MemoryKind.WAITING_REQUESTS)
+                        - memory.usedBytes(MemoryKind.WAITING_REQUESTS);
+        if (!convertingBytes.tryAdd(principal, topic, bytes, convertingBytes.total() + freeBytes)) {
             throw new MlogException(
                     ErrorCode.REQUEST_TIMED_OUT,
                     "too many records are waiting to be decoded or encoded on this broker; retry later");
         }
-        CompletableFuture<T> result = on(conversions, work);
-        count(bytes);
-        return result.whenComplete((_, _) -> count(-bytes));
-    }
-
-    private void count(long bytes) {
-        convertingBytes.addAndGet(bytes);
         memory.add(MemoryKind.WAITING_REQUESTS, bytes);
+        Runnable release =
+                () -> {
+                    convertingBytes.remove(principal, topic, bytes);
+                    memory.add(MemoryKind.WAITING_REQUESTS, -bytes);
+                };
+        Supplier<T> task =
+                () -> {
+                    try (RecordConversion conversion =
+                            new RecordConversion(memory, maxResultBytes)) {
+                        return work.apply(conversion);
+                    }
+                };
+        try {
+            return conversions.submit(principal, topic, task).whenComplete((_, _) -> release.run());
+        } catch (MlogException busy) {
+            release.run();
+            throw busy;
+        }
     }
 
     /** Looks up the offsets at the requested times. */
@@ -233,9 +285,13 @@ public final class Inspections {
         try {
             return CompletableFuture.supplyAsync(work, thread);
         } catch (RejectedExecutionException full) {
-            throw new MlogException(
-                    ErrorCode.REQUEST_TIMED_OUT,
-                    "too many searches or lookups are pending on this broker; retry later");
+            throw busy();
         }
+    }
+
+    private static MlogException busy() {
+        return new MlogException(
+                ErrorCode.REQUEST_TIMED_OUT,
+                "too many searches or lookups are pending on this broker; retry later");
     }
 }

@@ -9,7 +9,10 @@ import io.mlog.protocol.DecodedRecord;
 import io.mlog.protocol.EncodeValues;
 import io.mlog.protocol.FetchedRecord;
 import io.mlog.protocol.RecordHeader;
+import io.mlog.services.MemoryBudget;
+import io.mlog.services.MemoryKind;
 import io.mlog.services.SchemaService;
+import io.mlog.services.Turns;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.List;
@@ -17,27 +20,44 @@ import java.util.Optional;
 import java.util.OptionalInt;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Function;
+import java.util.function.IntFunction;
 import java.util.function.ToLongFunction;
 import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
 
-/** Decodes and encodes records for clients, with the schema registry. One thread; blocks. */
-final class RecordConversion {
+/**
+ * Decodes or encodes the records of one request, with the schema registry. A result is built within
+ * a limit whose memory is counted first, and again with a higher limit if it does not fit. That
+ * never waits for memory: only two threads convert, and the requests that hold memory may be
+ * waiting for them. One thread; blocks.
+ */
+final class RecordConversion implements AutoCloseable {
     /** A response ends after this much time or output, so that other requests get their turn. */
-    private static final long STEP_NANOS = TimeUnit.MILLISECONDS.toNanos(300);
+    private static final long STEP_NANOS = TimeUnit.MILLISECONDS.toNanos(Turns.TURN_MS);
 
-    private static final long STEP_BYTES = 1 << 20;
+    private static final long STEP_BYTES = 512 << 10;
+    private static final int FIRST_LIMIT_BYTES = 128 << 10;
 
-    private RecordConversion() {}
+    /** The growing buffer, its copy, and a string with two bytes for each character. */
+    private static final int HEAP_PER_BYTE = 4;
 
-    static DecodeRecords.Response decode(
-            DecodeRecords.Request request, SchemaService.Decoder decoder) {
+    private final MemoryBudget memory;
+    private final long maxBytes;
+    private long resultBytes;
+
+    /** The limit for a key or value, which only rises. */
+    private int limitBytes;
+
+    /** {@code maxBytes} limits all results together. */
+    RecordConversion(MemoryBudget memory, OptionalInt maxBytes) {
+        this.memory = memory;
+        this.maxBytes = maxBytes.isPresent() ? maxBytes.getAsInt() : Long.MAX_VALUE;
+    }
+
+    DecodeRecords.Response decode(DecodeRecords.Request request, SchemaService.Decoder decoder) {
         List<DecodedRecord> decoded = new ArrayList<>();
         try {
-            step(
-                    request.records(),
-                    record -> decode(record, decoder),
-                    RecordConversion::sizeBytes,
-                    decoded);
+            step(request.records(), record -> decode(record, decoder), decoded);
         } catch (MlogException unavailable) {
             // A consumer can continue with the bytes while the registry is unavailable.
             Optional<DecodedRecord.Part> problem =
@@ -60,64 +80,111 @@ final class RecordConversion {
         return new DecodeRecords.Response(decoded);
     }
 
-    static EncodeValues.Response encode(
-            EncodeValues.Request request, SchemaService.Encoder encoder) {
+    EncodeValues.Response encode(EncodeValues.Request request, SchemaService.Encoder encoder) {
         List<EncodeValues.Encoded> encoded = new ArrayList<>();
-        step(
-                request.values(),
-                value -> encode(value, encoder),
-                each -> each.bytes().map(Bytes::length).orElse(0),
-                encoded);
+        step(request.values(), value -> encode(value, encoder), encoded);
+
         return new EncodeValues.Response(encoder.schemaId(), encoded);
     }
 
-    private static <T, R> void step(
-            List<T> inputs, Function<T, R> convert, ToLongFunction<R> size, List<R> results) {
+    private <T, R> void step(List<T> inputs, Function<T, R> convert, List<R> results) {
         long endNanos = System.nanoTime() + STEP_NANOS;
-        long bytes = 0;
         for (T input : inputs) {
-            results.add(convert.apply(input));
-            bytes += size.applyAsLong(results.getLast());
-            if (bytes > STEP_BYTES || System.nanoTime() - endNanos > 0) {
+            try {
+                results.add(convert.apply(input));
+            } catch (SchemaService.NeedsMoreRoom full) {
+                return;
+            }
+            if (resultBytes > STEP_BYTES || System.nanoTime() - endNanos > 0) {
                 return;
             }
         }
     }
 
-    private static EncodeValues.Encoded encode(Bytes json, SchemaService.Encoder encoder) {
+    /**
+     * Converts a key or value, or throws {@link SchemaService.NeedsMoreRoom} if the response is
+     * full.
+     */
+    private <R> R counted(IntFunction<R> convert, ToLongFunction<R> size) {
+        long leftBytes = Math.max(0, maxBytes - resultBytes);
+        setLimit(Math.max(limitBytes, FIRST_LIMIT_BYTES));
+        while (true) {
+            try {
+                R result = convert.apply((int) Math.min(limitBytes, leftBytes));
+                resultBytes += size.applyAsLong(result);
+                if (resultBytes <= maxBytes) {
+                    return result;
+                }
+                break;
+            } catch (SchemaService.NeedsMoreRoom larger) {
+                if (limitBytes >= leftBytes) {
+                    break;
+                }
+                setLimit(Math.min(8 * limitBytes, SchemaService.MAX_CONVERTED_BYTES));
+            }
+        }
+        throw new SchemaService.NeedsMoreRoom();
+    }
+
+    private void setLimit(int bytes) {
+        if (bytes != limitBytes) {
+            memory.add(MemoryKind.WORK, (long) HEAP_PER_BYTE * (bytes - limitBytes));
+            limitBytes = bytes;
+        }
+    }
+
+    @Override
+    public void close() {
+        setLimit(0);
+    }
+
+    private EncodeValues.Encoded encode(Bytes json, SchemaService.Encoder encoder) {
         try {
-            return new EncodeValues.Encoded(
-                    Optional.of(Bytes.of(encoder.encode(json.toByteArray()))), Optional.empty());
+            byte[] value =
+                    counted(
+                            limit -> encoder.encode(json.toByteArray(), limit),
+                            bytes -> bytes.length);
+            return new EncodeValues.Encoded(Optional.of(Bytes.of(value)), Optional.empty());
         } catch (MlogException invalid) {
             return new EncodeValues.Encoded(Optional.empty(), Optional.of(invalid.reason()));
         }
     }
 
-    static DecodedRecord decode(FetchedRecord record, SchemaService.Decoder decoder) {
+    DecodedRecord decode(FetchedRecord record, SchemaService.Decoder decoder) {
         return DecodedRecord.mayHaveSchema(record)
                 ? new DecodedRecord(part(record, true, decoder), part(record, false, decoder))
                 : DecodedRecord.NONE;
     }
 
-    private static Optional<DecodedRecord.Part> part(
+    private Optional<DecodedRecord.Part> part(
             FetchedRecord record, boolean isKey, SchemaService.Decoder decoder) {
         Bytes bytes = isKey ? record.key() : record.value();
         if (bytes == null) {
             return Optional.empty();
         }
-        ByteBuffer header = null;
-        for (RecordHeader each : record.headers()) {
-            if (each.key().equals(isKey ? DecodedRecord.KEY_HEADER : DecodedRecord.VALUE_HEADER)) {
-                header = each.value() == null ? null : view(each.value());
-            }
-        }
-        return decoder.decode(isKey, header, view(bytes))
+        ByteBuffer header =
+                header(record, isKey ? DecodedRecord.KEY_HEADER : DecodedRecord.VALUE_HEADER);
+        return counted(
+                        limit -> decoder.decode(isKey, header, view(bytes), limit),
+                        found ->
+                                found.map(each -> each.json() == null ? 0 : each.json().length)
+                                        .orElse(0))
                 .map(found ->
                         new DecodedRecord.Part(
                                 found.schemaId(),
                                 Optional.ofNullable(found.json())
                                         .map(json -> new String(json, UTF_8)),
                                 Optional.ofNullable(found.problem())));
+    }
+
+    private static @Nullable ByteBuffer header(FetchedRecord record, String name) {
+        ByteBuffer header = null;
+        for (RecordHeader each : record.headers()) {
+            if (each.key().equals(name)) {
+                header = each.value() == null ? null : view(each.value());
+            }
+        }
+        return header;
     }
 
     private static ByteBuffer view(Bytes bytes) {

@@ -1,7 +1,5 @@
 package io.mlog.inspection;
 
-import io.mlog.model.ErrorCode;
-import io.mlog.model.MlogException;
 import io.mlog.protocol.Bytes;
 import io.mlog.protocol.DecodedRecord;
 import io.mlog.protocol.FetchedRecord;
@@ -10,6 +8,7 @@ import io.mlog.protocol.Search;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Optional;
+import java.util.concurrent.TimeUnit;
 import java.util.function.Function;
 import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
@@ -22,7 +21,7 @@ final class RecordTest {
     /** What the objects of a record or header weigh beside their bytes. */
     static final int OBJECT_BYTES = 128;
 
-    private static final long MAX_DECODED_BYTES = 256 << 20;
+    private static final long MAX_DECODING_NANOS = TimeUnit.MILLISECONDS.toNanos(250);
 
     private final Search.Request request;
     private final Predicate<FetchedRecord> matcher;
@@ -32,9 +31,18 @@ final class RecordTest {
     static final class Work {
         final SearchPace pace;
         long bytes;
+        private long decodingNanos;
 
         Work(SearchPace pace) {
             this.pace = pace;
+        }
+
+        /**
+         * Whether the window must end, even inside a batch. A record that fails to decode takes
+         * time too.
+         */
+        boolean isTooSlow() {
+            return decodingNanos > MAX_DECODING_NANOS;
         }
     }
 
@@ -50,18 +58,17 @@ final class RecordTest {
 
     /** Returns null if the record does not match. */
     Search.@Nullable Match apply(int partition, FetchedRecord record, Work work) {
-        DecodedRecord decoded = decoding.apply(record);
+        DecodedRecord decoded = DecodedRecord.NONE;
+        if (request.filter().decode() && DecodedRecord.mayHaveSchema(record)) {
+            long beganNanos = System.nanoTime();
+            decoded = decoding.apply(record);
+            work.decodingNanos += System.nanoTime() - beganNanos;
+        }
         boolean plain = decoded.equals(DecodedRecord.NONE);
         if (!plain) {
             // A few stored bytes may decode to megabytes.
             long decodedBytes = RecordConversion.sizeBytes(decoded);
             work.bytes += decodedBytes;
-            if (work.bytes > MAX_DECODED_BYTES) {
-                throw new MlogException(
-                        ErrorCode.INVALID_REQUEST,
-                        "the batch at offset %d decodes to too much JSON: search without decoding"
-                                .formatted(record.offset()));
-            }
             work.pace.passed(decodedBytes);
         }
         return matcher.test(plain ? record : request.filter().compared(record, decoded))

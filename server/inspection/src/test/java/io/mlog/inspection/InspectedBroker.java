@@ -24,6 +24,7 @@ import io.mlog.services.PartitionProduced;
 import io.mlog.services.PartitionStatus;
 import io.mlog.services.ProduceCommand;
 import io.mlog.services.RecordService;
+import io.mlog.services.SchemaService;
 import io.mlog.services.Services;
 import io.mlog.services.WaitingFetch;
 import java.time.Instant;
@@ -54,9 +55,13 @@ final class InspectedBroker extends FakeBroker implements RecordService, AutoClo
     CompletableFuture<Void> disk = CompletableFuture.completedFuture(null);
 
     private final Map<TopicPartition, MemoryLog> logs = new HashMap<>();
-    private final MemoryBudget memory = new MemoryBudget(256 << 20);
+    final MemoryBudget memory = new MemoryBudget(256 << 20);
 
     InspectedBroker() {
+        this(Unused.services().schemas());
+    }
+
+    InspectedBroker(SchemaService schemas) {
         super(1, "n1");
         ALL.forEach(id -> register(id, "host-" + id, VERSION, false));
         Services unused = Unused.services();
@@ -73,7 +78,7 @@ final class InspectedBroker extends FakeBroker implements RecordService, AutoClo
                         this,
                         unused.configs(),
                         unused.security(),
-                        unused.schemas(),
+                        schemas,
                         unused.history(),
                         unused.restore(),
                         unused.shares(),

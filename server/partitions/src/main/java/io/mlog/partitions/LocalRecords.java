@@ -220,6 +220,7 @@ public final class LocalRecords implements RecordService {
                 };
         if (guard == null) {
             gate.validate(
+                    terms.caller().principal(),
                     name,
                     partition.settings().topic().validation() == TopicSettings.Validation.FULL,
                     part.batches(),
@@ -227,6 +228,7 @@ public final class LocalRecords implements RecordService {
                     next);
         } else {
             gate.check(
+                    terms.caller().principal(),
                     name,
                     part.batches(),
                     copy ->

@@ -6,6 +6,7 @@ import io.mlog.model.TopicPartition;
 import io.mlog.records.BadRecords;
 import io.mlog.records.BatchHeader;
 import io.mlog.records.Room;
+import io.mlog.services.Backlog;
 import io.mlog.services.MemoryBudget;
 import io.mlog.services.MemoryKind;
 import io.mlog.services.ValueValidation;
@@ -34,7 +35,7 @@ final class ValidatedBatches {
     private final long maxBytes;
     private final ValueValidation validation;
     private final Map<Line, ArrayDeque<Held>> lines = new HashMap<>();
-    private long heldBytes;
+    private final Backlog heldBytes = new Backlog();
 
     /** Takes the result for a batch; exactly one method is called, once. */
     interface Next {
@@ -52,7 +53,10 @@ final class ValidatedBatches {
     }
 
     private record Held(
-            ByteBuffer batches, CompletableFuture<Optional<BadRecords>> result, Next next) {}
+            String principal,
+            ByteBuffer batches,
+            CompletableFuture<Optional<BadRecords>> result,
+            Next next) {}
 
     ValidatedBatches(ValueValidation validation, MemoryBudget memory) {
         this.validation = validation;
@@ -62,16 +66,26 @@ final class ValidatedBatches {
 
     /** The buffer is used only during the call. */
     void validate(
-            TopicPartition partition, boolean full, ByteBuffer batches, Room room, Next next) {
+            String principal,
+            TopicPartition partition,
+            boolean full,
+            ByteBuffer batches,
+            Room room,
+            Next next) {
         try {
-            begin(partition, full, batches, room, next);
+            begin(principal, partition, full, batches, room, next);
         } catch (MlogException refusal) {
             next.failed(refusal);
         }
     }
 
     private void begin(
-            TopicPartition partition, boolean full, ByteBuffer batches, Room room, Next next) {
+            String principal,
+            TopicPartition partition,
+            boolean full,
+            ByteBuffer batches,
+            Room room,
+            Next next) {
         Line line = Line.of(partition, batches);
         ValueValidation.Verdict verdict =
                 validation.validateNow(partition.topic(), full, batches, room);
@@ -80,23 +94,27 @@ final class ValidatedBatches {
             return;
         }
         await(
+                principal,
                 line,
                 batches,
                 copy ->
                         verdict.decided()
                                 ? CompletableFuture.completedFuture(verdict.bad())
-                                : validation.validateLater(partition.topic(), full, copy),
+                                : validation.validateLater(
+                                        principal, partition.topic(), full, copy),
                 next);
     }
 
     /** As {@link #validate}, with another check, which fails to reject the batches. */
     void check(
+            String principal,
             TopicPartition partition,
             ByteBuffer batches,
             Function<ByteBuffer, CompletableFuture<?>> check,
             Next next) {
         try {
             await(
+                    principal,
                     Line.of(partition, batches),
                     batches,
                     copy -> check.apply(copy).thenApply(_ -> Optional.empty()),
@@ -107,12 +125,14 @@ final class ValidatedBatches {
     }
 
     private void await(
+            String principal,
             Line line,
             ByteBuffer batches,
             Function<ByteBuffer, CompletableFuture<Optional<BadRecords>>> check,
             Next next) {
         Held held =
                 new Held(
+                        principal,
                         ByteBuffer.allocate(batches.remaining()).put(batches.duplicate()).flip(),
                         new CompletableFuture<>(),
                         next);
@@ -178,12 +198,12 @@ final class ValidatedBatches {
     /** Returns whether the batch is the first of its line. */
     private synchronized boolean hold(Line line, Held held) {
         int size = held.batches.capacity();
-        if (heldBytes > 0 && heldBytes + size > maxBytes) {
+        if (!heldBytes.tryAdd(held.principal, line.partition.topic(), size, maxBytes)) {
             throw new MlogException(
                     ErrorCode.NOT_ENOUGH_REPLICAS,
-                    heldBytes + " bytes of records are waiting for the schema registry; retry");
+                    heldBytes.total()
+                            + " bytes of records are waiting for the schema registry; retry");
         }
-        heldBytes += size;
         memory.add(MemoryKind.WAITING_REQUESTS, size);
         ArrayDeque<Held> waiting = lines.computeIfAbsent(line, _ -> new ArrayDeque<>());
         waiting.add(held);
@@ -193,8 +213,9 @@ final class ValidatedBatches {
     /** Removes the first of the line, which is done, and returns the one after it. */
     private synchronized @Nullable Held next(Line line) {
         ArrayDeque<Held> waiting = Objects.requireNonNull(lines.get(line));
-        int size = waiting.remove().batches.capacity();
-        heldBytes -= size;
+        Held done = waiting.remove();
+        int size = done.batches.capacity();
+        heldBytes.remove(done.principal, line.partition.topic(), size);
         memory.add(MemoryKind.WAITING_REQUESTS, -size);
         if (waiting.isEmpty()) {
             lines.remove(line);

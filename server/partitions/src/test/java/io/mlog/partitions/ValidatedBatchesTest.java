@@ -58,7 +58,7 @@ class ValidatedBatchesTest implements ValueValidation {
 
     @Override
     public CompletableFuture<Optional<BadRecords>> validateLater(
-            String topic, boolean full, ByteBuffer batches) {
+            String principal, String topic, boolean full, ByteBuffer batches) {
         later.add(new CompletableFuture<>());
         return later.getLast();
     }

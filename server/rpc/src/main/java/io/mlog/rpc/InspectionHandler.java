@@ -19,25 +19,32 @@ import java.util.function.BiFunction;
  */
 record InspectionHandler(Inspections inspections) {
     void addTo(RequestHandlers requests) {
-        requests.on(Search.Request.class, answer(inspections::search))
-                .on(
-                        DecodeRecords.Request.class,
-                        (request, call) ->
-                                call.continueWhenDone(
-                                        inspections.decode(request, call.caller()),
-                                        call::answerIfRoom))
-                .on(
-                        EncodeValues.Request.class,
-                        (request, call) ->
-                                call.continueWhenDone(
-                                        inspections.encode(request, call.caller()),
-                                        call::answerIfRoom))
+        requests.on(Search.Request.class, answerLarge(inspections::search))
+                .on(DecodeRecords.Request.class, answerLarge(inspections::decode))
+                .on(EncodeValues.Request.class, answerLarge(inspections::encode))
                 .on(
                         DescribeVolume.Request.class,
                         answer((request, _) -> inspections.volume(request)))
                 .on(DescribeLag.Request.class, answer(inspections::lag))
                 .on(DescribeLoad.Request.class, answer((_, caller) -> inspections.load(caller)))
                 .on(ListFindings.Request.class, answer(inspections::findings));
+    }
+
+    /**
+     * The thread that has built a result also encodes it, so that results cannot pile up on the
+     * heap.
+     */
+    private static <T> BiConsumer<T, Call> answerLarge(
+            BiFunction<T, Caller, CompletableFuture<? extends RpcResponse>> work) {
+        return (request, call) -> {
+            var _ =
+                    work.apply(request, call.caller())
+                            .thenAccept(call::answerIfRoom)
+                            .exceptionally(failure -> {
+                                call.fail(failure);
+                                return null;
+                            });
+        };
     }
 
     private static <T> BiConsumer<T, Call> answer(

@@ -14,6 +14,9 @@ import java.nio.ByteBuffer;
 import java.util.Collections;
 import java.util.List;
 import java.util.UUID;
+import java.util.function.Supplier;
+import java.util.stream.IntStream;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -47,7 +50,8 @@ class ValidationTest extends RegistryFixture {
                 validation().validateNow("orders", full, batch, Room.UNSHARED);
         return (now.decided()
                         ? now.bad()
-                        : cluster.await(validation().validateLater("orders", full, batch)))
+                        : cluster.await(
+                                validation().validateLater("User:ann", "orders", full, batch)))
                 .stream()
                         .flatMap(bad -> bad.records().stream())
                         .map(bad -> bad.index() + ": " + bad.reason())
@@ -270,5 +274,60 @@ class ValidationTest extends RegistryFixture {
         assertThat(validation().validateNow("orders", true, batch, Room.UNSHARED).decided())
                 .isFalse();
         assertThatThrownBy(() -> problemsOf(true, batch)).hasMessageContaining("takes more than");
+    }
+
+    @Test
+    void aCostlyPatternIsNotMatchedOnTheNetworkThread() {
+        register("orders-value", json("{'pattern':'[a-z]{1,1000}@'}"), "'schemaType':'JSON'");
+        ByteBuffer batch =
+                batch(
+                        Codec.NONE,
+                        List.of(),
+                        value(1, ('"' + "a".repeat(500) + "@\"").getBytes(UTF_8)));
+
+        assertThat(problemsOf(true, batch)).isEmpty();
+        assertThat(validation().validateNow("orders", true, batch, Room.UNSHARED).decided())
+                .isFalse();
+    }
+
+    @Test
+    void manySmallSlowBatchesLeaveTheNetworkThreadForAWhile() {
+        register("orders-value", "{}", "'schemaType':'JSON'");
+        ByteBuffer batch = batch(Codec.NONE, List.of(), value(1, (byte) '1'));
+        assertThat(problemsOf(true, batch)).isEmpty();
+        Supplier<Boolean> decided =
+                () -> validation().validateNow("orders", true, batch, Room.UNSHARED).decided();
+
+        cluster.msPerClockReading = 5;
+        assertThat(Stream.generate(decided).limit(10)).startsWith(true).endsWith(false);
+        cluster.run(1000);
+        assertThat(decided.get()).isTrue();
+    }
+
+    @ParameterizedTest
+    @CsvSource({"User:ann, other", "User:bob, orders"})
+    void anotherTopicOrUserOvertakesASlowBatchWhoseRecordsAreEachCheckedOnce(
+            String user, String topic) {
+        register("orders-value", V1);
+        register("other-value", V1);
+        ByteBuffer[] values =
+                IntStream.range(0, 400)
+                        .mapToObj(i -> i % 8 == 7 ? value(1) : value(1, ORDER))
+                        .toArray(ByteBuffer[]::new);
+        cluster.msPerClockReading = 20;
+
+        var slow =
+                validation()
+                        .validateLater(
+                                "User:ann", "orders", true, batch(Codec.GZIP, List.of(), values));
+        var fast =
+                validation()
+                        .validateLater(
+                                user, topic, true, batch(Codec.NONE, List.of(), value(1, ORDER)));
+
+        assertThat(cluster.await(fast)).isEmpty();
+        assertThat(slow).isNotDone();
+        assertThat(cluster.await(slow).orElseThrow().records().stream().map(bad -> bad.index()))
+                .isEqualTo(IntStream.range(0, 50).mapToObj(i -> 8 * i + 7).toList());
     }
 }

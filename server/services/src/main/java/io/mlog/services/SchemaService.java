@@ -29,6 +29,15 @@ public interface SchemaService extends RegistryApi {
      */
     Encoder encoder(String topic, OptionalInt schemaId, Optional<String> message, Caller caller);
 
+    /**
+     * A result exceeds a limit below {@link #MAX_CONVERTED_BYTES}. Above that size it is invalid.
+     */
+    final class NeedsMoreRoom extends RuntimeException {
+        public NeedsMoreRoom() {
+            super(null, null, false, false);
+        }
+    }
+
     /** Decodes the records of a topic with the schemas that the caller may read. One thread. */
     interface Decoder {
         /**
@@ -36,8 +45,10 @@ public interface SchemaService extends RegistryApi {
          * io.mlog.model.MlogException} if the registry is unavailable.
          *
          * @param header the value of the header with the schema's GUID, if the record has one
+         * @throws NeedsMoreRoom if the JSON would exceed {@code maxBytes}
          */
-        Optional<Decoded> decode(boolean isKey, @Nullable ByteBuffer header, ByteBuffer bytes);
+        Optional<Decoded> decode(
+                boolean isKey, @Nullable ByteBuffer header, ByteBuffer bytes, int maxBytes);
     }
 
     /** A key or value as JSON in UTF-8, or the reason why it cannot be decoded. */
@@ -51,7 +62,8 @@ public interface SchemaService extends RegistryApi {
          * Returns a record's value, which begins with the schema ID.
          *
          * @throws io.mlog.model.MlogException INVALID_RECORD, naming the field
+         * @throws NeedsMoreRoom if the payload would exceed {@code maxBytes}
          */
-        byte[] encode(byte[] json);
+        byte[] encode(byte[] json, int maxBytes);
     }
 }

@@ -16,11 +16,12 @@ public interface ValueValidation {
     Verdict validateNow(String topic, boolean full, ByteBuffer batches, Room room);
 
     /**
-     * Checks the batches on another thread. They must not change until the result is complete. It
-     * is empty if all are valid, and fails with a retriable error if the registry is unavailable.
+     * Checks the batches on another thread, in turns with other users and topics. They must not
+     * change until the result is complete. It is empty if all are valid, and fails with a retriable
+     * error if the registry is unavailable.
      */
     CompletableFuture<Optional<BadRecords>> validateLater(
-            String topic, boolean full, ByteBuffer batches);
+            String principal, String topic, boolean full, ByteBuffer batches);
 
     /**
      * The result of {@link #validateNow}.

@@ -6,6 +6,7 @@ import io.mlog.model.ErrorCode;
 import io.mlog.model.MlogException;
 import io.mlog.services.HttpSender;
 import java.util.function.Function;
+import java.util.function.Supplier;
 
 /**
  * The record routes' clients in the {@link ClientPool}, with their frame limits and memory. Any
@@ -19,6 +20,7 @@ final class Clients {
     final class Session {
         private final HttpSender caller;
         private final ClientPool.Entry clients;
+        private boolean large;
 
         private Session(HttpSender caller, ClientPool.Entry clients) {
             this.caller = caller;
@@ -67,7 +69,27 @@ final class Clients {
 
         /** Runs work that fetches a record which is known to exceed the reader's frame limit. */
         <T> T fetchingLarge(Function<AdminClient, T> work) {
-            return memory.forLargeRead(caller, () -> fetchingAlone(work));
+            return withLargeRecord(() -> fetchingAlone(work));
+        }
+
+        /** Runs work with the memory for one large record. Calls may be nested. */
+        <T> T withLargeRecord(Supplier<T> work) {
+            if (large) {
+                return work.get();
+            }
+            large = true;
+            try {
+                return memory.forLargeRead(
+                        caller,
+                        () -> {
+                            // The responses of those that had the memory before may still be
+                            // unread.
+                            RestMemory.awaitRoomForRecords(caller);
+                            return work.get();
+                        });
+            } finally {
+                large = false;
+            }
         }
 
         private <T> T fetchingAlone(Function<AdminClient, T> work) {

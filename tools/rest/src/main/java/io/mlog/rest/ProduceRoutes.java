@@ -5,7 +5,6 @@ import io.mlog.model.Acks;
 import io.mlog.protocol.Bytes;
 import io.mlog.services.Http;
 import io.mlog.services.Http.Response;
-import io.mlog.services.MemoryQueue;
 import io.mlog.services.text.JsonText;
 import java.nio.ByteBuffer;
 import java.util.List;
@@ -20,6 +19,9 @@ import java.util.concurrent.atomic.AtomicInteger;
 final class ProduceRoutes {
     /** The response for more records is large enough to wait for memory. */
     private static final int FEW_RECORDS = 500;
+
+    /** At first, encoded values may be this much larger than the body. */
+    private static final int FIRST_GROWTH_BYTES = 4 << 10;
 
     private final Clients clients;
     private final RestMemory memory;
@@ -85,24 +87,47 @@ final class ProduceRoutes {
         }
         return clients.forRequest(
                 request.client(),
-                session ->
-                        memory.forWrite(
-                                request.client(),
-                                bytes,
-                                lease -> {
-                                    List<PostedRecord> records =
-                                            records(session.admin(), body, options, lease, bytes);
-                                    return deliver(session, records, options)
-                                            .offsetsJson(moreFields);
-                                }));
+                session -> writeWithMemory(session, body, options, bytes, moreFields));
     }
 
-    private List<PostedRecord> records(
-            AdminClient admin,
+    /**
+     * If the encoded values outgrow their lease, the request drops them and waits for a larger one.
+     * Requests that kept their memory while they waited for more could block each other.
+     */
+    private String writeWithMemory(
+            Clients.Session session,
             ByteBuffer body,
             Options options,
-            MemoryQueue.Lease lease,
-            long leasedBytes) {
+            long parsedBytes,
+            String moreFields) {
+        long mostBytes = Math.max(0, memory.maxWriteBytes() - parsedBytes);
+        long wantedBytes =
+                options.schema().isEmpty() ? 0 : (long) body.remaining() + FIRST_GROWTH_BYTES;
+        while (true) {
+            long encodedBytes = wantedBytes > mostBytes / 2 ? mostBytes : wantedBytes;
+            Optional<String> offsets =
+                    memory.forWrite(
+                            session.caller(),
+                            parsedBytes + encodedBytes,
+                            _ ->
+                                    records(session.admin(), body, options, encodedBytes)
+                                            .map(records ->
+                                                    deliver(session, records, options)
+                                                            .offsetsJson(moreFields)));
+            if (offsets.isPresent()) {
+                return offsets.get();
+            }
+            if (encodedBytes == mostBytes) {
+                throw Problem.tooLarge(
+                        "the encoded records need more than the limit of %d bytes of memory: send fewer per request, or raise MLOG_HEAP"
+                                .formatted(memory.maxWriteBytes()));
+            }
+            wantedBytes *= 8;
+        }
+    }
+
+    private static Optional<List<PostedRecord>> records(
+            AdminClient admin, ByteBuffer body, Options options, long maxEncodedBytes) {
         byte[] copy = new byte[body.remaining()];
         body.duplicate().get(copy);
         List<PostedRecord> records = options.format().parse(Bytes.of(copy));
@@ -110,18 +135,11 @@ final class ProduceRoutes {
             throw Problem.invalid("the body has no records");
         }
         if (options.schema().isEmpty()) {
-            return records;
+            return Optional.of(records);
         }
         return options.schema()
                 .get()
-                .encode(
-                        admin.schemas(),
-                        options.topic(),
-                        records,
-                        encodedBytes -> {
-                            memory.checkFits(leasedBytes + encodedBytes);
-                            lease.grow(leasedBytes + encodedBytes);
-                        });
+                .encode(admin.schemas(), options.topic(), records, maxEncodedBytes);
     }
 
     private Delivery deliver(Clients.Session session, List<PostedRecord> records, Options options) {

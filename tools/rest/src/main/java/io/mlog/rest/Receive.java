@@ -4,7 +4,6 @@ import io.mlog.client.AdminClient;
 import io.mlog.model.ErrorCode;
 import io.mlog.model.MlogException;
 import io.mlog.model.TopicPartition;
-import io.mlog.protocol.DecodedRecord;
 import io.mlog.protocol.FetchedRecord;
 import io.mlog.protocol.Refusal;
 import io.mlog.protocol.ShareAcknowledge;
@@ -14,7 +13,6 @@ import io.mlog.services.HttpSender;
 import io.mlog.services.MemoryQueue;
 import java.time.Duration;
 import java.util.ArrayList;
-import java.util.Collections;
 import java.util.Comparator;
 import java.util.HexFormat;
 import java.util.List;
@@ -42,7 +40,7 @@ final class Receive {
     /** How long a request waits for its turn before it checks that its client is still there. */
     private static final long TURN_NANOS = TimeUnit.SECONDS.toNanos(2);
 
-    /** Few at a time, because a decoded record can be much larger than its bytes. */
+    /** The lease grows with the response after this many records. */
     private static final int DECODE_RECORDS = 50;
 
     private final Clients clients;
@@ -70,7 +68,11 @@ final class Receive {
         this.membership = membership;
         this.caller = caller;
         this.options = options;
-        this.out = new RecordLines(false, memory.maxFrameBytes(), options.limit());
+        this.out =
+                new RecordLines(
+                        false,
+                        options.decode() ? memory.readFrameBytes() : memory.maxFrameBytes(),
+                        options.limit());
         // The random part keeps an old receipt from applying to a later delivery of the record.
         this.holderId =
                 "http:%s:%s"
@@ -267,21 +269,20 @@ final class Receive {
                                         ? readLarge(session, each.receipt)
                                         : each.acquired.record())
                         .toList();
-        List<DecodedRecord> decoded =
-                options.decode()
-                        ? session.admin().schemas().decode(options.topic(), records)
-                        : Collections.nCopies(records.size(), DecodedRecord.NONE);
-        for (int i = 0; i < records.size(); i++) {
-            Locked each = some.get(i);
-            out.addLocked(
-                    each.receipt.partition(),
-                    records.get(i),
-                    decoded.get(i),
-                    new RecordLines.Lock(
-                            each.receipt.text(options.group()),
-                            each.acquired.deliveryCount(),
-                            lockDurationMs));
-        }
+        Decoding.Sink sink =
+                (i, decoded) -> {
+                    Locked each = some.get(i);
+                    out.addLocked(
+                            each.receipt.partition(),
+                            records.get(i),
+                            decoded,
+                            new RecordLines.Lock(
+                                    each.receipt.text(options.group()),
+                                    each.acquired.deliveryCount(),
+                                    lockDurationMs));
+                    return !out.isFull();
+                };
+        new Decoding(session, options.topic(), records, sink).run(options.decode());
     }
 
     /** A record above the reader's frame limit is read by its offset, with more memory. */

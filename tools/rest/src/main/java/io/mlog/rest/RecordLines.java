@@ -12,6 +12,7 @@ import java.nio.ByteBuffer;
 import java.nio.CharBuffer;
 import java.nio.charset.CharsetDecoder;
 import java.nio.charset.CoderResult;
+import java.util.Arrays;
 import java.util.Base64;
 import java.util.HexFormat;
 import java.util.Optional;
@@ -26,6 +27,7 @@ final class RecordLines {
     private static final int LARGE_TEXT_BYTES = 64 << 10;
 
     private static final int ESCAPE_BYTES = 6;
+    private static final int LINE_END_BYTES = 512;
 
     private final Buffer out = new Buffer();
     private final boolean events;
@@ -34,6 +36,15 @@ final class RecordLines {
     private int records;
 
     private static final class Buffer extends ByteArrayOutputStream {
+        /** Leaves room for the end of the line, which would otherwise double a large buffer. */
+        void writeLarge(byte[] bytes) {
+            int needed = count + bytes.length + LINE_END_BYTES;
+            if (needed > buf.length) {
+                buf = Arrays.copyOf(buf, Math.max(needed, count + count / 2));
+            }
+            writeBytes(bytes);
+        }
+
         ByteBuffer view() {
             return ByteBuffer.wrap(buf, 0, count);
         }
@@ -125,7 +136,10 @@ final class RecordLines {
 
     private void decodedFields(Optional<DecodedRecord.Part> part, String name, String errorName) {
         part.flatMap(DecodedRecord.Part::json)
-                .ifPresent(json -> write(",\"" + name + "\":" + json));
+                .ifPresent(json -> {
+                    write(",\"" + name + "\":");
+                    out.writeLarge(json.getBytes(UTF_8));
+                });
         part.flatMap(DecodedRecord.Part::problem)
                 .ifPresent(problem -> write(",\"" + errorName + "\":" + JsonText.of(problem)));
     }

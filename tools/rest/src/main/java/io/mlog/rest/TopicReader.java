@@ -12,7 +12,6 @@ import io.mlog.protocol.RecordFilter;
 import io.mlog.services.MemoryQueue;
 import java.time.Duration;
 import java.util.BitSet;
-import java.util.Collections;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -34,9 +33,6 @@ final class TopicReader {
 
     private static final int FETCH_BYTES = 128 << 10;
     private static final int FETCH_RECORDS = 1000;
-
-    /** Few at a time, because a decoded record can be much larger than its bytes. */
-    private static final int DECODE_RECORDS = 50;
 
     private final RestMemory memory;
     private final Cursor cursor;
@@ -108,6 +104,8 @@ final class TopicReader {
                 session.caller(),
                 topic.maxBatchBytes(),
                 lease -> {
+                    // Responses may have piled up during the wait for the lease.
+                    RestMemory.awaitRoomForRecords(session.caller());
                     readInTurns(session, ends, out, lease);
                     return out;
                 });
@@ -154,7 +152,17 @@ final class TopicReader {
                     session.fetching(client -> {
                         FetchBatch.Response fetched = fetch(client, index, out, ends.size());
                         lease.grow(2L * out.sizeBytes() + 4 * sizeBytes(fetched));
-                        return take(session.admin(), index, fetched.entries(), out)
+                        Decoding.Sink sink =
+                                (i, decoded) -> {
+                                    take(index, fetched.entries().get(i), decoded, out);
+                                    if (!filter.decode()) {
+                                        return !out.isFull();
+                                    }
+                                    lease.grow(2L * out.sizeBytes());
+                                    return !out.isFull() && System.nanoTime() - deadlineNanos < 0;
+                                };
+                        return new Decoding(session, topic.name(), fetched.entries(), sink)
+                                        .run(filter.decode())
                                 ? OptionalLong.of(fetched.nextOffset())
                                 : OptionalLong.empty();
                     });
@@ -197,28 +205,11 @@ final class TopicReader {
         }
     }
 
-    /** Returns false if the output became full before the last record. */
-    private boolean take(
-            AdminClient admin, int index, List<FetchedRecord> records, RecordLines out) {
-        for (int start = 0; start < records.size(); start += DECODE_RECORDS) {
-            List<FetchedRecord> some =
-                    records.subList(start, Math.min(records.size(), start + DECODE_RECORDS));
-            List<DecodedRecord> decoded =
-                    filter.decode() && !out.isFull()
-                            ? admin.schemas().decode(topic.name(), some)
-                            : Collections.nCopies(some.size(), DecodedRecord.NONE);
-            for (int i = 0; i < some.size(); i++) {
-                if (out.isFull()) {
-                    return false;
-                }
-                FetchedRecord record = some.get(i);
-                cursor.moveTo(index, record.offset() + 1);
-                if (matcher.test(filter.compared(record, decoded.get(i)))) {
-                    out.add(cursor.partition(index), record, decoded.get(i), cursor);
-                }
-            }
+    private void take(int index, FetchedRecord record, DecodedRecord decoded, RecordLines out) {
+        cursor.moveTo(index, record.offset() + 1);
+        if (matcher.test(filter.compared(record, decoded))) {
+            out.add(cursor.partition(index), record, decoded, cursor);
         }
-        return true;
     }
 
     static long sizeBytes(FetchBatch.Response fetched) {

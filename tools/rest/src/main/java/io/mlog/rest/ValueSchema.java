@@ -11,7 +11,6 @@ import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.OptionalInt;
-import java.util.function.LongConsumer;
 
 /**
  * The schema with which a request's JSON values are encoded.
@@ -20,7 +19,6 @@ import java.util.function.LongConsumer;
  * @param message the name of a Protobuf message
  */
 record ValueSchema(OptionalInt id, Optional<String> message) {
-    /** Few at a time, because a schema's defaults can make a value much larger than its JSON. */
     private static final int VALUES_AT_ONCE = 100;
 
     static Optional<ValueSchema> of(Query query) {
@@ -45,13 +43,13 @@ record ValueSchema(OptionalInt id, Optional<String> message) {
     /**
      * Encodes all values with the same schema. Tombstones stay as they are.
      *
-     * @param encodedBytes is told the size of the values that are encoded so far
+     * @return empty if the values exceed {@code maxBytes}, as a schema's defaults can make them
      */
-    List<PostedRecord> encode(
-            Schemas schemas, String topic, List<PostedRecord> records, LongConsumer encodedBytes) {
+    Optional<List<PostedRecord>> encode(
+            Schemas schemas, String topic, List<PostedRecord> records, long maxBytes) {
         List<PostedRecord> all = new ArrayList<>(records.size());
         OptionalInt chosen = id;
-        long bytes = 0;
+        long leftBytes = maxBytes;
         while (all.size() < records.size()) {
             List<PostedRecord> some =
                     records.subList(
@@ -62,19 +60,34 @@ record ValueSchema(OptionalInt id, Optional<String> message) {
                             .filter(Objects::nonNull)
                             .map(JsonValues::withoutBom)
                             .toList();
-            EncodeValues.Response response = schemas.encode(topic, chosen, message, documents);
+            EncodeValues.Response response =
+                    schemas.encodeSome(
+                            topic,
+                            chosen,
+                            message,
+                            documents,
+                            OptionalInt.of(Math.clamp(leftBytes, 0, Integer.MAX_VALUE)));
+            leftBytes -=
+                    response.values().stream()
+                            .mapToLong(each -> each.bytes().map(Bytes::length).orElse(0))
+                            .sum();
+            // A broker of an earlier release ignores the limit.
+            if (leftBytes < 0 || (response.values().isEmpty() && !documents.isEmpty())) {
+                return Optional.empty();
+            }
             chosen = OptionalInt.of(response.schemaId());
             Iterator<EncodeValues.Encoded> values = response.values().iterator();
             for (PostedRecord posted : some) {
-                all.add(
-                        posted.record().value() == null
-                                ? posted
-                                : withValue(posted, values.next()));
-                bytes += all.getLast().record().sizeBytes();
+                if (posted.record().value() == null) {
+                    all.add(posted);
+                } else if (values.hasNext()) {
+                    all.add(withValue(posted, values.next()));
+                } else {
+                    break;
+                }
             }
-            encodedBytes.accept(bytes);
         }
-        return all;
+        return Optional.of(all);
     }
 
     private static PostedRecord withValue(PostedRecord posted, EncodeValues.Encoded encoded) {

@@ -190,11 +190,14 @@ public final class LazyRegistry implements SchemaService, ValueValidation, Regis
 
                 @Override
                 public Optional<Decoded> decode(
-                        boolean isKey, @Nullable ByteBuffer header, ByteBuffer bytes) {
+                        boolean isKey,
+                        @Nullable ByteBuffer header,
+                        ByteBuffer bytes,
+                        int maxBytes) {
                     if (real == null) {
                         real = started().join().decoder(topic, caller);
                     }
-                    return real.decode(isKey, header, bytes);
+                    return real.decode(isKey, header, bytes, maxBytes);
                 }
             };
         }
@@ -203,7 +206,7 @@ public final class LazyRegistry implements SchemaService, ValueValidation, Regis
                         OptionalInt.empty(),
                         null,
                         isOff() ? OFF : "the schema registry has no schemas");
-        return (isKey, header, bytes) ->
+        return (isKey, header, bytes, _) ->
                 Optional.of(problem)
                         .filter(_ ->
                                 !isKey
@@ -235,9 +238,10 @@ public final class LazyRegistry implements SchemaService, ValueValidation, Regis
 
     @Override
     public CompletableFuture<Optional<BadRecords>> validateLater(
-            String topic, boolean full, ByteBuffer batches) {
+            String principal, String topic, boolean full, ByteBuffer batches) {
         return started()
-                .thenCompose(registry -> registry.validation().validateLater(topic, full, batches));
+                .thenCompose(registry ->
+                        registry.validation().validateLater(principal, topic, full, batches));
     }
 
     @Override

@@ -8,8 +8,8 @@ import io.mlog.services.GroupService;
 import io.mlog.services.Workers.OnFailure;
 import java.util.concurrent.ExecutorService;
 
-/** The schema registry with its thread. */
-record RunningRegistry(SchemaRegistry registry, ExecutorService thread) {
+/** The schema registry with its threads. */
+record RunningRegistry(SchemaRegistry registry, ExecutorService thread, ExecutorService validator) {
 
     /** The client ID of the registry's requests in quotas. */
     private static final String CLIENT_ID = "schema-registry";
@@ -17,6 +17,8 @@ record RunningRegistry(SchemaRegistry registry, ExecutorService thread) {
     static RunningRegistry start(FeatureContext broker, GroupService groups) {
         ExecutorService thread =
                 broker.workers().limitedByCallers("mlog-schemas", 1, OnFailure.LOG);
+        ExecutorService validator =
+                broker.workers().limitedByCallers("mlog-validate", 1, OnFailure.LOG);
         SchemaRegistry.Quota quota =
                 new SchemaRegistry.Quota() {
                     @Override
@@ -32,12 +34,17 @@ record RunningRegistry(SchemaRegistry registry, ExecutorService thread) {
         SchemasTopic topic = new SchemasTopic(broker, broker.topics(), groups, thread);
         return new RunningRegistry(
                 new SchemaRegistry(
-                        topic, new Worker(thread, broker.timer()), broker.memory(), quota),
-                thread);
+                        topic,
+                        new Worker(thread, broker.timer(), validator),
+                        broker.memory(),
+                        quota),
+                thread,
+                validator);
     }
 
     /** Does not interrupt the thread, which would close a segment that it reads. */
     void close() {
         thread.shutdown();
+        validator.shutdown();
     }
 }

@@ -22,28 +22,34 @@ import java.util.function.BooleanSupplier;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
-/** Checks the values of one partition's produced batches. Tombstones pass. One use. */
+/**
+ * Checks the values of one partition's produced batches. Tombstones pass. A check that is left for
+ * later can be continued, and holds no decompressed records meanwhile. One thread at a time.
+ */
 final class BatchValidation {
-    /** More would hold up the registry's thread for too long. */
+    /** A network thread checks no more than an ordinary batch. */
+    private static final long QUICK_BYTES = 1 << 20;
+
     private static final int MAX_FULL_BYTES = 16 << 20;
 
     private static final int MAX_BAD = 1000;
 
-    /**
-     * A JSON Schema may take many steps for each byte, so a network thread checks only small
-     * records.
-     */
-    private static final int QUICK_COSTLY_BYTES = 16 << 10;
+    /** With this many bad records a batch is rejected, instead of keeping them while it waits. */
+    private static final int MAX_BAD_WHILE_WAITING = 100;
 
     private static final int RECORDS_PER_CLOCK_READING = 16;
 
     private final Function<SchemaId, @Nullable Accepted> schemas;
     private final boolean full;
-    private final long maxBytes;
-    private final BooleanSupplier late;
-    private final Room room;
+    private final boolean quick;
     private final List<BadRecords.BadRecord> bad = new ArrayList<>(0);
     private long checkedBytes;
+
+    /** Where to continue: the size of the finished batches, and a record of the next one. */
+    private int finishedBytes;
+
+    private int nextIndex;
+    private boolean advanced;
     private @Nullable SchemaId lastId;
     private @Nullable Accepted last;
 
@@ -58,29 +64,28 @@ final class BatchValidation {
     /**
      * @param schemas returns null to leave the decision for later, and throws {@link
      *     InvalidValueException} for a schema that is not accepted
-     * @param maxBytes the payload bytes above which the decision is left for later
-     * @param late whether the time is up, with the same result
+     * @param quick whether large or costly values are left for later
      */
-    BatchValidation(
-            Function<SchemaId, @Nullable Accepted> schemas,
-            boolean full,
-            long maxBytes,
-            BooleanSupplier late,
-            Room room) {
-        this.late = late;
+    BatchValidation(Function<SchemaId, @Nullable Accepted> schemas, boolean full, boolean quick) {
         this.schemas = schemas;
         this.full = full;
-        this.maxBytes = maxBytes;
-        this.room = room;
+        this.quick = quick;
     }
 
-    ValueValidation.Verdict check(ByteBuffer batches) {
-        for (int at = batches.position();
-                at < batches.limit();
-                at += BatchHeader.sizeBytes(batches, at)) {
-            if (!checkBatch(batches, at)) {
-                return ValueValidation.Verdict.LATER;
-            }
+    long checkedBytes() {
+        return checkedBytes;
+    }
+
+    /**
+     * @param late whether the time is up, so that the records after the first are left for later
+     */
+    ValueValidation.Verdict check(ByteBuffer batches, BooleanSupplier late, Room room) {
+        advanced = false;
+        boolean complete = checkBatches(batches, () -> late.getAsBoolean() && advanced, room);
+        lastId = null;
+        last = null;
+        if (!complete && (quick || bad.size() < MAX_BAD_WHILE_WAITING)) {
+            return ValueValidation.Verdict.LATER;
         }
         if (bad.isEmpty()) {
             return ValueValidation.Verdict.VALID;
@@ -88,7 +93,7 @@ final class BatchValidation {
         String message =
                 "%s%s failed schema validation, so the batch is rejected; record %d: %s"
                         .formatted(
-                                bad.size() == MAX_BAD ? "at least " : "",
+                                !complete || bad.size() == MAX_BAD ? "at least " : "",
                                 Plural.of(bad.size(), "record"),
                                 bad.getFirst().index(),
                                 bad.getFirst().reason());
@@ -96,20 +101,38 @@ final class BatchValidation {
                 true, Optional.of(new BadRecords(ErrorCode.INVALID_RECORD, message, bad)));
     }
 
-    private boolean checkBatch(ByteBuffer batches, int at) {
+    private boolean checkBatches(ByteBuffer batches, BooleanSupplier late, Room room) {
+        while (finishedBytes < batches.remaining()) {
+            int at = batches.position() + finishedBytes;
+            if (!checkBatch(batches, at, late, room)) {
+                return false;
+            }
+            finishedBytes += BatchHeader.sizeBytes(batches, at);
+            nextIndex = 0;
+        }
+        return true;
+    }
+
+    private boolean checkBatch(ByteBuffer batches, int at, BooleanSupplier late, Room room) {
         boolean copies = BatchHeader.codecId(batches, at) != Codec.NONE.id();
         try (RecordReader records =
                 RecordReader.open(batches, at, RecordsCheck.MAX_DECOMPRESSED_BYTES, room)) {
             for (int index = 0; records.hasNext() && bad.size() < MAX_BAD; index++) {
-                if (index % RECORDS_PER_CLOCK_READING == RECORDS_PER_CLOCK_READING - 1
+                if (index == nextIndex
+                        && index % RECORDS_PER_CLOCK_READING == RECORDS_PER_CLOCK_READING - 1
                         && late.getAsBoolean()) {
                     return false;
                 }
                 LogRecord record = records.next();
                 ByteBuffer value = record.value();
                 int bytes = value == null ? 0 : value.remaining();
-                if (value != null && !check(index, value, header(record))) {
-                    return false;
+                if (index == nextIndex) {
+                    if (value != null && !check(index, value, header(record), late)) {
+                        return false;
+                    }
+                    checkedBytes += full ? bytes : 0;
+                    nextIndex++;
+                    advanced = true;
                 }
                 if (copies) {
                     room.giveBack(bytes + (record.key() == null ? 0L : record.key().remaining()));
@@ -130,12 +153,13 @@ final class BatchValidation {
     }
 
     /** Returns whether the record was decided. */
-    private boolean check(int index, ByteBuffer value, @Nullable ByteBuffer header) {
-        checkedBytes += full ? value.remaining() : 0;
-        if (checkedBytes > maxBytes) {
+    private boolean check(
+            int index, ByteBuffer value, @Nullable ByteBuffer header, BooleanSupplier late) {
+        long bytes = full ? checkedBytes + value.remaining() : 0;
+        if (quick && bytes > QUICK_BYTES) {
             return false;
         }
-        if (checkedBytes > MAX_FULL_BYTES) {
+        if (bytes > MAX_FULL_BYTES) {
             throw new MlogException(
                     ErrorCode.MESSAGE_TOO_LARGE,
                     "the batch has more than %d bytes of values, which is the limit with schema.validation=full: send smaller batches"
@@ -143,25 +167,25 @@ final class BatchValidation {
         }
         ByteBuffer indexes = header == null ? value : header;
         try {
-            Accepted schema = accepted(SchemaId.read(indexes, header != null));
-            if (schema != null
-                    && schema.costly
-                    && (late.getAsBoolean()
-                            || (maxBytes < Long.MAX_VALUE
-                                    && value.remaining() > QUICK_COSTLY_BYTES))) {
+            Accepted schema = accepted(SchemaId.read(indexes, header != null), late);
+            if (schema == null || (schema.costly && late.getAsBoolean())) {
                 return false;
             }
-            if (schema != null && schema.parsed != null) {
-                schema.parsed.validate(indexes, value);
+            if (schema.parsed == null) {
+                return true;
             }
-            return schema != null;
+            if (quick) {
+                return schema.parsed.validateQuickly(indexes, value);
+            }
+            schema.parsed.validate(indexes, value);
+            return true;
         } catch (InvalidValueException invalid) {
             bad.add(new BadRecords.BadRecord(index, invalid.getMessage()));
             return true;
         }
     }
 
-    private @Nullable Accepted accepted(@Nullable SchemaId id) {
+    private @Nullable Accepted accepted(@Nullable SchemaId id, BooleanSupplier late) {
         if (id == null) {
             throw new InvalidValueException(
                     "",

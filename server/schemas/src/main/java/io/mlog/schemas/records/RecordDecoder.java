@@ -49,26 +49,27 @@ public final class RecordDecoder implements SchemaService.Decoder {
 
     @Override
     public Optional<SchemaService.Decoded> decode(
-            boolean isKey, @Nullable ByteBuffer header, ByteBuffer bytes) {
+            boolean isKey, @Nullable ByteBuffer header, ByteBuffer bytes, int maxBytes) {
         ByteBuffer payload = bytes.duplicate();
         ByteBuffer indexes = header == null ? payload : header.duplicate();
         SchemaId id = SchemaId.read(indexes, header != null);
         return id == null
                 ? Optional.empty()
-                : found(new Use(id, isKey)).map(found -> decode(found, indexes, payload));
+                : found(new Use(id, isKey)).map(found -> decode(found, indexes, payload, maxBytes));
     }
 
     private static SchemaService.Decoded decode(
-            Found found, ByteBuffer indexes, ByteBuffer payload) {
+            Found found, ByteBuffer indexes, ByteBuffer payload, int maxBytes) {
         if (found.parsed == null) {
             return new SchemaService.Decoded(found.id, null, found.problem);
         }
         try {
             return new SchemaService.Decoded(
-                    found.id,
-                    found.parsed.toJson(indexes, payload, SchemaService.MAX_CONVERTED_BYTES),
-                    null);
+                    found.id, found.parsed.toJson(indexes, payload, maxBytes), null);
         } catch (InvalidValueException invalid) {
+            if (invalid.isTooLarge() && maxBytes < SchemaService.MAX_CONVERTED_BYTES) {
+                throw new SchemaService.NeedsMoreRoom();
+            }
             return new SchemaService.Decoded(
                     found.id,
                     null,

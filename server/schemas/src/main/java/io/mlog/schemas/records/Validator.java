@@ -6,29 +6,33 @@ import io.mlog.model.ErrorCode;
 import io.mlog.model.MlogException;
 import io.mlog.records.BadRecords;
 import io.mlog.records.Room;
+import io.mlog.schemas.log.Worker;
 import io.mlog.schemas.state.RegistryException;
 import io.mlog.schemas.state.SchemaText;
 import io.mlog.schemas.state.StoredSchema;
 import io.mlog.schemas.state.Subject;
 import io.mlog.services.MemoryBudget;
+import io.mlog.services.Turns;
 import io.mlog.services.ValueValidation;
 import io.mlog.services.WorkMemory;
+import java.lang.ref.SoftReference;
 import java.nio.ByteBuffer;
+import java.util.HashMap;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
-import java.util.function.BooleanSupplier;
+import java.util.function.Consumer;
 import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /**
  * Validates produced values. Network threads decide with the schemas that a topic has accepted
- * before; anything else is decided on the registry's thread. Any thread.
+ * before; anything else takes turns on the validation thread, which asks the registry's thread for
+ * schemas. Any thread.
  */
 public final class Validator implements ValueValidation {
-    /** A network thread checks no more than an ordinary batch. */
-    private static final long QUICK_BYTES = 1 << 20;
 
     private static final long QUICK_MS = 10;
     private static final int MAX_ACCEPTED = 4096;
@@ -36,6 +40,7 @@ public final class Validator implements ValueValidation {
 
     private final Catalog catalog;
     private final MemoryBudget memory;
+    private final SlowTopics slowTopics;
 
     /** Written only on the registry's thread. */
     private final Map<Use, BatchValidation.Accepted> accepted = new ConcurrentHashMap<>();
@@ -45,29 +50,21 @@ public final class Validator implements ValueValidation {
 
     private record Use(String topic, SchemaId schema, boolean full) {}
 
-    /**
-     * Begins with the first question. So a small batch reads no clock, and the time for loading the
-     * first schema's library does not count.
-     */
-    private final class Deadline implements BooleanSupplier {
-        private final long limitMs;
-        private long endMs = Long.MAX_VALUE;
+    /** Begins with the first reading, so a small batch reads no clock. */
+    private final class Stopwatch {
+        private long beganMs = Long.MAX_VALUE;
 
-        Deadline(long limitMs) {
-            this.limitMs = limitMs;
-        }
-
-        @Override
-        public boolean getAsBoolean() {
-            long nowMs = catalog.worker().nowMs();
-            endMs = Math.min(endMs, nowMs + limitMs);
-            return nowMs > endMs;
+        long elapsedMs() {
+            long nowMs = nowMs();
+            beganMs = Math.min(beganMs, nowMs);
+            return nowMs - beganMs;
         }
     }
 
     public Validator(Catalog catalog, MemoryBudget memory) {
         this.catalog = catalog;
         this.memory = memory;
+        this.slowTopics = new SlowTopics(this::nowMs);
     }
 
     /** Called on the registry's thread when schemas were deleted or evicted. */
@@ -89,56 +86,187 @@ public final class Validator implements ValueValidation {
     @Override
     public Verdict validateNow(String topic, boolean full, ByteBuffer batches, Room room) {
 
-        return new BatchValidation(
-                        id -> accepted.get(new Use(topic, id, full)),
-                        full,
-                        QUICK_BYTES,
-                        new Deadline(QUICK_MS),
-                        room)
-                .check(batches);
+        return new QuickCheck(topic, full).run(batches, room);
     }
 
     @Override
     public CompletableFuture<Optional<BadRecords>> validateLater(
-            String topic, boolean full, ByteBuffer batches) {
-        return catalog.worker()
-                .submit(() -> {
-                    Verdict known =
-                            catalog.follower().isLoaded()
-                                    ? validate(topic, full, batches, false)
-                                    : Verdict.LATER;
-                    return known.decided()
-                            ? CompletableFuture.completedFuture(known.bad())
-                            : catalog.caughtUp()
-                                    .thenApply(_ -> validate(topic, full, batches, true).bad());
-                });
+            String principal, String topic, boolean full, ByteBuffer batches) {
+        LaterCheck check = new LaterCheck(principal, topic, full, batches);
+        check.proceed();
+        return check.result;
+    }
+
+    private long nowMs() {
+        return catalog.worker().nowMs();
+    }
+
+    /** The check of some batches on a network thread. */
+    private final class QuickCheck {
+        private final String topic;
+        private final boolean full;
+        private boolean costly;
+
+        QuickCheck(String topic, boolean full) {
+            this.topic = topic;
+            this.full = full;
+        }
+
+        Verdict run(ByteBuffer batches, Room room) {
+            Stopwatch watch = new Stopwatch();
+            BatchValidation validation = new BatchValidation(this::schema, full, true);
+            Verdict verdict = validation.check(batches, () -> watch.elapsedMs() > QUICK_MS, room);
+            if (costly) {
+                slowTopics.checked(topic, validation.checkedBytes(), watch.elapsedMs());
+            }
+            return verdict;
+        }
+
+        private BatchValidation.@Nullable Accepted schema(SchemaId id) {
+            BatchValidation.Accepted schema = accepted.get(new Use(topic, id, full));
+            if (schema == null || (schema.costly() && slowTopics.isSlow(topic))) {
+                return null;
+            }
+            costly |= schema.costly();
+            return schema;
+        }
     }
 
     /**
-     * @param current whether the state is current, so that a schema that it lacks does not exist
+     * The check of batches that wait. The validation thread and the registry's pass it to each
+     * other.
      */
-    private Verdict validate(String topic, boolean full, ByteBuffer batches, boolean current) {
+    private final class LaterCheck {
+        final CompletableFuture<Optional<BadRecords>> result = new CompletableFuture<>();
+        private final String principal;
+        private final String topic;
+        private final boolean full;
+        private final ByteBuffer batches;
+        private final BatchValidation validation;
+        private final Map<SchemaId, InvalidValueException> rejected = new HashMap<>();
 
-        try (WorkMemory room = new WorkMemory(memory, MAX_WORK_MS)) {
-            BooleanSupplier late = new Deadline(MAX_WORK_MS);
-            Verdict verdict =
-                    new BatchValidation(
-                                    id -> accept(new Use(topic, id, full), current),
-                                    full,
-                                    Long.MAX_VALUE,
-                                    late,
-                                    room)
-                            .check(batches);
-            if (!verdict.decided() && late.getAsBoolean()) {
+        /**
+         * The last lookup. The cache may evict that schema, and its memory is then counted nowhere.
+         */
+        private Map<SchemaId, SoftReference<BatchValidation.Accepted>> found = Map.of();
+
+        private @Nullable SchemaId missing;
+        private boolean current;
+        private long workMs;
+
+        LaterCheck(String principal, String topic, boolean full, ByteBuffer batches) {
+            this.principal = principal;
+            this.topic = topic;
+            this.full = full;
+            this.batches = batches;
+            this.validation = new BatchValidation(this::schema, full, false);
+        }
+
+        void proceed() {
+            then(
+                    catalog.worker().validations().inSteps(principal, topic, this::step),
+                    verdict -> {
+                        if (verdict.decided()) {
+                            result.complete(verdict.bad());
+                        } else {
+                            resolve(Objects.requireNonNull(missing));
+                        }
+                    });
+        }
+
+        /** Empty if the turn is over, and undecided if a schema is missing. */
+        private Optional<Verdict> step() {
+            if (workMs > MAX_WORK_MS) {
                 throw new MlogException(
                         ErrorCode.MESSAGE_TOO_LARGE,
                         "validating the batch takes more than %d ms: send smaller batches, or simplify the schema"
                                 .formatted(MAX_WORK_MS));
             }
-            return verdict;
+            missing = null;
+            long beganMs = nowMs();
+            Stopwatch watch = new Stopwatch();
+            try (WorkMemory room = new WorkMemory(memory, MAX_WORK_MS)) {
+                // A step first skips the checked records, and then works for at least as long.
+                Verdict verdict =
+                        validation.check(
+                                batches,
+                                () ->
+                                        watch.elapsedMs()
+                                                > Math.max(Turns.TURN_MS, watch.beganMs - beganMs),
+                                room);
+                workMs += missing == null ? watch.elapsedMs() : nowMs() - beganMs;
+                return verdict.decided() || missing != null
+                        ? Optional.of(verdict)
+                        : Optional.empty();
+            }
+        }
+
+        private BatchValidation.@Nullable Accepted schema(SchemaId id) {
+            InvalidValueException rejection = rejected.get(id);
+            if (rejection != null) {
+                throw rejection;
+            }
+            SoftReference<BatchValidation.Accepted> own = found.get(id);
+            BatchValidation.Accepted schema =
+                    own == null ? accepted.get(new Use(topic, id, full)) : own.get();
+            missing = schema == null ? id : null;
+            return schema;
+        }
+
+        private void resolve(SchemaId id) {
+            Worker worker = catalog.worker();
+            then(
+                    worker.turns()
+                            .submit(
+                                    principal,
+                                    topic,
+                                    () -> catalog.follower().isLoaded() && lookUp(id)),
+                    known -> {
+                        if (known) {
+                            proceed();
+                        } else {
+                            then(
+                                    worker.submit(catalog::caughtUp),
+                                    _ -> {
+                                        current = true;
+                                        resolve(id);
+                                    });
+                        }
+                    });
+        }
+
+        /** Returns false if only a current state can decide. */
+        private boolean lookUp(SchemaId id) {
+            // The first lookup may load a library, so its time does not count.
+            boolean first = found.isEmpty() && rejected.isEmpty();
+            long beganMs = nowMs();
+            try {
+                BatchValidation.Accepted schema = accept(new Use(topic, id, full), current);
+                if (schema == null) {
+                    return false;
+                }
+                found = Map.of(id, new SoftReference<>(schema));
+            } catch (InvalidValueException rejection) {
+                rejected.put(id, rejection);
+            }
+            workMs += first ? 0 : nowMs() - beganMs;
+            return true;
+        }
+
+        private <T extends @Nullable Object> void then(
+                CompletableFuture<T> step, Consumer<T> next) {
+            var _ =
+                    step.thenAccept(next)
+                            .exceptionally(failure -> {
+                                result.completeExceptionally(failure);
+                                return null;
+                            });
         }
     }
 
+    /**
+     * @param current whether the state is current, so that a schema that it lacks does not exist
+     */
     private BatchValidation.@Nullable Accepted accept(Use use, boolean current) {
         // Otherwise a producer could avoid the subject's level by registering in another context.
         boolean anyContext =

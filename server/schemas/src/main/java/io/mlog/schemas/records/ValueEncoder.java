@@ -77,15 +77,18 @@ public record ValueEncoder(int schemaId, ParsedSchema schema, Optional<String> m
     }
 
     @Override
-    public byte[] encode(byte[] json) {
+    public byte[] encode(byte[] json, int maxBytes) {
         try {
-            byte[] payload = schema.fromJson(json, message, SchemaService.MAX_CONVERTED_BYTES);
+            byte[] payload = schema.fromJson(json, message, maxBytes);
             return ByteBuffer.allocate(SchemaId.PREFIX_BYTES + payload.length)
                     .put((byte) 0)
                     .putInt(schemaId)
                     .put(payload)
                     .array();
         } catch (InvalidValueException invalid) {
+            if (invalid.isTooLarge() && maxBytes < SchemaService.MAX_CONVERTED_BYTES) {
+                throw new SchemaService.NeedsMoreRoom();
+            }
             throw new MlogException(ErrorCode.INVALID_RECORD, invalid.getMessage());
         }
     }
