@@ -3,6 +3,7 @@ package io.mlog.schemas;
 import io.mlog.model.MlogException;
 import io.mlog.schemas.api.Capacity;
 import io.mlog.schemas.api.Outcome;
+import io.mlog.schemas.api.Progress;
 import io.mlog.schemas.api.Routes;
 import io.mlog.schemas.log.ChangeQueue;
 import io.mlog.schemas.log.DirectWrites;
@@ -244,6 +245,7 @@ public final class SchemaRegistry {
     private final class Call {
         private final RegistryApi.Request request;
         private final boolean forwarded;
+        private final Progress progress = new Progress();
         private final long arrivedMs = worker.nowMs();
         private final CompletableFuture<RegistryApi.Response> result = new CompletableFuture<>();
 
@@ -253,7 +255,7 @@ public final class SchemaRegistry {
         }
 
         CompletableFuture<RegistryApi.Response> begin() {
-            Supplier<Outcome> route = routes.find(request);
+            Supplier<Outcome> route = routes.find(request, progress);
             Supplier<Outcome> decision = () -> charged(route);
 
             CompletableFuture<Void> caughtUp = follower.catchUp();
@@ -274,7 +276,26 @@ public final class SchemaRegistry {
         }
 
         private CompletableFuture<RegistryApi.Response> answer(Supplier<Outcome> decision) {
-            Outcome outcome = decision.get();
+            return inTurn(decision)
+                    .thenCompose(outcome ->
+                            outcome.isPresent()
+                                    ? answer(outcome.get(), decision)
+                                    : follower.catchUp().thenCompose(_ -> answer(decision)));
+        }
+
+        /**
+         * Empty if it needs another turn. The URI names the subject, and so stands for the topic.
+         */
+        private CompletableFuture<Optional<Outcome>> inTurn(Supplier<Outcome> decision) {
+            return worker.turns()
+                    .submit(
+                            request.caller().principal(),
+                            request.uri(),
+                            () -> follower.isLoaded() ? progress.turn(decision) : Optional.empty());
+        }
+
+        private CompletableFuture<RegistryApi.Response> answer(
+                Outcome outcome, Supplier<Outcome> decision) {
             return outcome.records().isEmpty()
                     ? CompletableFuture.completedFuture(
                             new RegistryApi.Response(200, outcome.body()))
@@ -282,14 +303,15 @@ public final class SchemaRegistry {
         }
 
         private void answerIfKnown(Supplier<Outcome> decision) {
-            try {
-                Outcome outcome = decision.get();
-                if (outcome.lasting()) {
-                    result.complete(new RegistryApi.Response(200, outcome.body()));
-                }
-            } catch (RegistryException | MlogException unknown) {
-                // Only a current state can tell that something does not exist.
-            }
+            // A failure is ignored: only a current state can tell that something does not exist.
+            var _ =
+                    inTurn(decision)
+                            .thenAccept(outcome ->
+                                    outcome.filter(Outcome::lasting)
+                                            .ifPresent(known ->
+                                                    result.complete(
+                                                            new RegistryApi.Response(
+                                                                    200, known.body()))));
         }
 
         private Outcome charged(Supplier<Outcome> route) {

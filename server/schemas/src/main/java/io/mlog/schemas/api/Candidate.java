@@ -170,6 +170,10 @@ final class Candidate {
     }
 
     private boolean isSpellingOf(StoredSchema schema) {
+        if (!scope.parsed().hasFingerprint(schema)) {
+            parsed();
+            scope.beforeStep();
+        }
         if (!hasFingerprintOf(schema)) {
             return false;
         }

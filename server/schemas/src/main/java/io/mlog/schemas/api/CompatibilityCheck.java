@@ -8,10 +8,12 @@ import io.mlog.formats.json.JsonSchema;
 import io.mlog.model.Operation;
 import io.mlog.schemas.state.RegistryException;
 import io.mlog.schemas.state.RegistryException.Code;
+import io.mlog.schemas.state.SchemaText;
 import io.mlog.schemas.state.Subject;
 import io.mlog.schemas.state.Version;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.UUID;
 
 /** Compares a new schema with a subject's versions, and explains each problem. One use. */
 final class CompatibilityCheck {
@@ -20,6 +22,14 @@ final class CompatibilityCheck {
     private final Candidate candidate;
     private final CompatibilityLevel level;
     private final boolean lenient;
+
+    /** After a hard delete, the new schema's references may name other schemas. */
+    private record Comparison(
+            UUID old,
+            CompatibilityLevel level,
+            boolean lenient,
+            List<Integer> referencedVersions,
+            long removals) {}
 
     CompatibilityCheck(Scope scope, Subject subject, Candidate candidate) {
         this.scope = scope;
@@ -63,12 +73,22 @@ final class CompatibilityCheck {
         scope.requireAllVersions(subject);
         List<Version> versions = scope.state().versions(subject, false);
         int oldest = level.isTransitive() ? 0 : Math.max(0, versions.size() - 1);
+        List<Integer> referenced =
+                candidate.given().references().stream().map(SchemaText.Reference::version).toList();
+        long removals = referenced.isEmpty() ? 0 : scope.state().removals();
         for (int i = versions.size() - 1; i >= oldest; i--) {
-            scope.requireTimeLeft();
+            Comparison comparison =
+                    new Comparison(
+                            versions.get(i).schema().guid(), level, lenient, referenced, removals);
+            if (scope.progress().hasPassed(comparison)) {
+                continue;
+            }
+            scope.beforeStep();
             List<String> problems = problemsWith(versions.get(i));
             if (!problems.isEmpty()) {
                 return problems;
             }
+            scope.progress().pass(comparison);
         }
         return List.of();
     }

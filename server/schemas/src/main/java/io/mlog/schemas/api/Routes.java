@@ -110,7 +110,7 @@ public final class Routes {
      * Finds a request's route, which needs no state. The result decides the request with the state
      * at the time of each call. Both throw {@link RegistryException}.
      */
-    public Supplier<Outcome> find(RegistryApi.Request given) {
+    public Supplier<Outcome> find(RegistryApi.Request given, Progress progress) {
         ApiRequest request = new ApiRequest(given.uri(), given.body());
         String method = given.method().equals("HEAD") ? "GET" : given.method();
         List<Route> matching = ALL.stream().filter(each -> each.matches(request.path())).toList();
@@ -144,7 +144,8 @@ public final class Routes {
                                 parsed,
                                 new Permissions(state, given.caller()),
                                 capacity,
-                                () -> nowMs.getAsLong() - beganMs));
+                                () -> nowMs.getAsLong() - beganMs,
+                                progress));
             } catch (RegistryException error) {
                 throw state.isPartial() && ABSENT.contains(error.code())
                         ? state.partialError()

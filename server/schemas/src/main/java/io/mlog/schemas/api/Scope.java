@@ -24,7 +24,8 @@ record Scope(
         ParsedSchemas parsed,
         Permissions permissions,
         Capacity capacity,
-        LongSupplier elapsedMs) {
+        LongSupplier elapsedMs,
+        Progress progress) {
     private static final long MAX_WORK_MS = 5000;
 
     /** The subject in that segment of the path, or the one for which it is an alias. */
@@ -85,11 +86,17 @@ record Scope(
         }
     }
 
+    /** Precedes a costly step whose result is remembered. It may end the request's turn. */
+    void beforeStep() {
+        requireTimeLeft();
+        progress.beforeStep(elapsedMs.getAsLong());
+    }
+
     /**
      * Ends a request that has to parse or compare too many versions, so that others get their turn.
      */
     void requireTimeLeft() {
-        if (elapsedMs.getAsLong() > MAX_WORK_MS) {
+        if (progress.earlierMs() + elapsedMs.getAsLong() > MAX_WORK_MS) {
             throw new RegistryException(
                     Code.TOO_SLOW,
                     "reading or comparing schemas took more than %d ms: retry, ask for a shorter list, or delete old versions"
