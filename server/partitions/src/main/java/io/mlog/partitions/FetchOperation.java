@@ -8,6 +8,7 @@ import io.mlog.services.MemoryBudget;
 import io.mlog.services.MemoryKind;
 import io.mlog.services.PartitionFetched;
 import io.mlog.services.Timer;
+import io.mlog.services.UserParts;
 import io.mlog.services.WaitingFetch;
 import java.io.IOException;
 import java.util.ArrayList;
@@ -46,8 +47,12 @@ final class FetchOperation implements WaitingFetch, AdvanceListener, RemoteWait 
      */
     private static final long DOWNLOAD_WAIT_MS = 5000;
 
+    /** The reserve for other users is this fraction of the share, and lies above it. */
+    private static final int RESERVE_DIVISOR = 4;
+
     private final HostedPartitions partitions;
     private final MemoryBudget memory;
+    private final UserParts reserve;
     private final FetchCommand command;
     private final Consumer<List<PartitionFetched>> answer;
 
@@ -76,6 +81,7 @@ final class FetchOperation implements WaitingFetch, AdvanceListener, RemoteWait 
     private boolean watching;
     private boolean finished;
     private long countedBytes;
+    private @Nullable Runnable releaseReserve;
 
     private enum Phase {
         WAITING,
@@ -87,10 +93,12 @@ final class FetchOperation implements WaitingFetch, AdvanceListener, RemoteWait 
     FetchOperation(
             HostedPartitions partitions,
             MemoryBudget memory,
+            UserParts reserve,
             FetchCommand command,
             Consumer<List<PartitionFetched>> answer) {
         this.partitions = partitions;
         this.memory = memory;
+        this.reserve = reserve;
         this.command = command;
         this.answer = answer;
         this.readers = new ReplicaReader[command.partitions().size()];
@@ -322,8 +330,18 @@ final class FetchOperation implements WaitingFetch, AdvanceListener, RemoteWait 
             return true;
         }
         long bytes = (long) WAITING_PARTITION_BYTES * seen.length;
-        countedBytes = memory.addWithinShare(MemoryKind.WAITING_REQUESTS, bytes) ? bytes : 0;
-        return countedBytes > 0;
+        MemoryKind kind = MemoryKind.WAITING_REQUESTS;
+        if (!memory.addWithinShare(kind, bytes)) {
+            releaseReserve =
+                    reserve.tryTake(
+                            command.principal(), bytes, memory.shareBytes(kind) / RESERVE_DIVISOR);
+            if (releaseReserve == null) {
+                return false;
+            }
+            memory.add(kind, bytes);
+        }
+        countedBytes = bytes;
+        return true;
     }
 
     /** Whether the operation now waits; false when a partition has advanced meanwhile. */
@@ -343,6 +361,9 @@ final class FetchOperation implements WaitingFetch, AdvanceListener, RemoteWait 
         finished = true;
         if (countedBytes > 0) {
             memory.add(MemoryKind.WAITING_REQUESTS, -countedBytes);
+        }
+        if (releaseReserve != null) {
+            releaseReserve.run();
         }
         // A reader that was replaced meanwhile has stopped, and has removed its waiting fetches.
         for (int i = 0; watching && i < readers.length; i++) {

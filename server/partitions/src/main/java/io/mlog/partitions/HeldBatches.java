@@ -48,18 +48,20 @@ final class HeldBatches {
     record Write(
             ByteBuffer batch,
             ProduceCommand.InTransaction transaction,
+            String principal,
             @Nullable CommitWaiter whenCommitted,
             long timeoutMs,
             Consumer<AppendOutcome> done) {
         private Write copy() {
             ByteBuffer own = ByteBuffer.allocate(batch.remaining()).put(batch.duplicate()).flip();
-            return new Write(own, transaction, whenCommitted, timeoutMs, done);
+            return new Write(own, transaction, principal, whenCommitted, timeoutMs, done);
         }
 
         private AppendOutcome appendTo(PartitionWriter writer) {
             return writer.append(
                     batch,
                     transaction.adds() ? Origin.PRODUCER_WITH_FRESH_EPOCHS : Origin.PRODUCER,
+                    principal,
                     whenCommitted,
                     timeoutMs);
         }

@@ -252,13 +252,14 @@ final class LeaderReplica implements Role {
     AppendOutcome append(
             ByteBuffer batches,
             Origin origin,
+            String principal,
             @Nullable CommitWaiter whenCommitted,
             long timeoutMs,
             long now) {
         AppendOutcome outcome =
                 whenCommitted == null
-                        ? append(batches, origin, now)
-                        : appendForAll(batches, origin, now);
+                        ? append(batches, origin, principal, now)
+                        : appendForAll(batches, origin, principal, now);
         return whenCommitted != null
                         && outcome instanceof AppendOutcome.Appended appended
                         && !appended.committed()
@@ -267,17 +268,17 @@ final class LeaderReplica implements Role {
     }
 
     /** Appends records that need enough replicas to be committed, unless too few are in sync. */
-    AppendOutcome appendForAll(ByteBuffer batches, Origin origin, long now) {
+    AppendOutcome appendForAll(ByteBuffer batches, Origin origin, String principal, long now) {
         return leadership.enoughReplicas()
-                ? append(batches, origin, now)
+                ? append(batches, origin, principal, now)
                 : new AppendOutcome.Refused(ErrorCode.NOT_ENOUGH_REPLICAS, tooFewReplicas());
     }
 
-    private AppendOutcome append(ByteBuffer batches, Origin origin, long now) {
+    private AppendOutcome append(ByteBuffer batches, Origin origin, String principal, long now) {
         int at = batches.position();
         boolean idempotent = BatchHeader.producerId(batches, at) != BatchHeader.NO_PRODUCER_ID;
         if (idempotent) {
-            AppendOutcome known = admission.check(batches, at, origin, now);
+            AppendOutcome known = admission.check(batches, at, origin, principal, now);
             if (known != null) {
                 return known;
             }

@@ -35,6 +35,7 @@ import io.mlog.services.RecordService;
 import io.mlog.services.RegistryAccess;
 import io.mlog.services.RegistryWrites;
 import io.mlog.services.Timer;
+import io.mlog.services.UserParts;
 import io.mlog.services.ValueValidation;
 import io.mlog.services.WaitingFetch;
 import io.mlog.services.WorkMemory;
@@ -69,6 +70,7 @@ public final class LocalRecords implements RecordService {
     private final InstantSource clock;
     private final HeldBatches held;
     private final OffsetLookups lookups;
+    private final UserParts fetchReserve = new UserParts();
     private volatile @Nullable ValidatedBatches validated;
     private volatile @Nullable RegistryWrites registry;
 
@@ -286,6 +288,7 @@ public final class LocalRecords implements RecordService {
                     new HeldBatches.Write(
                             batches,
                             transaction,
+                            caller.principal(),
                             waiting,
                             command.timeoutMs(),
                             result -> settle(result, name, index, operation, waiting, caller)));
@@ -303,7 +306,12 @@ public final class LocalRecords implements RecordService {
             AppendOutcome result =
                     partition
                             .writer()
-                            .append(batches, Origin.PRODUCER, waiting, command.timeoutMs());
+                            .append(
+                                    batches,
+                                    Origin.PRODUCER,
+                                    caller.principal(),
+                                    waiting,
+                                    command.timeoutMs());
             settle(result, name, index, operation, waiting, caller);
         }
     }
@@ -362,7 +370,8 @@ public final class LocalRecords implements RecordService {
 
     @Override
     public WaitingFetch fetch(FetchCommand command, Consumer<List<PartitionFetched>> done) {
-        FetchOperation operation = new FetchOperation(partitions, memory, command, done);
+        FetchOperation operation =
+                new FetchOperation(partitions, memory, fetchReserve, command, done);
         if (operation.isAtHand()) {
             operation.start(timer);
         } else {

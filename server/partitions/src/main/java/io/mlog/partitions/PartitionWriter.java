@@ -3,6 +3,7 @@ package io.mlog.partitions;
 import io.mlog.core.producer.TransactionGuards;
 import io.mlog.model.ErrorCode;
 import io.mlog.model.MlogException;
+import io.mlog.model.Principals;
 import io.mlog.records.BatchCheck;
 import io.mlog.records.MarkerBatch;
 import io.mlog.records.RecordsSlice;
@@ -57,12 +58,14 @@ public final class PartitionWriter implements CoordinatorLog {
     AppendOutcome append(
             ByteBuffer batches,
             Origin origin,
+            String principal,
             @Nullable CommitWaiter whenCommitted,
             long timeoutMs) {
         long now = replica.nowMs();
         int bytes = batches.remaining();
         AppendOutcome outcome =
-                append(leader -> leader.append(batches, origin, whenCommitted, timeoutMs, now));
+                append(leader ->
+                        leader.append(batches, origin, principal, whenCommitted, timeoutMs, now));
         if (outcome instanceof AppendOutcome.Appended && origin.hasSequences()) {
             replica.traffic().received(bytes);
         }
@@ -144,7 +147,13 @@ public final class PartitionWriter implements CoordinatorLog {
         long now = replica.nowMs();
         return append(leader ->
                 replica.log().logEndOffset() == endOffset
-                        ? leader.append(batches, Origin.PRODUCER, whenCommitted, timeoutMs, now)
+                        ? leader.append(
+                                batches,
+                                Origin.PRODUCER,
+                                Principals.ANONYMOUS,
+                                whenCommitted,
+                                timeoutMs,
+                                now)
                         : new AppendOutcome.Refused(
                                 ErrorCode.OFFSET_NOT_AVAILABLE,
                                 "%s has uncommitted or unread records after offset %d"
@@ -222,7 +231,12 @@ public final class PartitionWriter implements CoordinatorLog {
                                 marker.coordinatorEpoch())
                         .encode(replica.nowMs());
         AppendOutcome outcome =
-                append(batch, Origin.ofMarker(marker.raisesEpoch()), waiter, timeoutMs);
+                append(
+                        batch,
+                        Origin.ofMarker(marker.raisesEpoch()),
+                        Principals.ANONYMOUS,
+                        waiter,
+                        timeoutMs);
         if (outcome instanceof AppendOutcome.Refused(ErrorCode error, String message)) {
             waiter.failed(error, message);
         } else if (outcome instanceof AppendOutcome.Appended appended && appended.committed()) {
@@ -251,7 +265,11 @@ public final class PartitionWriter implements CoordinatorLog {
         AppendOutcome outcome =
                 append(leader ->
                         leader.leaderEpoch() == epoch
-                                ? leader.appendForAll(batches, Origin.ofMarker(raisesEpoch), now)
+                                ? leader.appendForAll(
+                                        batches,
+                                        Origin.ofMarker(raisesEpoch),
+                                        Principals.ANONYMOUS,
+                                        now)
                                 : ledAnew(leader, epoch));
         return switch (outcome) {
             case AppendOutcome.Appended appended -> appended.lastOffset() + 1;

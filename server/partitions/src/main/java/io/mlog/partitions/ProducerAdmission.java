@@ -7,6 +7,7 @@ import io.mlog.core.producer.ProducerStates;
 import io.mlog.core.producer.SequenceOutcome;
 import io.mlog.core.producer.TransactionGuards;
 import io.mlog.model.ErrorCode;
+import io.mlog.model.Principals;
 import io.mlog.records.BatchHeader;
 import io.mlog.records.MarkerBatch;
 import java.nio.ByteBuffer;
@@ -30,7 +31,8 @@ final class ProducerAdmission {
     }
 
     /** The outcome for a batch that is not to be appended; null when it is. */
-    @Nullable AppendOutcome check(ByteBuffer batch, int at, Origin origin, long nowMs) {
+    @Nullable AppendOutcome check(
+            ByteBuffer batch, int at, Origin origin, String principal, long nowMs) {
         if (BatchHeader.control(batch, at)) {
             return outcome(producers.checkMarker(marker(batch, at, origin)));
         }
@@ -52,8 +54,8 @@ final class ProducerAdmission {
             return known;
         }
         return BatchHeader.transactional(batch, at)
-                ? checkInTransaction(producerId, epoch, sequence, origin, nowMs)
-                : checkOutsideTransaction(producerId, epoch, sequence, nowMs);
+                ? checkInTransaction(producerId, epoch, sequence, principal, origin, nowMs)
+                : checkOutsideTransaction(producerId, epoch, sequence, principal, nowMs);
     }
 
     /** The same for offsets that the group coordinator is about to write in a transaction. */
@@ -61,11 +63,22 @@ final class ProducerAdmission {
         AppendOutcome fenced = outcome(producers.checkEpoch(producerId, epoch));
         return fenced != null
                 ? fenced
-                : checkInTransaction(producerId, epoch, 0, Origin.COORDINATOR, replica.nowMs());
+                : checkInTransaction(
+                        producerId,
+                        epoch,
+                        0,
+                        Principals.ANONYMOUS,
+                        Origin.COORDINATOR,
+                        replica.nowMs());
     }
 
     private @Nullable AppendOutcome checkInTransaction(
-            long producerId, short epoch, int sequence, Origin origin, long nowMs) {
+            long producerId,
+            short epoch,
+            int sequence,
+            String principal,
+            Origin origin,
+            long nowMs) {
         if (producers.openEpoch(producerId) == epoch) {
             return null;
         }
@@ -76,7 +89,7 @@ final class ProducerAdmission {
         AppendOutcome full =
                 producers.knows(producerId, nowMs)
                         ? null
-                        : checkRoom(producerId, epoch, sequence, nowMs);
+                        : checkRoom(producerId, epoch, sequence, principal, nowMs);
         if (full != null) {
             return full;
         }
@@ -88,9 +101,9 @@ final class ProducerAdmission {
     }
 
     private @Nullable AppendOutcome checkOutsideTransaction(
-            long producerId, short epoch, int sequence, long nowMs) {
+            long producerId, short epoch, int sequence, String principal, long nowMs) {
         if (!producers.knows(producerId, nowMs)) {
-            return checkUnknown(producerId, epoch, sequence, nowMs);
+            return checkUnknown(producerId, epoch, sequence, principal, nowMs);
         }
         return producers.openEpoch(producerId) < 0
                 ? null
@@ -101,8 +114,8 @@ final class ProducerAdmission {
     }
 
     private @Nullable AppendOutcome checkUnknown(
-            long producerId, short epoch, int sequence, long nowMs) {
-        AppendOutcome objection = checkRoom(producerId, epoch, sequence, nowMs);
+            long producerId, short epoch, int sequence, String principal, long nowMs) {
+        AppendOutcome objection = checkRoom(producerId, epoch, sequence, principal, nowMs);
         if (objection == null) {
             objection = outcome(lateStarts.check(producerId, sequence));
         } else {
@@ -118,11 +131,11 @@ final class ProducerAdmission {
      * retry until their delivery timeout.
      */
     private @Nullable AppendOutcome checkRoom(
-            long producerId, short epoch, int sequence, long nowMs) {
+            long producerId, short epoch, int sequence, String principal, long nowMs) {
         producers.expire(nowMs);
         return producers
                 .account()
-                .rejection(producerId, sequence > 0 || epoch > 0, producers.size())
+                .rejection(principal, producerId, sequence > 0 || epoch > 0, producers.size())
                 .map(why ->
                         new AppendOutcome.Refused(
                                 ErrorCode.NOT_ENOUGH_REPLICAS, replica.name() + ": " + why))

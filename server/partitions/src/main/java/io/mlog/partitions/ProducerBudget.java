@@ -7,6 +7,7 @@ import io.mlog.core.producer.ProducerStates;
 import io.mlog.model.TopicPartition;
 import io.mlog.services.MemoryBudget;
 import io.mlog.services.MemoryKind;
+import io.mlog.services.UserParts;
 import java.util.HashMap;
 import java.util.LinkedHashSet;
 import java.util.List;
@@ -29,6 +30,7 @@ import org.slf4j.LoggerFactory;
  * above  70 % of the limit  producers that are idle beyond the retry window are evicted
  * above  85 %               the leader rejects new producers
  * above  90 %               the leader also rejects evicted producers that return
+ * up to  95 %               rejected producers of authenticated users share a reserve of 5 %
  *         5 %               is reserved in equal parts for partitions with few producers
  *         5 %               is for guards and late starts
  * above 100 % of the share  replayed producers with old timestamps are evicted
@@ -47,8 +49,13 @@ public final class ProducerBudget {
     private static final double EVICT_ABOVE = 0.70;
     private static final double NEW_BELOW = 0.85;
     private static final double CONTINUING_BELOW = 0.90;
+    private static final double USERS_BELOW = 0.95;
+    private static final double FOR_USERS = 0.05;
     private static final double RESERVED = 0.05;
     private static final double FOR_STARTS = 0.05;
+
+    /** What a producer counts against its user's part of the reserve. */
+    private static final int PRODUCER_BYTES = 24;
 
     /** Every partition has room for about twenty producers. */
     private static final int LEAST_BYTES = 1024;
@@ -70,6 +77,7 @@ public final class ProducerBudget {
     // All guarded by this.
     private final Set<Account> accounts = new LinkedHashSet<>();
     private final Map<Set<Integer>, ReplicaSet> sets = new HashMap<>();
+    private final ReplicaSet ungrouped = new ReplicaSet();
     private @Nullable MetadataImage groupedBy;
     private long usedBytes;
     private Pressure worstSinceSweep = Pressure.NONE;
@@ -85,9 +93,15 @@ public final class ProducerBudget {
     private static final class ReplicaSet {
         final double fraction;
         final int partitions;
+        final UserParts users;
         long usedBytes;
 
-        ReplicaSet(double fraction, int partitions) {
+        ReplicaSet() {
+            this(1, 1, new UserParts());
+        }
+
+        ReplicaSet(double fraction, int partitions, UserParts users) {
+            this.users = users;
             this.fraction = fraction;
             this.partitions = partitions;
         }
@@ -205,6 +219,7 @@ public final class ProducerBudget {
             return;
         }
         groupedBy = image;
+        Map<Set<Integer>, ReplicaSet> before = Map.copyOf(sets);
         sets.clear();
         ReplicaSetShares shares = new ReplicaSetShares(image);
         for (Account account : accounts) {
@@ -215,7 +230,9 @@ public final class ProducerBudget {
                                     .orElse(Set.of()),
                             brokers ->
                                     new ReplicaSet(
-                                            shares.fraction(brokers), shares.partitions(brokers)));
+                                            shares.fraction(brokers),
+                                            shares.partitions(brokers),
+                                            before.getOrDefault(brokers, new ReplicaSet()).users));
             account.set.usedBytes += account.bytes;
         }
     }
@@ -276,17 +293,52 @@ public final class ProducerBudget {
         return reached;
     }
 
-    private synchronized Optional<String> rejected(String message) {
+    /** The limit that leaves no room even in the user's part of the reserve; 0 if there is room. */
+    private synchronized long admit(Account account, String principal, double below) {
+        long reached = reachedLimit(account, below);
+        ReplicaSet set = account.set;
+        long limit = limitOf(set);
+        long share = memory.shareBytes(KIND);
+        if (reached == 0) {
+            if (set.usedBytes < NEW_BELOW * limit && usedBytes < NEW_BELOW * share) {
+                set.users.dropClaims();
+            }
+            return 0;
+        }
+        long free =
+                (long)
+                        Math.min(
+                                USERS_BELOW * limit - set.usedBytes,
+                                USERS_BELOW * share - usedBytes);
+        if (!set.users.admits(principal, PRODUCER_BYTES, free, (long) (FOR_USERS * limit))) {
+            return reached;
+        }
+        set.users.claim(principal, account, PRODUCER_BYTES, () -> account.bytes);
+        return 0;
+    }
+
+    private synchronized Optional<String> rejected(String principal, String message) {
         rejectedSinceWarning = true;
-        return Optional.of(message);
+        return Optional.of(UserParts.rejection(principal, message));
     }
 
     /** The fields are written under the budget's monitor. */
     private final class Account implements ProducerAccount {
         private final TopicPartition name;
-        private ReplicaSet set = new ReplicaSet(1, 1);
+        private ReplicaSet set = ungrouped;
         private volatile long bytes;
         private volatile int starts;
+
+        /**
+         * The reserve above the number of producers; null below it. Guarded by the partition's
+         * lock.
+         */
+        private @Nullable UserParts users;
+
+        /**
+         * A transaction's first batch is checked several times. Guarded by the partition's lock.
+         */
+        private long lastAdmittedId = -1;
 
         Account(TopicPartition name) {
             this.name = name;
@@ -329,21 +381,36 @@ public final class ProducerBudget {
         }
 
         @Override
-        public Optional<String> rejection(long producerId, boolean continues, int known) {
-            if (bytes < LEAST_BYTES) {
+        public Optional<String> rejection(
+                String principal, long producerId, boolean continues, int known) {
+            if (bytes < LEAST_BYTES || producerId == lastAdmittedId) {
                 return Optional.empty();
             }
             int most = mostInPartition(memory.admissionBytes(KIND));
-            if (known >= (continues ? most : most - most / 20)) {
+            int reserve = most / 20;
+            if (known < most - reserve) {
+                users = null;
+            } else if (users == null) {
+                users = new UserParts();
+            }
+            UserParts needed = continues && known < most ? null : users;
+            if (needed != null && !needed.admits(principal, 1, most + reserve - known, reserve)) {
                 return rejected(
+                        principal,
                         "the new producer %d is rejected because the partition has %d active producers, which is the limit for this heap size: %s on every broker"
                                 .formatted(producerId, known, KIND.remedy()));
             }
-            long limit = reachedLimit(this, continues ? CONTINUING_BELOW : NEW_BELOW);
-            return limit == 0
-                    ? Optional.empty()
-                    : rejected(
-                            MemoryBudget.rejection(KIND, "the new producer " + producerId, limit));
+            long limit = admit(this, principal, continues ? CONTINUING_BELOW : NEW_BELOW);
+            if (limit > 0) {
+                return rejected(
+                        principal,
+                        MemoryBudget.rejection(KIND, "the new producer " + producerId, limit));
+            }
+            if (needed != null) {
+                needed.add(principal, 1);
+            }
+            lastAdmittedId = UserParts.isUser(principal) ? producerId : -1;
+            return Optional.empty();
         }
 
         @Override

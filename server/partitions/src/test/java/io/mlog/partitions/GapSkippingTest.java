@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.mlog.fixtures.ManualTimer;
 import io.mlog.model.Acks;
+import io.mlog.model.Principals;
 import io.mlog.records.BatchHeader;
 import io.mlog.records.GapBatch;
 import io.mlog.services.FetchCommand;
@@ -48,7 +49,15 @@ class GapSkippingTest {
         PartitionFetch wanted =
                 PartitionFetch.ofConsumer(Node.ORDERS, offset, maxBytes, FetchCommand.NO_EPOCH);
         leader.records.fetch(
-                new FetchCommand(isolation, false, WAIT_MS, 1, maxBytes, List.of(wanted), gaps),
+                new FetchCommand(
+                        isolation,
+                        false,
+                        WAIT_MS,
+                        1,
+                        maxBytes,
+                        List.of(wanted),
+                        gaps,
+                        Principals.ANONYMOUS),
                 leader.fetched::addAll);
     }
 

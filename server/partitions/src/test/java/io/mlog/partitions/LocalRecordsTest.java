@@ -11,6 +11,7 @@ import io.mlog.model.Acks;
 import io.mlog.model.ErrorCode;
 import io.mlog.model.TopicPartition;
 import io.mlog.services.FetchCommand;
+import io.mlog.services.Isolation;
 import io.mlog.services.MemoryKind;
 import io.mlog.services.OffsetFound;
 import io.mlog.services.OffsetWanted;
@@ -23,6 +24,7 @@ import java.nio.file.Path;
 import java.util.Collections;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
+import java.util.function.Function;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -308,6 +310,34 @@ class LocalRecordsTest {
                                 .join()
                                 .timestampMs())
                 .isEqualTo(77);
+    }
+
+    @Test
+    void aWideFetchWaitsAlthoughAnotherUserHasFilledTheMemory() {
+        MemoryKind kind = MemoryKind.WAITING_REQUESTS;
+        broker.memory.add(kind, broker.memory.shareBytes(kind));
+        Function<String, FetchCommand> wide =
+                principal ->
+                        new FetchCommand(
+                                Isolation.READ_UNCOMMITTED,
+                                false,
+                                10_000,
+                                1,
+                                1 << 20,
+                                Collections.nCopies(
+                                        100,
+                                        FetchCommand.PartitionFetch.ofConsumer(
+                                                FIRST, 0, 1 << 20, -1)),
+                                FetchCommand.Gaps.AS_STORED,
+                                principal);
+        while (broker.fetched.isEmpty()) {
+            broker.records.fetch(wide.apply("User:ann"), broker.fetched::add);
+            assertThat(broker.memory.isAbove(kind, 1.13)).isFalse();
+        }
+
+        broker.records.fetch(wide.apply("User:bob"), broker.fetched::add);
+
+        assertThat(broker.fetched).hasSize(1);
     }
 
     @Test

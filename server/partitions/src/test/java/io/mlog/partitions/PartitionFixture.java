@@ -15,6 +15,7 @@ import io.mlog.partitions.flush.GroupFlusher;
 import io.mlog.records.BatchHeader;
 import io.mlog.records.Codec;
 import io.mlog.records.RecordBatchBuilder;
+import io.mlog.services.Caller;
 import io.mlog.services.FetchCommand;
 import io.mlog.services.MemoryBudget;
 import io.mlog.services.PartitionFetched;
@@ -45,6 +46,7 @@ final class PartitionFixture implements AutoCloseable {
     static final TopicPartition FIRST = new TopicPartition("orders", 0);
     static final TopicPartition SECOND = new TopicPartition("orders", 1);
 
+    Caller caller = Caller.UNRESTRICTED;
     final ManualTimer timer = new ManualTimer();
     final HostedPartitions hosted = new HostedPartitions();
 
@@ -144,7 +146,9 @@ final class PartitionFixture implements AutoCloseable {
                 new ProduceCommand(
                         acks,
                         timeoutMs,
-                        List.of(new ProduceCommand.PartitionBatches(name, batch, 1))),
+                        List.of(new ProduceCommand.PartitionBatches(name, batch, 1)),
+                        null,
+                        caller),
                 produced::addAll);
     }
 

@@ -12,6 +12,7 @@ import io.mlog.core.metadata.image.TopicImage;
 import io.mlog.core.producer.Arrival;
 import io.mlog.core.producer.ProducerStates;
 import io.mlog.core.replication.HighWatermark.Durability;
+import io.mlog.fixtures.FakeCaller;
 import io.mlog.model.Acks;
 import io.mlog.model.ErrorCode;
 import io.mlog.model.TopicId;
@@ -33,6 +34,8 @@ import java.util.Set;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 /** The leader of two partitions, with room for about two thousand producers. */
 class ProducerBudgetTest {
@@ -155,6 +158,33 @@ class ProducerBudgetTest {
         assertThat(states.openEpoch(0)).isZero();
         assertThat(states.knows(1, 0)).isTrue();
         assertThat(states.knows(2, 0)).isFalse();
+    }
+
+    @ParameterizedTest
+    @CsvSource({"1000000, memory limit", "20000000, active producers"})
+    void theProducersOfOneUserLeaveRoomForAnotherInTheSamePartition(long budgetBytes, String limit)
+            throws IOException {
+        leader.close();
+        ProducerBudget larger =
+                new ProducerBudget(new MemoryBudget(budgetBytes), () -> image, 86_400_000);
+        leader =
+                new PartitionFixture(
+                        Path.of("/data"),
+                        Durability.OS,
+                        new MemoryFileStore(() -> 0),
+                        LogConfig.DEFAULT,
+                        larger::open);
+        leader.caller = FakeCaller.user("ann");
+        int id = 0;
+        while (send(FIRST, id, 0).error() == ErrorCode.NONE) {
+            assertThat(++id).isLessThan(3 * MORE_THAN_FIT);
+        }
+        assertThat(send(FIRST, id, 0).message()).contains(limit, "User:ann has reached its part");
+
+        leader.caller = FakeCaller.user("bob");
+        for (int i = 1; i <= 20; i++) {
+            assertThat(send(FIRST, id + i, 0).error()).isEqualTo(ErrorCode.NONE);
+        }
     }
 
     @Test

@@ -1,5 +1,6 @@
 package io.mlog.services;
 
+import io.mlog.model.Principals;
 import io.mlog.model.TopicId;
 import io.mlog.model.TopicPartition;
 import java.util.List;
@@ -16,6 +17,7 @@ import java.util.List;
  *     always returned, however large)
  * @param partitions in the order in which they are to be served
  * @param gaps what a partition returns if its next batches have no records
+ * @param principal the user for whom the memory of the wait counts
  */
 public record FetchCommand(
         Isolation isolation,
@@ -24,7 +26,8 @@ public record FetchCommand(
         int minBytes,
         int maxBytes,
         List<PartitionFetch> partitions,
-        Gaps gaps) {
+        Gaps gaps,
+        String principal) {
     /** In place of an epoch: the client does not know it. */
     public static final int NO_EPOCH = -1;
 
@@ -55,7 +58,15 @@ public record FetchCommand(
             int minBytes,
             int maxBytes,
             List<PartitionFetch> partitions) {
-        this(isolation, allowFollower, maxWaitMs, minBytes, maxBytes, partitions, Gaps.AS_STORED);
+        this(
+                isolation,
+                allowFollower,
+                maxWaitMs,
+                minBytes,
+                maxBytes,
+                partitions,
+                Gaps.AS_STORED,
+                Principals.ANONYMOUS);
     }
 
     /** A consumer's fetch from the leaders, up to the high watermark. */

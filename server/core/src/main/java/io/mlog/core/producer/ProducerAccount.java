@@ -46,7 +46,8 @@ public interface ProducerAccount {
      * @param continues whether the producer has written before, and may have been evicted
      * @param known how many producers the partition knows
      */
-    default Optional<String> rejection(long producerId, boolean continues, int known) {
+    default Optional<String> rejection(
+            String principal, long producerId, boolean continues, int known) {
         return Optional.empty();
     }
 

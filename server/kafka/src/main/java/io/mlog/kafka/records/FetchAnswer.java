@@ -119,7 +119,8 @@ final class FetchAnswer {
                 wanted,
                 call.version() < FIRST_WITH_LONE_GAPS
                         ? FetchCommand.Gaps.NEVER_ALONE
-                        : FetchCommand.Gaps.ALONE_AT_END);
+                        : FetchCommand.Gaps.ALONE_AT_END,
+                call.caller().principal());
     }
 
     /** Fills the waiting entries, in the command's order, and answers. */
