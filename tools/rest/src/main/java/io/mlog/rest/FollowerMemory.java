@@ -20,8 +20,8 @@ final class FollowerMemory {
     private static final int PERCENT_OF_SHARE = 60;
     private static final int RESERVE_PERCENT_OF_SHARE = 10;
 
-    /** Borrowed memory also covers the stack of a follower's thread and its HTTP connection. */
-    private static final int BORROWED_FACTOR = 4;
+    /** Borrowed memory covers a whole stream with its thread, which was measured at about 14 KB. */
+    private static final int BORROWED_FACTOR = 6;
 
     /** Exceeding the share of waiting requests would slow down the other protocols. */
     private static final MemoryKind BORROWED_AS = MemoryKind.FETCH_SESSIONS;

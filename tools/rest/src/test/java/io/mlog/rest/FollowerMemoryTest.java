@@ -46,7 +46,7 @@ class FollowerMemoryTest {
     @Test
     void followersReturnBorrowedMemoryAndKeepTheirGuaranteedPart() {
         int borrowing = follow(ANN);
-        assertThat(borrowing).isGreaterThan(3500);
+        assertThat(borrowing).isGreaterThan(3000);
 
         budget.add(MemoryKind.PARTITIONS, budget.totalBytes());
 

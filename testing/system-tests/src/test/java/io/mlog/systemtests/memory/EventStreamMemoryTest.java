@@ -73,7 +73,7 @@ final class EventStreamMemoryTest {
                 lineWith(accepted(send(broker, user, receive, "")), "the-job");
             }
 
-            assertThat(streams).as("with borrowed memory").isGreaterThan(3000);
+            assertThat(streams).as("with borrowed memory").isGreaterThan(2500);
             assertThat(rejection).contains("User:ann has reached its part");
             RawConnection oldest = connections.getFirst();
             lineWith(oldest, "id: ");
