@@ -24,6 +24,7 @@ import io.mlog.broker.security.Security;
 import io.mlog.broker.topics.ClientTopics;
 import io.mlog.broker.topics.IsrProposalSender;
 import io.mlog.broker.topics.LogReports;
+import io.mlog.broker.topics.MetadataReserve;
 import io.mlog.broker.topics.MetadataTopics;
 import io.mlog.broker.topics.PartitionAdmission;
 import io.mlog.broker.topics.PartitionMemory;
@@ -233,13 +234,22 @@ final class BrokerStart {
                 workers.bounded("mlog-scan-", SCAN_THREADS, MAX_WAITING_SCANS, OnFailure.LOG);
         ExecutorService previews =
                 workers.bounded("mlog-preview-", 1, MAX_WAITING_PREVIEWS, OnFailure.LOG);
-        FeatureContext broker = context(directory, member, scans, previews);
+        int self = member.registration().identity().asIsrMember().brokerId();
+        Supplier<MetadataImage> metadata = member.registration().log()::image;
+        PartitionMemory partitionMemory =
+                new PartitionMemory(self, metadata, directory, given.memory());
+        MetadataReserve reserve =
+                new MetadataReserve(
+                        metadata,
+                        () -> live.now().topics().partitions(),
+                        id -> id == self ? partitionMemory.segmentBytes() : 0);
+        FeatureContext broker = context(directory, member, reserve, scans, previews);
         Features features = new Features(image -> followSettings(image, broker), metrics, closing);
         ProducerIds producerIds = new ProducerIds(broker.log());
 
         beforeRecovery(features, broker, member, producerIds);
         closing.onEnd(scans::shutdownNow);
-        limitPartitions(broker);
+        limitPartitions(broker, partitionMemory);
         closing.onEnd(() -> recovered.cancel(false));
         Reconciler reconciler = recover(broker, member, features, recovery);
         recovered.complete(reconciler);
@@ -260,7 +270,12 @@ final class BrokerStart {
         features.serve();
         Services services =
                 assembly.services(
-                        member.registration(), reconciler, previews, producerIds, topicDefaults);
+                        member.registration(),
+                        reconciler,
+                        previews,
+                        producerIds,
+                        topicDefaults,
+                        reserve);
         metrics.add(new FindingMetrics(() -> NodeFindings.all(services, clock.millis()), scans));
         return new RunningBroker(
                 closing,
@@ -362,7 +377,11 @@ final class BrokerStart {
     }
 
     private FeatureContext context(
-            DataDirectory directory, Member member, Executor scans, Executor previews) {
+            DataDirectory directory,
+            Member member,
+            MetadataReserve reserve,
+            Executor scans,
+            Executor previews) {
         FlushMeter flushes = new FlushMeter();
         Flusher flusher =
                 closing.begun(
@@ -402,6 +421,7 @@ final class BrokerStart {
                 topics,
                 new ClientTopics(
                         topics,
+                        reserve,
                         () -> live.now().topics().keepUnknownConfigs(),
                         () -> SchemaSettings.topicInUse(live.now().settings())),
                 given.security(),
@@ -426,10 +446,9 @@ final class BrokerStart {
     /**
      * Counts the memory of partitions, and checks metadata changes while this is the controller.
      */
-    private static void limitPartitions(FeatureContext broker) {
+    private static void limitPartitions(FeatureContext broker, PartitionMemory memory) {
         int self = broker.self().brokerId();
-        PartitionMemory memory =
-                new PartitionMemory(self, broker.log()::image, broker.directory(), broker.memory());
+
         broker.log().admitBy(new PartitionAdmission(self, memory::segmentBytes));
         broker.timer().every(TICK_MS, memory::measure);
     }

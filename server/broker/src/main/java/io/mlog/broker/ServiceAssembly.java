@@ -8,6 +8,7 @@ import io.mlog.broker.security.StoredAccess;
 import io.mlog.broker.topics.DamagedLeads;
 import io.mlog.broker.topics.InitialTopics;
 import io.mlog.broker.topics.MetadataPlacement;
+import io.mlog.broker.topics.MetadataReserve;
 import io.mlog.broker.topics.ProducerIds;
 import io.mlog.broker.topics.Reconciler;
 import io.mlog.broker.topics.StoredConfigs;
@@ -65,7 +66,8 @@ final class ServiceAssembly {
             Reconciler reconciler,
             Executor previews,
             ProducerIds producerIds,
-            TopicDefaultConfigs topicDefaults) {
+            TopicDefaultConfigs topicDefaults,
+            MetadataReserve reserve) {
         MetadataLog log = broker.log();
         int self = broker.self().brokerId();
         ConsumerGroups groups = features.service(ConsumerGroups.class);
@@ -96,6 +98,7 @@ final class ServiceAssembly {
                         features.service(SelfCheck.class),
                         features),
                 new StoredConfigs(
+                        reserve,
                         self,
                         log,
                         reconciler::actedOn,

@@ -1,6 +1,8 @@
 package io.mlog.services;
 
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -18,6 +20,19 @@ public record ConfigChange(String name, Operation operation, @Nullable String va
         APPEND,
         /** Take out of a list value. */
         SUBTRACT
+    }
+
+    /** The values that these changes set or append. */
+    public static Map<String, String> values(List<ConfigChange> changes) {
+        Map<String, String> values = new HashMap<>();
+        for (ConfigChange change : changes) {
+            if (change.value != null
+                    && (change.operation == Operation.SET
+                            || change.operation == Operation.APPEND)) {
+                values.merge(change.name, change.value, String::concat);
+            }
+        }
+        return values;
     }
 
     /** For the audit line; without values, since unknown configs may hold secrets. */

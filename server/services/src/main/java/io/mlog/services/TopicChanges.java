@@ -7,6 +7,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.TreeSet;
 import java.util.concurrent.CompletableFuture;
+import java.util.function.Supplier;
 
 /**
  * The changes of a {@link TopicService} for one caller: each is refused at once, by an {@link
@@ -16,7 +17,11 @@ public record TopicChanges(TopicService topics, Caller caller) {
     public CompletableFuture<TopicImage> create(NewTopic topic, boolean validateOnly) {
         caller.requireClusterOrTopic(Operation.CREATE, topic.name());
         RegistryAccess.requireUsable(caller, topic);
-        return audited("create", topic.name(), validateOnly, topics.create(topic, validateOnly));
+        return audited(
+                "create",
+                topic.name(),
+                validateOnly,
+                creating(topic, () -> topics.create(topic, validateOnly)));
     }
 
     /**
@@ -39,7 +44,11 @@ public record TopicChanges(TopicService topics, Caller caller) {
     private CompletableFuture<TopicImage> createOnUse(String name) {
         caller.requireClusterOrTopic(Operation.CREATE, name);
         RegistryAccess.requireUsable(caller, NewTopic.withDefaults(name));
-        return audited("create on first use", name, false, topics.ensureExists(name));
+        return audited(
+                "create on first use",
+                name,
+                false,
+                creating(NewTopic.withDefaults(name), () -> topics.ensureExists(name)));
     }
 
     public CompletableFuture<?> delete(String name) {
@@ -54,7 +63,10 @@ public record TopicChanges(TopicService topics, Caller caller) {
                 "raise partitions to " + total,
                 name,
                 validateOnly,
-                topics.createPartitions(name, total, assignments, validateOnly));
+                topics.withinPart(
+                        caller.principal(),
+                        new NewTopic(name, total, -1, assignments, Map.of()),
+                        () -> topics.createPartitions(name, total, assignments, validateOnly)));
     }
 
     public CompletableFuture<TopicImage> alterConfigs(
@@ -64,7 +76,10 @@ public record TopicChanges(TopicService topics, Caller caller) {
                 ConfigChange.summary(changes),
                 name,
                 validateOnly,
-                topics.alterConfigs(name, changes, validateOnly));
+                configuring(
+                        name,
+                        ConfigChange.values(changes),
+                        () -> topics.alterConfigs(name, changes, validateOnly)));
     }
 
     public CompletableFuture<?> replaceConfigs(
@@ -74,7 +89,24 @@ public record TopicChanges(TopicService topics, Caller caller) {
                 "replace configs by " + new TreeSet<>(configs.keySet()),
                 name,
                 validateOnly,
-                topics.replaceConfigs(name, configs, validateOnly));
+                configuring(
+                        name, configs, () -> topics.replaceConfigs(name, configs, validateOnly)));
+    }
+
+    /** Clients rely on TOPIC_ALREADY_EXISTS, so no other error may replace it. */
+    private CompletableFuture<TopicImage> creating(
+            NewTopic topic, Supplier<CompletableFuture<TopicImage>> change) {
+        return topics.metadata().topic(topic.name()).isPresent()
+                ? change.get()
+                : topics.withinPart(caller.principal(), topic, change);
+    }
+
+    private CompletableFuture<TopicImage> configuring(
+            String name,
+            Map<String, String> configs,
+            Supplier<CompletableFuture<TopicImage>> change) {
+        return topics.withinPart(
+                caller.principal(), new NewTopic(name, 0, -1, List.of(), configs), change);
     }
 
     private <T> CompletableFuture<T> audited(

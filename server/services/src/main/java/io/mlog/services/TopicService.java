@@ -4,6 +4,7 @@ import io.mlog.core.metadata.image.MetadataImage;
 import io.mlog.core.metadata.image.TopicImage;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
+import java.util.function.Supplier;
 
 /**
  * Administration of topics. Changes go through the metadata log; their futures complete when this
@@ -53,6 +54,17 @@ public interface TopicService {
     /** Replaces a topic's configuration (Kafka's old AlterConfigs). */
     CompletableFuture<TopicImage> replaceConfigs(
             String topic, java.util.Map<String, String> configs, boolean validateOnly);
+
+    /**
+     * Makes a change unless it would take memory that is reserved for other users.
+     *
+     * @param wanted the topic's partitions after the change (0 for no change), and the configs that
+     *     it sets
+     */
+    default CompletableFuture<TopicImage> withinPart(
+            String principal, NewTopic wanted, Supplier<CompletableFuture<TopicImage>> change) {
+        return change.get();
+    }
 
     /** The changes as a client may make them; edges change topics only through this. */
     default TopicChanges by(Caller caller) {

@@ -36,6 +36,7 @@ public final class ClientTopics implements TopicService {
     private static final String COMPACT = "compact";
 
     private final TopicService topics;
+    private final MetadataReserve reserve;
     private final BooleanSupplier keepUnknownConfigs;
     private final Supplier<Optional<String>> schemasTopic;
 
@@ -47,11 +48,19 @@ public final class ClientTopics implements TopicService {
      */
     public ClientTopics(
             TopicService topics,
+            MetadataReserve reserve,
             BooleanSupplier keepUnknownConfigs,
             Supplier<Optional<String>> schemasTopic) {
         this.schemasTopic = schemasTopic;
         this.topics = topics;
+        this.reserve = reserve;
         this.keepUnknownConfigs = keepUnknownConfigs;
+    }
+
+    @Override
+    public CompletableFuture<TopicImage> withinPart(
+            String principal, NewTopic wanted, Supplier<CompletableFuture<TopicImage>> change) {
+        return reserve.topic(principal, wanted, change);
     }
 
     @Override

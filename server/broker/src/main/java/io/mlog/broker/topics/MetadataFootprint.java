@@ -1,6 +1,7 @@
 package io.mlog.broker.topics;
 
 import io.mlog.core.access.AccessImage;
+import io.mlog.core.metadata.image.ConfigOwner;
 import io.mlog.core.metadata.image.MetadataImage;
 import io.mlog.core.metadata.image.PartitionImage;
 import io.mlog.core.metadata.image.TopicImage;
@@ -45,20 +46,37 @@ record MetadataFootprint(long topicBytes, long configBytes, Map<Integer, Long> r
             topics += TOPIC_BYTES + nameBytes + (long) PARTITION_BYTES * topic.partitions().size();
             configs += configBytes(topic.configs());
             for (PartitionImage partition : topic.partitions()) {
-                long peers = partition.replicas().size() - 1L;
-                long each =
-                        REPLICA_BYTES + PEER_BYTES * peers + NAMES_OF_REPLICA * (long) nameBytes;
+                long each = replicaBytes(topic.name(), partition.replicas().size());
                 partition.replicas().forEach(broker -> replicas.merge(broker, each, Long::sum));
             }
         }
         for (var owner : image.configs().entrySet()) {
-            configs +=
-                    CONFIG_BYTES + textBytes(owner.getKey().name()) + configBytes(owner.getValue());
+            configs += ownerBytes(owner.getKey(), owner.getValue());
         }
         return new MetadataFootprint(topics, configs, replicas);
     }
 
-    private static long configBytes(Map<String, String> configs) {
+    /** What so many partitions add to a broker that gets {@code hosted} of their replicas. */
+    static long partitionBytes(String topic, long partitions, int replicationFactor, long hosted) {
+        return TOPIC_BYTES
+                + topic.length()
+                + PARTITION_BYTES * partitions
+                + hosted * replicaBytes(topic, replicationFactor);
+    }
+
+    private static long replicaBytes(String topic, int replicationFactor) {
+        return REPLICA_BYTES
+                + PEER_BYTES * (replicationFactor - 1L)
+                + NAMES_OF_REPLICA * (long) topic.length();
+    }
+
+    static long ownerBytes(ConfigOwner owner, Map<String, String> configs) {
+        return configs.isEmpty()
+                ? 0
+                : CONFIG_BYTES + textBytes(owner.name()) + configBytes(configs);
+    }
+
+    static long configBytes(Map<String, String> configs) {
         long bytes = 0;
         for (Map.Entry<String, String> config : configs.entrySet()) {
             bytes += CONFIG_BYTES + textBytes(config.getKey()) + textBytes(config.getValue());

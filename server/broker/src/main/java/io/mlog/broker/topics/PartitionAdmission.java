@@ -24,7 +24,7 @@ public final class PartitionAdmission implements CommandAdmission {
      * Configs and permissions may take this part of the share even when partitions have used all of
      * it: an operator must still be able to lower a retention or to grant a permission.
      */
-    private static final int CONFIG_RESERVE_DIVISOR = 10;
+    static final int CONFIG_RESERVE_DIVISOR = 10;
 
     private final int self;
     private final LongSupplier segmentBytes;

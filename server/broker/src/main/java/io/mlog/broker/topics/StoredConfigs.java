@@ -37,6 +37,7 @@ import java.util.function.Supplier;
 public final class StoredConfigs implements ConfigService {
     private static final int MOST_DEFAULT_REPLICAS = 3;
 
+    private final MetadataReserve reserve;
     private final int brokerId;
     private final MetadataLog log;
     private final LongFunction<CompletableFuture<MetadataImage>> actedOn;
@@ -49,12 +50,14 @@ public final class StoredConfigs implements ConfigService {
      * @param groups what groups can be configured with; made when it is first asked for
      */
     public StoredConfigs(
+            MetadataReserve reserve,
             int brokerId,
             MetadataLog log,
             LongFunction<CompletableFuture<MetadataImage>> actedOn,
             BrokerConfigs brokers,
             Supplier<GroupConfigTable> groups,
             Function<String, CompletableFuture<Set<String>>> topicsOfGroup) {
+        this.reserve = reserve;
         this.brokerId = brokerId;
         this.log = log;
         this.actedOn = actedOn;
@@ -106,7 +109,12 @@ public final class StoredConfigs implements ConfigService {
                 groups.get().check(after);
                 return new DeadLetterChange(caller, command, image, after)
                         .authorize(topicsOfGroup)
-                        .thenCompose(authorized -> submit(authorized, image, validateOnly));
+                        .thenCompose(authorized ->
+                                reserve.group(
+                                        caller.principal(),
+                                        owner,
+                                        ConfigChange.values(changes),
+                                        () -> submit(authorized, image, validateOnly)));
             }
         } catch (MlogException refusal) {
             return CompletableFuture.failedFuture(refusal);

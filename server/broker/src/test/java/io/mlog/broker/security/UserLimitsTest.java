@@ -7,11 +7,14 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import io.mlog.fixtures.Await;
 import io.mlog.protocol.FetchBatch;
 import io.mlog.protocol.InitProducer;
+import io.mlog.services.MemoryBudget;
+import io.mlog.services.MemoryKind;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import org.apache.kafka.common.message.ApiVersionsRequestData;
+import org.apache.kafka.common.message.CreateTopicsRequestData;
 import org.apache.kafka.common.message.DeleteTopicsRequestData;
 import org.apache.kafka.common.message.FetchRequestData;
 import org.apache.kafka.common.protocol.Errors;
@@ -24,6 +27,7 @@ import org.junit.jupiter.api.io.TempDir;
 /** One user fills a limit of a running broker, and another user is still served. */
 @Timeout(120)
 class UserLimitsTest {
+    private static final long HEAP_BYTES = 32 << 20;
     private static final int CONNECTIONS = 100;
     private static final int WAIT_MS = 30_000;
 
@@ -31,7 +35,7 @@ class UserLimitsTest {
     private final SecuredBroker broker;
 
     UserLimitsTest(@TempDir Path folder) throws Exception {
-        broker = new SecuredBroker(folder, 32 << 20, "max-connections=" + CONNECTIONS);
+        broker = new SecuredBroker(folder, HEAP_BYTES, "max-connections=" + CONNECTIONS);
     }
 
     @AfterEach
@@ -60,6 +64,23 @@ class UserLimitsTest {
         Wire other = kept(broker.plain());
         other.logIn("admin", SecuredBroker.password("admin"));
         assertThat(other.ask(new InitProducer.Request())).isInstanceOf(InitProducer.Response.class);
+    }
+
+    @Test
+    void oneUserCannotCreateThePartitionsThatAreReservedForOthers() throws Exception {
+        CreateTopicsRequestData request =
+                new CreateTopicsRequestData().setValidateOnly(true).setTimeoutMs(WAIT_MS);
+        long fitting = MemoryKind.PARTITIONS.shareOf(MemoryBudget.forHeap(HEAP_BYTES)) / 4250;
+        request.topics()
+                .add(
+                        new CreateTopicsRequestData.CreatableTopic()
+                                .setName("large")
+                                .setNumPartitions((int) fitting - 10)
+                                .setReplicationFactor((short) 1));
+
+        assertThat(certified().ask(request, 5).toString()).contains("has reached its part");
+        assertThat(kept(broker.plain()).ask(request, 5).errorCounts())
+                .containsOnlyKeys(Errors.NONE);
     }
 
     @Test

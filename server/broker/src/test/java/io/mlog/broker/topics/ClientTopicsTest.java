@@ -30,7 +30,12 @@ class ClientTopicsTest {
     private static final String INTERNAL = InternalTopics.CONSUMER_OFFSETS;
 
     private final List<String> done = new ArrayList<>();
-    private final ClientTopics topics = new ClientTopics(new Noted(), () -> true, Optional::empty);
+    private final ClientTopics topics =
+            new ClientTopics(
+                    new Noted(),
+                    new MetadataReserve(() -> MetadataImage.EMPTY, () -> 1, _ -> 0),
+                    () -> true,
+                    Optional::empty);
     private MetadataImage metadata = MetadataImage.EMPTY;
 
     @Test

@@ -195,6 +195,7 @@ class StoredConfigsTest {
                         stored,
                         AccessImage.EMPTY);
         return new StoredConfigs(
+                new MetadataReserve(() -> MetadataImage.EMPTY, () -> 1, _ -> 0),
                 1,
                 new Submitted(image),
                 index -> CompletableFuture.completedFuture(image),
