@@ -51,7 +51,7 @@ public interface Room {
 
     /**
      * As {@link #take}, for a library's memory outside the heap, of which it already has {@code
-     * heldBytes}. Never waits.
+     * heldBytes}.
      */
     default void takeOffHeap(long bytes, long heldBytes) {}
 

@@ -248,11 +248,20 @@ public final class MemoryBudget {
      * part of the collector's reserve.
      */
     long largestWorkBytes() {
+        return Math.min(totalBytes, freeForWorkBytes());
+    }
+
+    /** Whether all work together, including the leases of HTTP requests, fits into the heap. */
+    boolean hasRoomForWork() {
+        return excessBytes(MemoryKind.WORK) <= freeForWorkBytes();
+    }
+
+    private long freeForWorkBytes() {
         long free = totalBytes + totalBytes / 5;
         for (MemoryKind kind : MemoryKind.values()) {
             free -= kind.lends() ? usedBytes(kind) : 0;
         }
-        return Math.min(totalBytes, free);
+        return free;
     }
 
     /** Held by the one piece of work that exceeds the share. */

@@ -5,6 +5,7 @@ import io.mlog.model.MlogException;
 import io.mlog.records.Room;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.LockSupport;
+import java.util.function.BooleanSupplier;
 
 /**
  * The memory of one piece of short-lived work, drawn from {@link MemoryKind#WORK}. Used by one
@@ -12,21 +13,21 @@ import java.util.concurrent.locks.LockSupport;
  * for an event loop.
  *
  * <p>Work that does not fit into the share waits until it is the only such work, and may then use
- * the part of the heap that is free. That work never waits for other work again, so waiting cannot
- * deadlock.
+ * the part of the heap that is free. That work never waits for work within the share, so the two
+ * cannot deadlock.
  */
 public final class WorkMemory implements Room, AutoCloseable {
     /** Every thread may use this much without asking, so ordinary work touches no shared state. */
     private static final long FREE_BYTES = 2 << 20;
 
     private static final long MAX_LOAN_WAIT_MS = 2_000;
-    private static final long LOAN_CHECK_MS = 5;
+    private static final long CHECK_MS = 5;
 
     private final MemoryBudget budget;
     private final long waitMs;
     private long takenBytes;
     private long countedBytes;
-    private long loanWaitMs;
+    private boolean loansAreLate;
     private boolean oversized;
 
     /**
@@ -63,22 +64,36 @@ public final class WorkMemory implements Room, AutoCloseable {
         }
         countedBytes = needed;
         if (oversized) {
-            awaitLoans();
+            // This wait is short and may end in vain, because a borrower may need this thread to
+            // evict.
+            loansAreLate =
+                    loansAreLate
+                            || !await(
+                                    Math.min(waitMs, MAX_LOAN_WAIT_MS),
+                                    () -> !budget.recallLoans());
+            if (!await(
+                    waitMs, () -> needed > budget.largestWorkBytes() || budget.hasRoomForWork())) {
+                throw busy();
+            }
         }
     }
 
-    /** The wait is short and cannot fail, because a borrower may need this thread to evict. */
-    private void awaitLoans() {
-        while (loanWaitMs < Math.min(waitMs, MAX_LOAN_WAIT_MS) && budget.recallLoans()) {
-            LockSupport.parkNanos(TimeUnit.MILLISECONDS.toNanos(LOAN_CHECK_MS));
-            loanWaitMs += LOAN_CHECK_MS;
+    private static boolean await(long limitMs, BooleanSupplier condition) {
+        for (long waitedMs = 0; !condition.getAsBoolean(); waitedMs += CHECK_MS) {
+            if (waitedMs >= limitMs || Thread.currentThread().isInterrupted()) {
+                return false;
+            }
+            LockSupport.parkNanos(TimeUnit.MILLISECONDS.toNanos(CHECK_MS));
         }
+        return true;
     }
 
     @Override
     public void takeOffHeap(long bytes, long heldBytes) {
-        if (!budget.buffers().tryReserve(bytes)) {
-            throw budget.buffers().shortage("decompressing the batch", heldBytes + bytes);
+        BufferMemory buffers = budget.buffers();
+        if (heldBytes + bytes > buffers.largestBytes()
+                || !await(waitMs, () -> buffers.tryReserve(bytes))) {
+            throw buffers.shortage("decompressing the batch", heldBytes + bytes);
         }
     }
 
@@ -95,13 +110,16 @@ public final class WorkMemory implements Room, AutoCloseable {
             Thread.currentThread().interrupt();
         }
         if (!oversized) {
-            throw new MlogException(
-                    ErrorCode.REQUEST_TIMED_OUT,
-                    "other requests are using the %d bytes of memory for %s: retry, or raise MLOG_HEAP"
-                            .formatted(
-                                    budget.shareBytes(MemoryKind.WORK),
-                                    MemoryKind.WORK.description()));
+            throw busy();
         }
+    }
+
+    private MlogException busy() {
+        return new MlogException(
+                ErrorCode.REQUEST_TIMED_OUT,
+                "other requests are using the %d bytes of memory for %s: retry, or raise MLOG_HEAP"
+                        .formatted(
+                                budget.shareBytes(MemoryKind.WORK), MemoryKind.WORK.description()));
     }
 
     /** The bytes can be taken again by this work; other work gets them at its end. */

@@ -76,6 +76,20 @@ final class BorrowingTest {
         }
     }
 
+    @Test
+    void largeWorkDoesNotStartBesideALargeLease() {
+        MemoryQueue.Lease lease = new MemoryQueue(budget, MemoryKind.WORK, 10).request(500 * MB);
+        try (WorkMemory work = new WorkMemory(budget, 0)) {
+            assertThatThrownBy(() -> work.take(900 * MB)).hasMessageContaining("retry");
+        }
+        lease.close();
+
+        try (WorkMemory work = new WorkMemory(budget, 0)) {
+            work.take(900 * MB);
+        }
+        assertThat(budget.usedBytes(MemoryKind.WORK)).isZero();
+    }
+
     private static void register(MemoryBudget budget, MemoryKind kind) {
         budget.onShortage(
                 kind, () -> budget.add(kind, budget.limitBytes(kind) - budget.usedBytes(kind)));
