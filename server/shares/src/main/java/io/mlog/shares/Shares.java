@@ -13,6 +13,7 @@ import io.mlog.services.AcquiredRecords;
 import io.mlog.services.DeliveryStatus;
 import io.mlog.services.Feature;
 import io.mlog.services.FindingReport;
+import io.mlog.services.MemoryKind;
 import io.mlog.services.ShareFetchCommand;
 import io.mlog.services.ShareService;
 import io.mlog.services.WaitingFetch;
@@ -83,6 +84,7 @@ public final class Shares implements ShareService, ShareStorage, Feature {
                         client,
                         new DeadLetterTopics(broker, leaders, deadLetterWorkers),
                         owner);
+        broker.memory().onShortage(MemoryKind.SHARE_GROUPS, deliveries::returnMemory);
     }
 
     @Override

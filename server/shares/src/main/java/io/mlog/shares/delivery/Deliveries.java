@@ -4,6 +4,7 @@ import io.mlog.core.metadata.image.MetadataImage;
 import io.mlog.metrics.Samples;
 import io.mlog.model.ErrorCode;
 import io.mlog.model.MlogException;
+import io.mlog.model.Principals;
 import io.mlog.model.TopicPartition;
 import io.mlog.services.Acknowledgement;
 import io.mlog.services.AcquiredRecords;
@@ -17,16 +18,12 @@ import io.mlog.shares.deadletter.DeadLetterWriter;
 import io.mlog.shares.state.StateKey;
 import io.mlog.shares.state.StateStore;
 import java.util.ArrayList;
-import java.util.HashMap;
 import java.util.LinkedHashSet;
 import java.util.List;
-import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /**
  * All partitions that this broker has loaded for share groups. A partition is loaded by its first
@@ -42,14 +39,9 @@ public final class Deliveries {
     /** How long a member's first fetch waits for the check that the offsets were not reset. */
     private static final long CHECK_MS = 1_000;
 
-    private static final long WARN_EVERY_MS = 60_000;
-    private static final Logger LOG = LoggerFactory.getLogger(Deliveries.class);
-
     private final DeliveryContext context;
-    private final Map<StateKey, GroupPartition> loaded = new HashMap<>();
+    private final LoadedPartitions loaded;
     private boolean ticking;
-    private long lastEvictionMs = Long.MIN_VALUE;
-    private long lastWarningMs = Long.MIN_VALUE;
     private boolean closed;
 
     /**
@@ -68,6 +60,7 @@ public final class Deliveries {
                         new DeliveryMemory(broker.memory()),
                         new DeliveryTotals(),
                         new MissedRecords(broker));
+        loaded = new LoadedPartitions(context);
     }
 
     /** See {@link ShareService#fetch}. */
@@ -130,11 +123,14 @@ public final class Deliveries {
         for (TopicPartition name : new LinkedHashSet<>(command.partitions())) {
             try {
                 checkMemberId(command.memberId());
-                GroupPartition partition = open(lead(command.group(), name));
+                GroupPartition partition = open(lead(command.group(), name), command.principal());
                 partition.add(fetch);
                 usable.add(partition);
             } catch (MlogException e) {
-                errors.add(AcquiredRecords.failed(name, e.code(), e.reason()));
+                // A partition that waits for its turn returns no records meanwhile.
+                if (e.code() != ErrorCode.POLICY_VIOLATION || !loaded.takeTurns()) {
+                    errors.add(AcquiredRecords.failed(name, e.code(), e.reason()));
+                }
             }
         }
         fetch.start(usable, errors);
@@ -182,7 +178,7 @@ public final class Deliveries {
         }
         return onOwner(response -> {
             boolean found = false;
-            for (GroupPartition each : all()) {
+            for (GroupPartition each : loaded.all()) {
                 RecordStates states =
                         each.lead().key().group().equals(group) ? each.states() : null;
                 found |= states != null && states.unreadable().giveUp();
@@ -211,7 +207,9 @@ public final class Deliveries {
     public CompletableFuture<DeliveryStatus> status(String group, TopicPartition name) {
         return this.<Lead>onOwner(response -> response.complete(lead(group, name)))
                 .thenComposeAsync(this::requireStartOffset, context.owner())
-                .thenComposeAsync(_ -> open(lead(group, name)).loaded(), context.owner())
+                .thenComposeAsync(
+                        _ -> open(lead(group, name), Principals.ANONYMOUS).loaded(),
+                        context.owner())
                 .thenApplyAsync(
                         states -> states.status(context.broker().records().summary(name)),
                         context.owner());
@@ -272,39 +270,18 @@ public final class Deliveries {
         return null;
     }
 
-    private GroupPartition open(Lead lead) {
+    private GroupPartition open(Lead lead, String principal) {
         GroupPartition partition = find(lead);
         if (partition == null) {
-            partition = new GroupPartition(context, lead, admit(lead), this::forget);
-            loaded.put(lead.key(), partition);
-            context.totals().partitions.set(loaded.size());
+            partition = loaded.load(lead, principal);
             keepTicking();
         }
         return partition;
     }
 
-    private DeliveryMemory.Account admit(Lead lead) {
-        DeliveryMemory.Account memory = context.memory().open(lead.key().group());
-        if (memory == null && context.nowMs() > lastEvictionMs + TICK_MS) {
-            lastEvictionMs = context.nowMs();
-            dropIdle(0);
-            memory = context.memory().open(lead.key().group());
-        }
-        if (memory == null) {
-            String reason = context.memory().rejection(lead.toString());
-            // Kafka's client shows only the error code.
-            if (context.nowMs() > lastWarningMs + WARN_EVERY_MS) {
-                lastWarningMs = context.nowMs();
-                LOG.warn("{}", reason);
-            }
-            throw new MlogException(ErrorCode.POLICY_VIOLATION, reason);
-        }
-        return memory;
-    }
-
-    private void forget(GroupPartition partition) {
-        loaded.remove(partition.lead().key(), partition);
-        context.totals().partitions.set(loaded.size());
+    /** Returns borrowed memory. */
+    public void returnMemory() {
+        context.owner().execute(loaded::shrink);
     }
 
     private void keepTicking() {
@@ -316,19 +293,9 @@ public final class Deliveries {
 
     private void tick() {
         ticking = false;
-        all().forEach(GroupPartition::tick);
-        dropIdle(IDLE_MS);
+        loaded.all().forEach(GroupPartition::tick);
+        loaded.dropIdle(IDLE_MS);
         keepTicking();
-    }
-
-    private void dropIdle(long forMs) {
-        all().stream()
-                .filter(partition -> partition.isIdle(forMs))
-                .forEach(partition -> partition.close(notLeader(partition.lead() + " was idle")));
-    }
-
-    private List<GroupPartition> all() {
-        return List.copyOf(loaded.values());
     }
 
     /** Follows leaderships and group configs. */
@@ -336,7 +303,7 @@ public final class Deliveries {
         context.owner()
                 .execute(() -> {
                     MetadataImage image = context.broker().image();
-                    all().forEach(partition -> follow(partition, image));
+                    loaded.all().forEach(partition -> follow(partition, image));
                     context.missed().store();
                 });
     }
@@ -367,7 +334,7 @@ public final class Deliveries {
     public CompletableFuture<Void> close() {
         return onOwner(response -> {
             closed = true;
-            all().forEach(partition -> partition.close(stopping()));
+            loaded.all().forEach(partition -> partition.close(stopping()));
             context.owner().execute(() -> response.complete(null));
         });
     }

@@ -6,8 +6,9 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * The memory of loaded partitions and their records in flight. It may use what the stored state and
- * the share sessions leave of {@link MemoryKind#SHARE_GROUPS}. Records are counted as if each were
- * acknowledged singly, because an acknowledgement cannot be rejected.
+ * the share sessions leave of {@link MemoryKind#SHARE_GROUPS}, and what that kind can borrow.
+ * Records are counted as if each were acknowledged singly, because an acknowledgement cannot be
+ * rejected.
  */
 final class DeliveryMemory {
     /** A record's state, its lock, and its part of a state write. */
@@ -19,24 +20,35 @@ final class DeliveryMemory {
     private static final int PARTITION_BYTES = 2_500 + PREPAID_RECORDS * RECORD_BYTES;
     private static final int COPIES_OF_NAME = 4;
 
-    /** Records may fill the share up to here, which leaves room for other groups to start. */
+    /** Records may fill the limit up to here, which leaves room for other groups to start. */
     private static final int PERCENT_FOR_RECORDS = 75;
 
     private final MemoryBudget budget;
 
     DeliveryMemory(MemoryBudget budget) {
         this.budget = budget;
+        // Records in flight stop at 75 %, so only too many partitions cause a finding.
+        budget.measureState(
+                MemoryKind.SHARE_GROUPS,
+                () ->
+                        (double) budget.usedBytes(MemoryKind.SHARE_GROUPS)
+                                / budget.limitBytes(MemoryKind.SHARE_GROUPS));
+    }
+
+    /** Whether borrowed memory has to be returned. */
+    boolean exceedsLimit() {
+        return budget.exceedsLimit(MemoryKind.SHARE_GROUPS);
     }
 
     /** Counts a new partition; null if it does not fit. */
     @Nullable Account open(String group) {
         long bytes = PARTITION_BYTES + (long) COPIES_OF_NAME * group.length();
-        return budget.addWithinShare(MemoryKind.SHARE_GROUPS, bytes) ? new Account(bytes) : null;
+        return budget.tryAdd(MemoryKind.SHARE_GROUPS, bytes) ? new Account(bytes) : null;
     }
 
     String rejection(String what) {
         return MemoryBudget.rejection(
-                MemoryKind.SHARE_GROUPS, what, budget.shareBytes(MemoryKind.SHARE_GROUPS));
+                MemoryKind.SHARE_GROUPS, what, budget.limitBytes(MemoryKind.SHARE_GROUPS));
     }
 
     /** The memory of one group in one partition. */
@@ -55,7 +67,7 @@ final class DeliveryMemory {
         /** How many more records may be in flight. */
         long room() {
             long free =
-                    budget.shareBytes(MemoryKind.SHARE_GROUPS) / 100 * PERCENT_FOR_RECORDS
+                    budget.limitBytes(MemoryKind.SHARE_GROUPS) / 100 * PERCENT_FOR_RECORDS
                             - budget.usedBytes(MemoryKind.SHARE_GROUPS);
             // Each takes half of what is left, so that no partition takes everything.
             return Math.max(0, PREPAID_RECORDS - records) + Math.max(0, free / recordBytes / 2);

@@ -411,10 +411,12 @@ final class GroupPartition {
 
     /** Whether closing loses nothing, and no request has come for that time. */
     boolean isIdle(long forMs) {
-        return waiters.isEmpty()
-                && states != null
-                && states.isAtRest()
-                && context.nowMs() - usedMs >= forMs;
+        return waiters.isEmpty() && isAtRest() && context.nowMs() - usedMs >= forMs;
+    }
+
+    /** Whether closing loses no lock and no write. */
+    boolean isAtRest() {
+        return states != null && states.isAtRest();
     }
 
     /** Runs a step in Kafka's code. After a failure the state is read from the store again. */

@@ -41,6 +41,15 @@ final class StateLedger {
     StateLedger(MemoryBudget budget, IntSupplier brokers) {
         this.budget = budget;
         this.brokers = brokers;
+        budget.measureState(MemoryKind.SHARE_GROUPS, this::fullness);
+    }
+
+    private synchronized double fullness() {
+        return (double) rangeBytes / Math.max(1, ordinaryLimitBytes());
+    }
+
+    private long ordinaryLimitBytes() {
+        return limitBytes() / 4 * 3;
     }
 
     /** The ranges of one or more records, which are gone when the start offset has passed them. */
@@ -172,7 +181,7 @@ final class StateLedger {
         if (account == null || added == 0 || account.ranges() + added <= PREPAID_RANGES) {
             return true;
         }
-        long limit = finishesFirst(write) ? limitBytes() : limitBytes() / 4 * 3;
+        long limit = finishesFirst(write) ? limitBytes() : ordinaryLimitBytes();
         return rangeBytes + (long) added * RANGE_BYTES <= limit;
     }
 

@@ -103,8 +103,7 @@ class DeliveryLimitsTest extends DeliveryScene {
     void aNewPartitionEvictsAnIdleOneButNotOneWithLocks() {
         log.append(1);
         fetch("a");
-        long others = broker.memory.shareBytes(MemoryKind.SHARE_GROUPS) - broker.usedBytes();
-        broker.memory.add(MemoryKind.SHARE_GROUPS, others);
+        long others = fillShare();
         store.initialize(new StateKey("h", KEY.topicId(), 0), 0);
         Fetch rejected = new Fetch();
         Fetch admitted = new Fetch();
@@ -120,6 +119,68 @@ class DeliveryLimitsTest extends DeliveryScene {
         steps.pass(1_000);
         assertThat(admitted.start("b").result).isEqualTo("0-0");
         broker.memory.add(MemoryKind.SHARE_GROUPS, -others);
+    }
+
+    @Test
+    void waitingGroupsThatDoNotFitTogetherTakeTurns() {
+        log.append(1);
+        fetch("a");
+        acknowledged("a", 0, 0, ACCEPT);
+        Fetch first = waiting().start("a");
+        steps.pass(1_000);
+        long others = fillShare();
+
+        assertThat(ofGroup("h", "User:ann").result).isEmpty();
+        assertThat(broker.memory.stateFullness(MemoryKind.SHARE_GROUPS)).isOne();
+        steps.pass(LoadedPartitions.TURN_MS);
+
+        assertThat(ofGroup("h", "User:ann").result).isEqualTo("0-0");
+        assertThat(first.result).isEqualTo("NOT_LEADER");
+        broker.memory.add(MemoryKind.SHARE_GROUPS, -others);
+    }
+
+    @Test
+    void aUserWhoHasLocksInAllLoadedPartitionsGivesWayToAnother() {
+        log.append(1);
+        ofGroup("h", "User:ann");
+        ofGroup("i", "User:ann");
+        long others = fillShare();
+
+        assertThat(ofGroup("j", "User:ann").result).isEqualTo("POLICY_VIOLATION");
+        assertThat(ofGroup("k", "User:bob").result).isEqualTo("0-0");
+        assertThat(ofGroup("l", "User:bob").result).isEqualTo("POLICY_VIOLATION");
+        broker.memory.add(MemoryKind.SHARE_GROUPS, -others);
+    }
+
+    @Test
+    void returningBorrowedMemoryLosesNoRecordAndNoAcknowledgement() {
+        broker.memory.onShortage(MemoryKind.SHARE_GROUPS, deliveries::returnMemory);
+        long others = fillShare();
+        log.append(100);
+        assertThat(fetch("a")).isEqualTo("0-99");
+        acknowledged("a", 0, 9, ACCEPT);
+
+        broker.memory.add(MemoryKind.GROUPS, broker.memory.totalBytes());
+        steps.run();
+
+        assertThat(broker.memory.usedBytes(MemoryKind.SHARE_GROUPS)).isEqualTo(others);
+        broker.memory.add(MemoryKind.GROUPS, -broker.memory.totalBytes());
+        assertThat(fetch("b")).isEqualTo("10-99");
+        broker.memory.add(MemoryKind.SHARE_GROUPS, -others);
+    }
+
+    private long fillShare() {
+        long others = broker.memory.shareBytes(MemoryKind.SHARE_GROUPS) - broker.usedBytes();
+        broker.memory.add(MemoryKind.SHARE_GROUPS, others);
+        return others;
+    }
+
+    private Fetch ofGroup(String group, String principal) {
+        store.initialize(new StateKey(group, KEY.topicId(), 0), 0);
+        Fetch fetch = new Fetch();
+        fetch.group = group;
+        fetch.principal = principal;
+        return fetch.start("member");
     }
 
     @Test
