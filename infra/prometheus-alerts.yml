@@ -75,7 +75,7 @@ groups:
           description: "Run 'mlog why partition {{ $labels.topic }}-{{ $labels.partition }}' to identify the transaction."
           runbook: "docs/operations/alerts.md#mlogtransactionholdsreaders"
       - alert: MlogMemoryNearLimit
-        expr: mlog_memory_usage_ratio > 0.8 unless mlog_memory_usage_ratio{kind=~"compaction|schemas"}
+        expr: mlog_memory_usage_ratio{kind!~"compaction|fetch_sessions|history|remote_indexes"} > 0.8
         for: 5m
         labels: {severity: warning}
         annotations:

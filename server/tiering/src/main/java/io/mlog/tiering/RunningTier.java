@@ -23,6 +23,7 @@ import io.mlog.tiering.write.UploadSchedule;
 import io.mlog.tiering.write.Uploader;
 import java.io.IOException;
 import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.function.LongSupplier;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -56,7 +57,7 @@ final class RunningTier {
             MetadataLog log,
             RemotePointers pointers) {
         TieringContext.Threads threads = context.threads();
-        long heapBytes = context.memory().shareBytes(MemoryKind.REMOTE_INDEXES) / 2;
+        LongSupplier heapBytes = () -> context.memory().limitBytes(MemoryKind.REMOTE_INDEXES) / 2;
         this.settings = settings;
         this.context = context;
         this.pointers = pointers;
@@ -122,6 +123,8 @@ final class RunningTier {
     void start() {
         context.memory()
                 .measure(MemoryKind.REMOTE_INDEXES, () -> index.heapBytes() + cache.heapBytes());
+        // The cache of chunks shrinks on its timer.
+        context.memory().onShortage(MemoryKind.REMOTE_INDEXES, index::shrink);
         context.threads().downloads().execute(this::prepareCache);
         long stateMs = Math.min(settings.uploadMs(), TierPolicy.STATE_UPLOAD_MS);
         long tickMs = Math.clamp(stateMs / 10, LEAST_TICK_MS, MOST_TICK_MS);

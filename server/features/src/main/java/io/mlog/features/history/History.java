@@ -12,6 +12,7 @@ import io.mlog.services.Caller;
 import io.mlog.services.Feature;
 import io.mlog.services.GroupService;
 import io.mlog.services.HistoryService;
+import io.mlog.services.MemoryKind;
 import io.mlog.services.Workers.OnFailure;
 import java.time.InstantSource;
 import java.util.ArrayList;
@@ -111,8 +112,17 @@ public final class History implements HistoryService, Feature {
     private Sampler sampler() {
         if (sampler == null) {
             sampler = new Sampler(sources, startedMs);
+            sources.broker().memory().onShortage(MemoryKind.HISTORY, this::returnMemory);
         }
         return sampler;
+    }
+
+    private void returnMemory() {
+        try {
+            thread.execute(() -> sampler().shrink());
+        } catch (RejectedExecutionException busy) {
+            // The next sample evicts too.
+        }
     }
 
     @Override

@@ -70,6 +70,12 @@ final class Sampler {
                         && !key.name().isEmpty()
                         && image.topic(key.name()).isEmpty());
         store.expire();
+        shrink();
+    }
+
+    /** Returns borrowed memory. */
+    void shrink() {
+        store.shrink();
     }
 
     Timeline read(Selection selection, Caller caller) {

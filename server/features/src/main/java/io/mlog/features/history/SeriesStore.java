@@ -7,18 +7,19 @@ import io.mlog.services.HistoryService.Timeline;
 import io.mlog.services.MemoryBudget;
 import io.mlog.services.MemoryKind;
 import java.util.ArrayList;
-import java.util.Iterator;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Optional;
 import java.util.function.Predicate;
 import java.util.stream.LongStream;
 
 /**
  * The series of one broker, within the memory for {@link MemoryKind#HISTORY}. A series is created
  * by its first measurement that is not blank. When memory is short, series that have stopped
- * changing are evicted, and then new ones are not recorded. One thread.
+ * changing are evicted, and then new ones are not recorded. Topics and groups can each claim half
+ * of the memory. One thread.
  */
 final class SeriesStore {
     /** Two rings with their objects, the key and the map entry. */
@@ -36,6 +37,7 @@ final class SeriesStore {
     private final Map<Key, Series> all = new LinkedHashMap<>();
 
     private Series coveredMs = new Series(0);
+    private long groupBytes;
     private long sinceMs;
     private long atMs;
     private long rejectedMs = Long.MIN_VALUE;
@@ -104,10 +106,11 @@ final class SeriesStore {
         }
         long bytes = SERIES_BYTES + 2L * key.name.length() + 8L * topics.size();
         if (!reserve(key, bytes - series.bytes)) {
-            memory.add(MemoryKind.HISTORY, -series.bytes);
+            release(key, series);
             rejectedMs = atMs;
             return;
         }
+        groupBytes += key.metric.isOfGroup() ? bytes - series.bytes : 0;
         series.bytes = bytes;
         series.topics = topics;
         series.writtenMs = atMs;
@@ -130,21 +133,58 @@ final class SeriesStore {
 
     /** The broker's few totals are always recorded. */
     private boolean reserve(Key key, long bytes) {
-        if (bytes <= 0 || (key.name.isEmpty() && !key.metric.isOfGroup())) {
+        if (bytes <= 0 || isTotal(key)) {
             memory.add(MemoryKind.HISTORY, bytes);
             return true;
         }
-        Iterator<Series> oldestFirst = all.values().iterator();
-        while (!memory.addWithinShare(MemoryKind.HISTORY, bytes)) {
-            Series oldest = oldestFirst.hasNext() ? oldestFirst.next() : null;
-            if (oldest == null || oldest.writtenMs > atMs - IDLE_MS) {
+        boolean ofGroup = key.metric.isOfGroup();
+        while (!memory.tryAdd(MemoryKind.HISTORY, bytes)) {
+            boolean belowHalf = bytesOf(ofGroup) + bytes + SERIES_BYTES < bytesOf(!ofGroup);
+            if (!evictIdle() && !(belowHalf && evictOldest(!ofGroup))) {
                 return false;
             }
-            oldestFirst.remove();
-            memory.add(MemoryKind.HISTORY, -oldest.bytes);
-            rejectedMs = atMs;
         }
         return true;
+    }
+
+    /** Evicts until the history is within its limit. */
+    void shrink() {
+        boolean evicted = true;
+        while (evicted && memory.exceedsLimit(MemoryKind.HISTORY)) {
+            evicted = evictIdle() || evictOldest(bytesOf(true) > bytesOf(false));
+        }
+    }
+
+    private static boolean isTotal(Key key) {
+        return key.name.isEmpty() && !key.metric.isOfGroup();
+    }
+
+    private long bytesOf(boolean groups) {
+        return groups ? groupBytes : memory.usedBytes(MemoryKind.HISTORY) - groupBytes;
+    }
+
+    private boolean evictIdle() {
+        return !all.isEmpty()
+                && all.values().iterator().next().writtenMs <= atMs - IDLE_MS
+                && evictFirst(_ -> true);
+    }
+
+    private boolean evictOldest(boolean ofGroup) {
+        return evictFirst(key -> key.metric.isOfGroup() == ofGroup && !isTotal(key));
+    }
+
+    private boolean evictFirst(Predicate<Key> wanted) {
+        Optional<Key> first = all.keySet().stream().filter(wanted).findFirst();
+        first.ifPresent(key -> {
+            release(key, Objects.requireNonNull(all.remove(key)));
+            rejectedMs = atMs;
+        });
+        return first.isPresent();
+    }
+
+    private void release(Key key, Series series) {
+        memory.add(MemoryKind.HISTORY, -series.bytes);
+        groupBytes -= key.metric.isOfGroup() ? series.bytes : 0;
     }
 
     /** Frees the series that have no value within the last day. */
@@ -157,7 +197,7 @@ final class SeriesStore {
         for (var entries = all.entrySet().iterator(); entries.hasNext(); ) {
             Map.Entry<Key, Series> entry = entries.next();
             if (unwanted.test(entry.getKey())) {
-                memory.add(MemoryKind.HISTORY, -entry.getValue().bytes);
+                release(entry.getKey(), entry.getValue());
                 entries.remove();
             }
         }

@@ -76,6 +76,25 @@ class SeriesStoreTest {
     }
 
     @Test
+    void activeTopicsLeaveRoomForAGroupAndReturnWhatTheyHaveBorrowed() {
+        memory.onShortage(MemoryKind.HISTORY, store::shrink);
+        for (int sample = 0; sample < 2; sample++) {
+            interval(sample);
+            for (int topic = 0; topic < 1000; topic++) {
+                store.record(new SeriesStore.Key(Metric.SIZE, "topic-" + topic), 1);
+            }
+            store.record(LAG, 7 + sample);
+        }
+        long share = memory.shareBytes(MemoryKind.HISTORY);
+        assertThat(memory.usedBytes(MemoryKind.HISTORY)).isGreaterThan(10 * share);
+
+        memory.add(MemoryKind.PARTITIONS, memory.totalBytes());
+
+        assertThat(memory.usedBytes(MemoryKind.HISTORY)).isBetween(share / 2, share);
+        assertThat(values(Period.HOUR, LAG)).endsWith(7L, 8L);
+    }
+
+    @Test
     void manyGroupsStayWithinTheShareAndDisplaceOnlyIdleSeries() {
         interval(0);
         store.record(LAG, 7);

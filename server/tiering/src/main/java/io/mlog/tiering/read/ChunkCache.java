@@ -16,6 +16,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.TreeMap;
+import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.LongSupplier;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -49,14 +50,14 @@ public final class ChunkCache {
     private static final int ABORTED_BYTES = 48;
 
     private final Disk disk;
-    private final long mostHeapBytes;
+    private final LongSupplier mostHeapBytes;
     private final Timer timer;
     private final Map<TopicIdPartition, TreeMap<Long, Entry>> byOffset = new HashMap<>();
     private final Set<Entry> leastRecentFirst = new LinkedHashSet<>();
     private final Object preparing = new Object();
     private boolean prepared; // guarded by preparing
     private long bytes;
-    private long heapBytes;
+    private final AtomicLong heapBytes = new AtomicLong();
     private long files;
 
     /**
@@ -112,7 +113,7 @@ public final class ChunkCache {
         }
     }
 
-    public ChunkCache(Disk disk, long mostHeapBytes, Timer timer) {
+    public ChunkCache(Disk disk, LongSupplier mostHeapBytes, Timer timer) {
         this.disk = disk;
         this.mostHeapBytes = mostHeapBytes;
         this.timer = timer;
@@ -122,8 +123,8 @@ public final class ChunkCache {
         return bytes;
     }
 
-    public synchronized long heapBytes() {
-        return heapBytes;
+    public long heapBytes() {
+        return heapBytes.get();
     }
 
     /** The chunk that contains the offset; null if there is none. */
@@ -195,7 +196,7 @@ public final class ChunkCache {
                 return null;
             }
             bytes += chunk.bytes();
-            heapBytes += entry.heapBytes();
+            heapBytes.addAndGet(entry.heapBytes());
             TreeMap<Long, Entry> chunks =
                     byOffset.computeIfAbsent(partition, id -> new TreeMap<>());
             // A chunk of a merged object covers earlier chunks, which would hide its later offsets.
@@ -239,7 +240,7 @@ public final class ChunkCache {
         }
         return (neededBytes == 0 && divisor == 1)
                 || (neededBytes + wanted.chunk.bytes() <= capacity() / divisor
-                        && neededHeap + wanted.heapBytes() <= mostHeapBytes / divisor);
+                        && neededHeap + wanted.heapBytes() <= mostHeapBytes.getAsLong() / divisor);
     }
 
     private long capacity() {
@@ -291,7 +292,7 @@ public final class ChunkCache {
         }
     }
 
-    /** Gives space back to a disk that fills up. Blocks on the disk. */
+    /** Returns borrowed memory, and space on a disk that fills up. Blocks on the disk. */
     public void shrink() {
         List<Entry> evicted;
         synchronized (this) {
@@ -303,10 +304,11 @@ public final class ChunkCache {
     private List<Entry> evict(boolean urgent) {
         List<Entry> evicted = new ArrayList<>();
         long capacity = capacity();
+        long heapLimit = mostHeapBytes.getAsLong();
         long nowMs = timer.nowMs();
         for (Iterator<Entry> all = leastRecentFirst.iterator(); all.hasNext(); ) {
             Entry each = all.next();
-            boolean tooMuch = bytes > capacity || heapBytes > mostHeapBytes;
+            boolean tooMuch = bytes > capacity || heapBytes() > heapLimit;
             if (each.pins == 0
                     && (each.broken || (tooMuch && (urgent || each.keptUntilMs <= nowMs)))) {
                 all.remove();
@@ -319,7 +321,7 @@ public final class ChunkCache {
 
     private void forget(Entry entry) {
         bytes -= entry.chunk.bytes();
-        heapBytes -= entry.heapBytes();
+        heapBytes.addAndGet(-entry.heapBytes());
         unlist(entry);
     }
 

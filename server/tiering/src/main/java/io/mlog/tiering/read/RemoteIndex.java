@@ -13,6 +13,7 @@ import java.util.Iterator;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Optional;
+import java.util.function.LongSupplier;
 import java.util.function.ToLongFunction;
 import org.jspecify.annotations.Nullable;
 
@@ -26,10 +27,10 @@ public final class RemoteIndex {
     private static final int ENTRY_BYTES = 500;
 
     private final RemoteObjects objects;
-    private final long mostBytes;
+    private final LongSupplier limitBytes;
     private final LinkedHashMap<String, Kept> kept =
             new LinkedHashMap<>(16, 0.75f, true); // guarded by this
-    private long bytes; // guarded by this
+    private volatile long bytes; // changed under the monitor
 
     private record Kept(Object value, long bytes) {}
 
@@ -44,12 +45,12 @@ public final class RemoteIndex {
         @Nullable T in(Extent object) throws IOException;
     }
 
-    public RemoteIndex(RemoteObjects objects, long mostBytes) {
+    public RemoteIndex(RemoteObjects objects, LongSupplier limitBytes) {
         this.objects = objects;
-        this.mostBytes = mostBytes;
+        this.limitBytes = limitBytes;
     }
 
-    public synchronized long heapBytes() {
+    public long heapBytes() {
         return bytes;
     }
 
@@ -208,10 +209,16 @@ public final class RemoteIndex {
     }
 
     private synchronized void keep(String key, Kept entry) {
-        if (entry.bytes > mostBytes || kept.putIfAbsent(key, entry) != null) {
+        if (entry.bytes > limitBytes.getAsLong() || kept.putIfAbsent(key, entry) != null) {
             return;
         }
         bytes += entry.bytes;
+        shrink();
+    }
+
+    /** Evicts until the index is within its limit. */
+    public synchronized void shrink() {
+        long mostBytes = limitBytes.getAsLong();
         for (Iterator<Kept> oldest = kept.values().iterator(); bytes > mostBytes; oldest.remove()) {
             bytes -= oldest.next().bytes;
         }

@@ -135,7 +135,11 @@ final class RestoredLog {
             RemoteObjects ofSource =
                     new RemoteObjects(
                             context.objects()::store, source, context.objects().buffers());
-            new WholeLog(ofSource, new RemoteIndex(ofSource, INDEX_BYTES), context.memory(), id)
+            new WholeLog(
+                            ofSource,
+                            new RemoteIndex(ofSource, () -> INDEX_BYTES),
+                            context.memory(),
+                            id)
                     .download(remote, batches -> note(batches, ids));
         }
         return ids;
