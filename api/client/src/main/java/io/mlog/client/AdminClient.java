@@ -63,6 +63,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.OptionalInt;
 import java.util.OptionalLong;
+import java.util.function.IntConsumer;
 import java.util.function.UnaryOperator;
 import java.util.random.RandomGenerator;
 import java.util.stream.Stream;
@@ -112,13 +113,26 @@ public final class AdminClient implements AutoCloseable {
      *     I/O thread
      */
     public static AdminClient connect(ConnectionConfig config, UnaryOperator<HostPort> routes) {
+        return connect(config, routes, bytes -> {});
+    }
+
+    /**
+     * Creates a client for a program that limits the memory of responses.
+     *
+     * @param beforeResponse gets the size of each response in bytes before the client allocates it;
+     *     called on the client's I/O thread. If it throws {@link io.mlog.model.MlogException}, the
+     *     requests in flight on that connection fail.
+     */
+    public static AdminClient connect(
+            ConnectionConfig config, UnaryOperator<HostPort> routes, IntConsumer beforeResponse) {
         return new AdminClient(
                 new ClusterCaller(
                         "mlog-admin",
                         config,
                         System::nanoTime,
                         RandomGenerator.getDefault(),
-                        routes));
+                        routes,
+                        beforeResponse));
     }
 
     /** Creates a topic with the cluster's defaults; it accepts records when this returns. */

@@ -20,6 +20,7 @@ import java.util.concurrent.ExecutionException;
 import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.ThreadFactory;
 import java.util.concurrent.TimeUnit;
+import java.util.function.IntConsumer;
 import java.util.function.LongSupplier;
 import java.util.function.Supplier;
 import java.util.function.UnaryOperator;
@@ -57,7 +58,7 @@ final class ClusterCaller implements AutoCloseable {
             ConnectionConfig config,
             LongSupplier clock,
             RandomGenerator random) {
-        this(threadName, config, clock, random, UnaryOperator.identity());
+        this(threadName, config, clock, random, UnaryOperator.identity(), bytes -> {});
     }
 
     ClusterCaller(
@@ -65,14 +66,15 @@ final class ClusterCaller implements AutoCloseable {
             ConnectionConfig config,
             LongSupplier clock,
             RandomGenerator random,
-            UnaryOperator<HostPort> routes) {
+            UnaryOperator<HostPort> routes,
+            IntConsumer beforeResponse) {
         this.routes = routes;
         ThreadFactory newThread = task -> thread(threadName, task);
         this.group = new MultiThreadIoEventLoopGroup(1, newThread, NioIoHandler.newFactory());
         this.loop = group.next();
         this.config = config;
         this.clock = clock;
-        this.pool = new ConnectionPool(loop, config, clock);
+        this.pool = new ConnectionPool(loop, config, clock, beforeResponse);
         this.nodes = new KnownNodes(config.addresses());
         this.backoff =
                 new Backoff(

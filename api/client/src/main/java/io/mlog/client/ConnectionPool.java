@@ -2,7 +2,6 @@ package io.mlog.client;
 
 import io.mlog.model.HostPort;
 import io.mlog.model.MlogException;
-import io.mlog.protocol.Frame;
 import io.netty.bootstrap.Bootstrap;
 import io.netty.channel.Channel;
 import io.netty.channel.ChannelException;
@@ -11,7 +10,6 @@ import io.netty.channel.ChannelInitializer;
 import io.netty.channel.ChannelOption;
 import io.netty.channel.EventLoop;
 import io.netty.channel.socket.nio.NioSocketChannel;
-import io.netty.handler.codec.LengthFieldBasedFrameDecoder;
 import java.net.InetSocketAddress;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -23,6 +21,7 @@ import java.util.Objects;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
+import java.util.function.IntConsumer;
 import java.util.function.LongSupplier;
 
 /**
@@ -39,12 +38,18 @@ final class ConnectionPool {
     private final EventLoop loop;
     private final ConnectionConfig config;
     private final LongSupplier clock;
+    private final IntConsumer beforeResponse;
     private final Map<HostPort, RpcConnection> open = new HashMap<>();
     private final Map<HostPort, List<CompletableFuture<RpcConnection>>> connecting =
             new HashMap<>();
     private boolean closed;
 
-    ConnectionPool(EventLoop loop, ConnectionConfig config, LongSupplier clock) {
+    ConnectionPool(
+            EventLoop loop,
+            ConnectionConfig config,
+            LongSupplier clock,
+            IntConsumer beforeResponse) {
+        this.beforeResponse = beforeResponse;
         this.loop = loop;
         this.clock = clock;
         this.config = config;
@@ -237,12 +242,8 @@ final class ConnectionPool {
                                                                         config.connectTimeout())));
                                 channel.pipeline()
                                         .addLast(
-                                                new LengthFieldBasedFrameDecoder(
-                                                        config.maxFrameBytes() + Frame.LENGTH_BYTES,
-                                                        0,
-                                                        Frame.LENGTH_BYTES,
-                                                        0,
-                                                        Frame.LENGTH_BYTES))
+                                                new ResponseFrames(
+                                                        config.maxFrameBytes(), beforeResponse))
                                         .addLast(
                                                 new RpcConnection(
                                                         address,

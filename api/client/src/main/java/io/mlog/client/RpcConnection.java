@@ -12,7 +12,6 @@ import io.mlog.protocol.RpcRequest;
 import io.mlog.protocol.RpcResponse;
 import io.netty.buffer.ByteBuf;
 import io.netty.buffer.ByteBufOutputStream;
-import io.netty.buffer.ByteBufUtil;
 import io.netty.channel.Channel;
 import io.netty.channel.ChannelHandlerContext;
 import io.netty.channel.SimpleChannelInboundHandler;
@@ -37,7 +36,7 @@ import java.util.function.LongSupplier;
  * <p>Every request ends exactly once: with its reply, with the end of the connection, or at its
  * timeout (a later reply is dropped). It does not reconnect and does not retry.
  */
-final class RpcConnection extends SimpleChannelInboundHandler<ByteBuf> {
+final class RpcConnection extends SimpleChannelInboundHandler<byte[]> {
     /** The system takes connections also for a process that cannot accept them. */
     private static final String SILENT =
             " and has never responded on this connection: if it is a broker, check its log to see whether it is hung or out of file descriptors";
@@ -56,7 +55,7 @@ final class RpcConnection extends SimpleChannelInboundHandler<ByteBuf> {
     private OptionalLong loginDueNanos = OptionalLong.empty();
     private boolean loggedIn;
 
-    /** Why the node has taken nothing of this connection. */
+    /** Why the requests of this connection fail without a retry. */
     private Optional<MlogException> refusal = Optional.empty();
 
     RpcConnection(
@@ -195,9 +194,9 @@ final class RpcConnection extends SimpleChannelInboundHandler<ByteBuf> {
     }
 
     @Override
-    protected void channelRead0(ChannelHandlerContext context, ByteBuf payload) {
+    protected void channelRead0(ChannelHandlerContext context, byte[] payload) {
         answered = true;
-        ResponseCodec.Decoded decoded = ResponseCodec.decode(ByteBufUtil.getBytes(payload));
+        ResponseCodec.Decoded decoded = ResponseCodec.decode(payload);
         if (decoded.id().isEmpty()) {
             close(address + " could not parse a request: " + decoded.response());
             return;
@@ -231,6 +230,9 @@ final class RpcConnection extends SimpleChannelInboundHandler<ByteBuf> {
     @Override
     public void exceptionCaught(ChannelHandlerContext context, Throwable cause) {
         noteRefusal(cause);
+        if (cause instanceof ResponseFrames.Rejected rejected) {
+            refusal = Optional.of(rejected.reason);
+        }
         responseTooLarge |= cause instanceof TooLongFrameException;
         close(String.valueOf(cause.getMessage()));
     }

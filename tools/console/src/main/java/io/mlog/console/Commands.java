@@ -101,8 +101,7 @@ final class Commands {
     /** The body has a line {@code TOPIC PARTITION OFFSET} for each; the answer is the way back. */
     static List<PartitionOffset> setOffsets(Visit visit, Query query) {
         return visit.admin()
-                .setOffsets(
-                        query.text("group"), query.lines().stream().map(Commands::offset).toList());
+                .setOffsets(query.text("group"), query.lines().map(Commands::offset).toList());
     }
 
     private static PartitionOffset offset(String line) {
@@ -119,13 +118,15 @@ final class Commands {
 
     private static Map<String, String> configs(Query query) {
         Map<String, String> configs = new HashMap<>();
-        for (String line : query.lines()) {
-            String[] parts = line.split("=", 2);
-            if (parts.length != 2) {
-                throw Query.refusal("invalid config '%s': expected NAME=VALUE".formatted(line));
-            }
-            configs.put(parts[0].strip(), parts[1].strip());
-        }
+        query.lines()
+                .forEach(line -> {
+                    String[] parts = line.split("=", 2);
+                    if (parts.length != 2) {
+                        throw Query.refusal(
+                                "invalid config '%s': expected NAME=VALUE".formatted(line));
+                    }
+                    configs.put(parts[0].strip(), parts[1].strip());
+                });
         return configs;
     }
 }

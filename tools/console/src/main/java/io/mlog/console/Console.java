@@ -1,7 +1,5 @@
 package io.mlog.console;
 
-import static java.nio.charset.StandardCharsets.UTF_8;
-
 import io.mlog.client.AdminClient;
 import io.mlog.console.clients.ClientPool;
 import io.mlog.model.ErrorCode;
@@ -35,6 +33,15 @@ public final class Console implements Pages, AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(Console.class);
     private static final int THREADS = 8;
     private static final int MAX_WAITING = 32;
+
+    /** The objects that are parsed from a body, as a multiple of its size. */
+    private static final int PARSED_FACTOR = 12;
+
+    /** The defaults of a schema can expand a small body to this size. */
+    private static final int ENCODED_BYTES = 4 << 20;
+
+    /** A character of a response passes through a growing builder, a string and UTF-8. */
+    private static final int BYTES_PER_CHAR = 5;
 
     /** A QUESTION changes nothing, but is too long for a GET. */
     private enum Kind {
@@ -135,11 +142,13 @@ public final class Console implements Pages, AutoCloseable {
                             query -> query.require(Permission.READ_GROUP, "group")));
 
     private final ClientPool clients;
+    private final ConsoleMemory memory;
     private final ExecutorService threads;
 
     /** Connects when it is first asked. */
     public Console(ClientPool clients, Workers workers) {
         this.clients = clients;
+        this.memory = new ConsoleMemory(clients.memory());
         this.threads =
                 workers.bounded("mlog-console-", THREADS, MAX_WAITING, Workers.OnFailure.LOG);
     }
@@ -193,11 +202,14 @@ public final class Console implements Pages, AutoCloseable {
     @Override
     public CompletableFuture<Map<FindingKind, Integer>> countGroupFindings() {
         return CompletableFuture.supplyAsync(
-                () -> {
-                    try (AdminClient admin = clients.connectAsBroker(Frame.DEFAULT_MAX_BYTES)) {
-                        return GroupFindingCounts.of(admin.inspect());
-                    }
-                },
+                () ->
+                        memory.run(account -> {
+                            try (AdminClient admin =
+                                    clients.connectAsBroker(
+                                            Frame.DEFAULT_MAX_BYTES, account::receive)) {
+                                return GroupFindingCounts.of(admin.inspect());
+                            }
+                        }),
                 threads);
     }
 
@@ -205,7 +217,7 @@ public final class Console implements Pages, AutoCloseable {
         try {
             Route route = ROUTES.get(request.uri().path());
             return route != null
-                    ? serve(route, request)
+                    ? memory.run(account -> serve(route, request, account))
                     : WebFiles.at(request.uri().path())
                             .orElseGet(() ->
                                     Response.text(404, "page not found: " + request.uri().path()));
@@ -218,24 +230,53 @@ public final class Console implements Pages, AutoCloseable {
         }
     }
 
-    private Response serve(Route route, Http.Request request) {
+    private Response serve(Route route, Http.Request request, ConsoleMemory.Account account) {
+        if (route.kind != Kind.COMMAND && request.client().finished().isDone()) {
+            return Response.text(503, "the client has disconnected");
+        }
+        account.take((long) PARSED_FACTOR * request.body().remaining());
+        if (route.kind == Kind.COMMAND && new Query(request).flag("schema")) {
+            account.take(ENCODED_BYTES);
+        }
         Object result =
                 clients.with(
                         ClientPool.Lane.CONSOLE,
                         request.client(),
                         entry -> {
-                            Visit visit =
-                                    entry.attachment(
-                                            Visit.class, () -> new Visit(entry, clients.network()));
-                            Object done = route.action.apply(visit, new Query(request));
-                            if (route.kind == Kind.COMMAND) {
-                                visit.forget();
-                            }
-                            return done;
+                            Visitor visitor =
+                                    entry.attachment(Visitor.class, () -> new Visitor(entry));
+                            return visitor.withClient(
+                                    account,
+                                    admin ->
+                                            act(
+                                                    route,
+                                                    new Visit(
+                                                            visitor,
+                                                            admin,
+                                                            account,
+                                                            clients.network()),
+                                                    new Query(request)));
                         });
-        return result instanceof Bytes bytes
-                ? Response.of(200, "application/octet-stream", bytes.asByteBuffer())
-                : Response.of(200, "application/json", UTF_8.encode(JsonText.of(result)));
+        if (route.kind != Kind.COMMAND && !request.client().isAuthenticated().getAsBoolean()) {
+            return Response.text(401, "the credentials are no longer valid");
+        }
+        if (result instanceof Bytes bytes) {
+            return Response.of(200, "application/octet-stream", bytes.asByteBuffer());
+        }
+        return Response.of(
+                200,
+                "application/json",
+                JsonText.of(result, chars -> account.take(BYTES_PER_CHAR * chars)));
+    }
+
+    private static Object act(Route route, Visit visit, Query query) {
+        if (route.kind != Kind.COMMAND) {
+            return route.action.apply(visit, query);
+        }
+        visit.memory().beginChange();
+        Object outcome = route.action.apply(visit, query);
+        visit.forget();
+        return outcome;
     }
 
     private static int status(ErrorCode code) {
@@ -250,6 +291,7 @@ public final class Console implements Pages, AutoCloseable {
                     TRANSACTIONAL_ID_AUTHORIZATION_FAILED,
                     CLUSTER_AUTHORIZATION_FAILED ->
                     403;
+            case MESSAGE_TOO_LARGE -> 413;
             case BROKER_NOT_AVAILABLE -> 503;
             default -> code.retriable() ? 503 : 400;
         };

@@ -12,6 +12,11 @@ import org.jspecify.annotations.Nullable;
  * size} is that before they were cut.
  */
 record Data(@Nullable String text, @Nullable String base64, int size) {
+    /** The heap for converting these bytes. */
+    static long heapBytes(@Nullable Bytes bytes) {
+        return 100 + (bytes == null ? 0 : 3L * bytes.length());
+    }
+
     static @Nullable Data of(@Nullable Bytes bytes) {
         return bytes == null ? null : of(bytes, bytes.length());
     }

@@ -1,6 +1,5 @@
 package io.mlog.console;
 
-import io.mlog.client.Schemas;
 import io.mlog.console.registry.Unavailable;
 import io.mlog.model.MlogException;
 import io.mlog.protocol.DecodedRecord;
@@ -35,9 +34,15 @@ record Decoded(Optional<Part> key, Optional<Part> value, Optional<String> proble
     }
 
     /** Decodes a record. It does not fail, because the page can still show the bytes. */
-    static Decoded ask(Schemas schemas, String topic, FetchedRecord record, int maxChars) {
+    static Decoded ask(Visit visit, String topic, FetchedRecord record, int maxChars) {
+        if (visit.memory().isExclusive() && DecodedRecord.mayHaveSchema(record)) {
+            return new Decoded(
+                    Optional.empty(),
+                    Optional.empty(),
+                    Optional.of("the record is too large to be decoded in the console"));
+        }
         try {
-            return of(schemas.decode(topic, List.of(record)).getFirst(), maxChars);
+            return of(visit.admin().schemas().decode(topic, List.of(record)).getFirst(), maxChars);
         } catch (MlogException e) {
             return new Decoded(
                     Optional.empty(),

@@ -95,8 +95,8 @@ record Query(Http.Request request) {
     }
 
     /** The lines of the body that are not blank. */
-    List<String> lines() {
-        return request.text().lines().filter(line -> !line.isBlank()).toList();
+    Stream<String> lines() {
+        return request.text().lines().filter(line -> !line.isBlank());
     }
 
     static long parse(String name, String text, long max) {

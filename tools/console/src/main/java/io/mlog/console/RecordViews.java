@@ -46,14 +46,22 @@ final class RecordViews {
             @Nullable Data value,
             List<Header> headers,
             Decoded decoded) {
-        static Shown of(Search.Match match) {
+        static Shown of(Visit visit, Search.Match match) {
             return of(
+                    visit,
                     match,
                     Decoded.of(match.decoded().orElse(DecodedRecord.NONE), Integer.MAX_VALUE));
         }
 
-        static Shown of(Search.Match match, Decoded decoded) {
+        static Shown of(Visit visit, Search.Match match, Decoded decoded) {
             FetchedRecord record = match.record();
+            visit.memory()
+                    .take(
+                            Data.heapBytes(record.key())
+                                    + Data.heapBytes(record.value())
+                                    + record.headers().stream()
+                                            .mapToLong(each -> Data.heapBytes(each.value()))
+                                            .sum());
             return new Shown(
                     match.partition(),
                     record.offset(),
@@ -95,7 +103,7 @@ final class RecordViews {
                                 query.optional("whole").isPresent()
                                         ? OptionalInt.empty()
                                         : LISTED_BYTES);
-        return step(before, after, new Cursor(after.spans(), after.lateSpans()));
+        return step(visit, before, after, new Cursor(after.spans(), after.lateSpans()));
     }
 
     /**
@@ -136,7 +144,7 @@ final class RecordViews {
                         new Search.Span(span.partition(), 0, span.from(), OptionalLong.empty()));
             }
         }
-        return step(before, after, new Cursor(List.copyOf(seen.values()), List.of()));
+        return step(visit, before, after, new Cursor(List.copyOf(seen.values()), List.of()));
     }
 
     /** The record at an offset, or the next committed one. */
@@ -152,6 +160,7 @@ final class RecordViews {
                                 value.offset(),
                                 Math.min(value.length(), SHOWN_BYTES));
         return Shown.of(
+                visit,
                 new Search.Match(
                         query.optionalInt("partition").orElse(0),
                         new FetchedRecord(
@@ -162,7 +171,7 @@ final class RecordViews {
                                 record.headers()),
                         key == null ? 0 : key.length(),
                         value == null ? 0 : value.length()),
-                Decoded.ask(visit.admin().schemas(), query.text("topic"), record, SHOWN_BYTES));
+                Decoded.ask(visit, query.text("topic"), record, SHOWN_BYTES));
     }
 
     static Bytes value(Visit visit, Query query) {
@@ -204,7 +213,8 @@ final class RecordViews {
                 query.flag("oldest"));
     }
 
-    private static Step step(SearchProgress before, SearchProgress after, Cursor cursor) {
+    private static Step step(
+            Visit visit, SearchProgress before, SearchProgress after, Cursor cursor) {
         Map<Integer, String> missed = new TreeMap<>(before.missed());
         missed.putAll(after.missed());
         List<String> told =
@@ -216,7 +226,7 @@ final class RecordViews {
             told.add("and " + Plural.of(missed.size() - MAX_MISSED, "more partition"));
         }
         return new Step(
-                after.matches().stream().map(Shown::of).toList(),
+                after.matches().stream().map(match -> Shown.of(visit, match)).toList(),
                 before.left() - after.left(),
                 after.left(),
                 after.atMs(),

@@ -64,7 +64,11 @@ final class SchemaViews {
                         registry.subjects().stream().filter(query::likes).toList(),
                         query,
                         Map.of("subject", Comparator.<String>naturalOrder()),
-                        subject -> registry.latest(subject).map(SubjectVersion::summary));
+                        subject ->
+                                visit.memory()
+                                        .briefly(() ->
+                                                registry.latest(subject)
+                                                        .map(SubjectVersion::summary)));
         return new Rows<>(page.all(), page.rows().stream().flatMap(Optional::stream).toList());
     }
 
@@ -99,12 +103,18 @@ final class SchemaViews {
     static Diff diff(Visit visit, Query query) {
         Schema from = schema(visit, query, query.numberOrLatest("from"));
         Schema to = schema(visit, query, query.numberOrLatest("version"));
+        visit.memory().take(diffBytes(from) + diffBytes(to));
         List<String> lines = new ArrayList<>();
         for (LineDiff.Hunk hunk : to.changesSince(from)) {
             lines.add(hunk.header());
             lines.addAll(hunk.lines());
         }
         return new Diff(lines.stream().limit(SHOWN_LINES).toList(), lines.size() > SHOWN_LINES);
+    }
+
+    /** Each line becomes two strings and an entry of a map. */
+    private static long diffBytes(Schema schema) {
+        return 2L * schema.schema().length() + 160 * schema.schema().lines().count();
     }
 
     private static Schema schema(Visit visit, Query query, NumberOrLatest version) {

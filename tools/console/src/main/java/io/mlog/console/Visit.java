@@ -3,10 +3,8 @@ package io.mlog.console;
 import io.mlog.client.AdminClient;
 import io.mlog.client.Inspector;
 import io.mlog.client.why.GroupLag;
-import io.mlog.console.clients.ClientPool;
 import io.mlog.model.HostPort;
 import io.mlog.protocol.DescribeLoad;
-import io.mlog.protocol.Frame;
 import io.mlog.services.Pages;
 import java.util.HashMap;
 import java.util.List;
@@ -14,7 +12,7 @@ import java.util.Map;
 import java.util.function.Supplier;
 import java.util.stream.Collectors;
 
-/** The cluster as one visitor may see it. Any thread. */
+/** The cluster as the sender of one request may see it. */
 final class Visit {
     /** Looks that lie further apart say nothing about the present rate. */
     private static final long MAX_RATE_MS = 60_000;
@@ -22,9 +20,8 @@ final class Visit {
     private final AdminClient admin;
     private final HostPort address;
     private final boolean logins;
-    private final Kept<Look> look = new Kept<>();
-    private final Kept<ClusterViews.Overview> overview = new Kept<>();
-    private final Kept<List<GroupLag>> lags = new Kept<>();
+    private final Visitor visitor;
+    private final ConsoleMemory.Account memory;
 
     /** The topics, with the records per second of each since the look before. */
     record Look(List<DescribeLoad.Topic> topics, Map<String, Double> rates, long atMs) {
@@ -33,10 +30,16 @@ final class Visit {
         }
     }
 
-    Visit(ClientPool.Entry clients, Pages.Network network) {
-        this.admin = clients.client("console", Frame.DEFAULT_MAX_BYTES);
+    Visit(Visitor visitor, AdminClient admin, ConsoleMemory.Account memory, Pages.Network network) {
+        this.visitor = visitor;
+        this.admin = admin;
+        this.memory = memory;
         this.address = network.self();
         this.logins = !network.clusterKeys().isEmpty();
+    }
+
+    ConsoleMemory.Account memory() {
+        return memory;
     }
 
     AdminClient admin() {
@@ -62,8 +65,8 @@ final class Visit {
     }
 
     Look look(Supplier<List<DescribeLoad.Topic>> present) {
-        return look.get(before -> {
-            List<DescribeLoad.Topic> topics = present.get();
+        return visitor.look.get(before -> {
+            List<DescribeLoad.Topic> topics = memory.complete(present);
             long nowMs = Kept.risingMs();
             return new Look(
                     topics,
@@ -75,19 +78,19 @@ final class Visit {
     }
 
     ClusterViews.Overview overview() {
-        return overview.get(_ -> ClusterViews.overview(this));
+        return visitor.overview.get(_ -> memory.complete(() -> ClusterViews.overview(this)));
     }
 
     /** The exact lag of every group, which is expensive in a large cluster. */
     List<GroupLag> allLags() {
-        return lags.get(_ -> inspect().lags());
+        return visitor.lags.get(_ -> memory.complete(() -> inspect().lags()));
     }
 
     /** The next results are new ones. */
     void forget() {
-        look.forget();
-        overview.forget();
-        lags.forget();
+        visitor.look.forget();
+        visitor.overview.forget();
+        visitor.lags.forget();
     }
 
     private static Map<String, Double> rates(

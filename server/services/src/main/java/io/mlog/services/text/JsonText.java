@@ -10,6 +10,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.OptionalInt;
 import java.util.OptionalLong;
+import java.util.function.LongConsumer;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -22,17 +23,23 @@ public final class JsonText {
 
     /** The value on one line. */
     public static String of(Object value) {
+        return of(value, _ -> {});
+    }
+
+    /** The same, which reports the length of each name and text before it appends it. */
+    public static String of(Object value, LongConsumer beforeText) {
         StringBuilder out = new StringBuilder();
-        append(out, value);
+        append(out, value, beforeText);
         return out.toString();
     }
 
-    private static void append(StringBuilder out, @Nullable Object value) {
+    private static void append(StringBuilder out, @Nullable Object value, LongConsumer beforeText) {
         switch (value) {
             case null -> out.append("null");
-            case Map<?, ?> object -> appendObject(out, object);
-            case List<?> array -> appendArray(out, array);
-            case Optional<?> optional when optional.isPresent() -> append(out, optional.get());
+            case Map<?, ?> object -> appendObject(out, object, beforeText);
+            case List<?> array -> appendArray(out, array, beforeText);
+            case Optional<?> optional when optional.isPresent() ->
+                    append(out, optional.get(), beforeText);
             case Optional<?> _ -> out.append("null");
             case OptionalInt optional when optional.isPresent() -> out.append(optional.getAsInt());
             case OptionalInt _ -> out.append("null");
@@ -41,8 +48,12 @@ public final class JsonText {
             case OptionalLong _ -> out.append("null");
             case Number _, Boolean _ -> out.append(value);
             case HostPort _, TopicId _ -> appendText(out, value.toString());
-            case Record record -> appendObject(out, components(record));
-            default -> appendText(out, value.toString());
+            case Record record -> appendObject(out, components(record), beforeText);
+            default -> {
+                String text = value.toString();
+                beforeText.accept(maxQuotedLength(text));
+                appendText(out, text);
+            }
         }
     }
 
@@ -60,28 +71,37 @@ public final class JsonText {
         return components;
     }
 
-    private static void appendObject(StringBuilder out, Map<?, ?> object) {
+    private static void appendObject(StringBuilder out, Map<?, ?> object, LongConsumer beforeText) {
         out.append('{');
         String between = "";
         for (Map.Entry<?, ?> entry : object.entrySet()) {
             out.append(between);
-            appendText(out, String.valueOf(entry.getKey()));
+            append(out, String.valueOf(entry.getKey()), beforeText);
             out.append(':');
-            append(out, entry.getValue());
+            append(out, entry.getValue(), beforeText);
             between = ",";
         }
         out.append('}');
     }
 
-    private static void appendArray(StringBuilder out, List<?> array) {
+    private static void appendArray(StringBuilder out, List<?> array, LongConsumer beforeText) {
         out.append('[');
         String between = "";
         for (Object element : array) {
             out.append(between);
-            append(out, element);
+            append(out, element, beforeText);
             between = ",";
         }
         out.append(']');
+    }
+
+    private static long maxQuotedLength(String text) {
+        long length = 2;
+        for (int i = 0; i < text.length(); i++) {
+            char c = text.charAt(i);
+            length += c < 0x20 ? 6 : c == '"' || c == '\\' ? 2 : 1;
+        }
+        return length;
     }
 
     /** Appends a text in quotes, with special characters escaped as JSON requires. */

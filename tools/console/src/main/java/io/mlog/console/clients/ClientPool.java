@@ -23,6 +23,7 @@ import java.util.Optional;
 import java.util.concurrent.Executor;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Function;
+import java.util.function.IntConsumer;
 import java.util.function.Supplier;
 import java.util.function.UnaryOperator;
 import java.util.stream.Stream;
@@ -85,12 +86,17 @@ public final class ClientPool implements AutoCloseable {
 
         /** The client with this name, which is created on first use. */
         public AdminClient client(String name, int maxFrameBytes) {
+            return client(name, maxFrameBytes, _ -> {});
+        }
+
+        /** The same for a client that reports the size of each response before it reads it. */
+        public AdminClient client(String name, int maxFrameBytes, IntConsumer beforeResponse) {
             synchronized (ClientPool.this) {
                 checkOpen();
                 return clients.computeIfAbsent(
                         name,
                         _ -> {
-                            AdminClient client = newClient(maxFrameBytes);
+                            AdminClient client = connect(identity, maxFrameBytes, beforeResponse);
                             memory.add(MemoryKind.WAITING_REQUESTS, CLIENT_BYTES);
                             return client;
                         });
@@ -99,7 +105,7 @@ public final class ClientPool implements AutoCloseable {
 
         /** A client outside the pool, which the caller closes. */
         public AdminClient newClient(int maxFrameBytes) {
-            return connect(identity, maxFrameBytes);
+            return connect(identity, maxFrameBytes, _ -> {});
         }
 
         /** State of the sender that is kept as long as its clients, such as cached results. */
@@ -127,6 +133,10 @@ public final class ClientPool implements AutoCloseable {
         this.sweeper = broker.workers().coalescing("mlog-http-clients", Workers.OnFailure.LOG);
     }
 
+    public MemoryBudget memory() {
+        return memory;
+    }
+
     public Pages.Network network() {
         return network;
     }
@@ -149,7 +159,12 @@ public final class ClientPool implements AutoCloseable {
 
     /** A new client with the broker's own permissions, which the caller closes. */
     public AdminClient connectAsBroker(int maxFrameBytes) {
-        return connect(UnaryOperator.identity(), maxFrameBytes);
+        return connectAsBroker(maxFrameBytes, _ -> {});
+    }
+
+    /** The same for a client that reports the size of each response before it reads it. */
+    public AdminClient connectAsBroker(int maxFrameBytes, IntConsumer beforeResponse) {
+        return connect(UnaryOperator.identity(), maxFrameBytes, beforeResponse);
     }
 
     private synchronized Entry take(Lane lane, HttpSender sender, List<Entry> evicted) {
@@ -236,7 +251,8 @@ public final class ClientPool implements AutoCloseable {
         return idle;
     }
 
-    private AdminClient connect(UnaryOperator<Login> identity, int maxFrameBytes) {
+    private AdminClient connect(
+            UnaryOperator<Login> identity, int maxFrameBytes, IntConsumer beforeResponse) {
         ConnectionConfig.Builder config =
                 ConnectionConfig.builder()
                         .addresses(List.of(network.self()))
@@ -245,7 +261,7 @@ public final class ClientPool implements AutoCloseable {
         if (!network.clusterKeys().isEmpty()) {
             config.login(identity.apply(Login.node(network.clusterKeys())));
         }
-        return AdminClient.connect(config.build(), network.routes());
+        return AdminClient.connect(config.build(), network.routes(), beforeResponse);
     }
 
     @Override
