@@ -2,9 +2,11 @@ package io.mlog.broker.security;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import com.sun.management.ThreadMXBean;
 import io.mlog.broker.security.Needs.Row;
 import io.mlog.protocol.RpcRequest;
 import java.io.IOException;
+import java.lang.management.ManagementFactory;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -12,16 +14,20 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Optional;
 import java.util.concurrent.Callable;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
 import org.apache.kafka.clients.consumer.OffsetAndMetadata;
 import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.acl.AclBindingFilter;
+import org.apache.kafka.common.compress.Compression;
 import org.apache.kafka.common.message.ApiVersionsRequestData;
 import org.apache.kafka.common.message.ApiVersionsResponseData;
 import org.apache.kafka.common.protocol.ApiKeys;
 import org.apache.kafka.common.protocol.Errors;
+import org.apache.kafka.common.record.internal.MemoryRecords;
+import org.apache.kafka.common.record.internal.SimpleRecord;
 import org.apache.kafka.common.requests.AbstractResponse;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
@@ -32,8 +38,9 @@ import org.junit.jupiter.api.io.TempDir;
 
 /**
  * Sends every request, Kafka's in every version, as a client with exactly the rights of its row in
- * {@link Needs}, and then with each of them denied in turn. {@code -Dmlog.security.write=true}
- * writes the table of docs/reference/permissions.md anew.
+ * {@link Needs}, and then with each of them denied in turn. Also checks that every request charges
+ * its memory. {@code -Dmlog.security.write=true} writes the table of docs/reference/permissions.md
+ * anew.
  */
 final class RequestAccessTest {
     private static final Path DOCS =
@@ -49,12 +56,15 @@ final class RequestAccessTest {
                     "CLUSTER",
                     "kafka-cluster");
 
+    /** The size of a decompressed record, and of the heap that the broker believes it has. */
+    private static final int HUGE_BYTES = 96 << 20;
+
     private static SecuredBroker broker;
     private static ApiVersionsResponseData offered;
 
     @BeforeAll
     static void start(@TempDir Path folder) throws Exception {
-        broker = new SecuredBroker(folder, "acls=on", "fetch-max-wait-ms=0");
+        broker = new SecuredBroker(folder, HUGE_BYTES, "acls=on", "fetch-max-wait-ms=0");
         try (var producer = broker.producer("admin", Map.of("transactional.id", "till"));
                 Wire wire = broker.plain()) {
             producer.initTransactions();
@@ -97,7 +107,59 @@ final class RequestAccessTest {
         return Needs.JSON.stream()
                 .map(row ->
                         DynamicTest.dynamicTest(
-                                row.title(), () -> check(row, () -> List.of(byJson(row)))));
+                                row.title(), () -> check(row, () -> List.of(send(jsonOf(row))))));
+    }
+
+    /** A handler that opens the record without charging it allocates more than the whole budget. */
+    @Test
+    void noRequestBuildsARecordThatExceedsTheBudget() throws Exception {
+        MemoryRecords huge =
+                MemoryRecords.withRecords(
+                        Compression.zstd().build(),
+                        new SimpleRecord(System.currentTimeMillis(), new byte[HUGE_BYTES]));
+        grant(NAMES.keySet().stream().map("ALLOW ALL "::concat));
+        recreateOrders(huge);
+        for (Row row : Needs.KAFKA) {
+            checkMemory(row, huge, () -> byKafka(row.with("records", huge)));
+        }
+        for (Row row : Needs.JSON) {
+            String request = jsonOf(row).replaceAll("\"offset\":\\d+", "\"offset\":0");
+            checkMemory(row, huge, () -> send(request));
+        }
+        broker.admin().deleteTopics(List.of("orders")).all().get();
+    }
+
+    private static void checkMemory(Row row, MemoryRecords huge, Callable<?> request)
+            throws Exception {
+        ThreadMXBean threads = (ThreadMXBean) ManagementFactory.getThreadMXBean();
+        long before = threads.getTotalThreadAllocatedBytes();
+        request.call();
+        assertThat(threads.getTotalThreadAllocatedBytes() - before)
+                .as("bytes allocated for " + row.title())
+                .isLessThan(HUGE_BYTES);
+        if (row.needs().contains("DELETE TOPIC") || row.needs().contains("WRITE TOPIC")) {
+            recreateOrders(huge);
+        }
+    }
+
+    private static void recreateOrders(MemoryRecords content) throws Exception {
+        broker.topic("orders");
+        broker.admin().deleteTopics(List.of("orders")).all().get();
+        broker.topic("orders");
+        try (Wire wire = broker.plain()) {
+            Map<String, Object> values =
+                    Map.of(
+                            "records",
+                            content,
+                            "transactional_id",
+                            Optional.empty(),
+                            "acks",
+                            (short) -1,
+                            "timeout_ms",
+                            30_000);
+            assertThat(wire.ask(KafkaSamples.of(ApiKeys.PRODUCE, 9, values), 9).errorCounts())
+                    .containsOnlyKeys(Errors.NONE);
+        }
     }
 
     @Test
@@ -199,7 +261,7 @@ final class RequestAccessTest {
     }
 
     /** The request is the first example of json-rpc.md that has the fields of the row. */
-    private static String byJson(Row row) throws IOException {
+    private static String jsonOf(Row row) throws IOException {
         String example =
                 Files.readAllLines(DOCS.resolve("reference/json-rpc.md")).stream()
                         .filter(line ->
@@ -208,13 +270,16 @@ final class RequestAccessTest {
                                         && row.values().keySet().stream().allMatch(line::contains))
                         .findFirst()
                         .orElseThrow();
+        return example.replace("\"lines\"", "\"orders\"")
+                .replace("shipping", "billing")
+                .replace("payments", "till")
+                .replace("\"index\":1042", "\"index\":1")
+                .replace("\"memberEpoch\":0", "\"memberEpoch\":7");
+    }
+
+    private static String send(String json) throws IOException {
         try (Wire wire = broker.plain()) {
-            return wire.json(
-                    example.replace("\"lines\"", "\"orders\"")
-                            .replace("shipping", "billing")
-                            .replace("payments", "till")
-                            .replace("\"index\":1042", "\"index\":1")
-                            .replace("\"memberEpoch\":0", "\"memberEpoch\":7"));
+            return wire.json(json);
         }
     }
 }

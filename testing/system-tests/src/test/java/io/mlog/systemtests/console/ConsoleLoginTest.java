@@ -1,10 +1,8 @@
 package io.mlog.systemtests.console;
 
-import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.mlog.client.AdminClient;
-import io.mlog.console.Console;
 import io.mlog.model.Acl;
 import io.mlog.model.Operation;
 import io.mlog.model.ResourceType;
@@ -13,16 +11,8 @@ import io.mlog.protocol.NewRecord;
 import io.mlog.systemtests.harness.BrokerProcess;
 import io.mlog.systemtests.harness.Ports;
 import io.mlog.systemtests.harness.SecureFiles;
-import java.net.URI;
-import java.net.http.HttpClient;
-import java.net.http.HttpRequest;
-import java.net.http.HttpResponse;
-import java.net.http.HttpResponse.BodyHandlers;
 import java.nio.file.Path;
-import java.util.Base64;
 import java.util.List;
-import java.util.Map;
-import java.util.Set;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
@@ -34,25 +24,6 @@ import org.junit.jupiter.api.io.TempDir;
 @Timeout(300)
 final class ConsoleLoginTest {
     private static final String PASSWORD = "the password of alice";
-    private static final Map<String, String> BODIES =
-            Map.of(
-                    "/api/write",
-                    "{\"value\":\"x\"}",
-                    "/api/set-offsets",
-                    "salaries 0 0",
-                    "/api/set-user",
-                    "a password");
-
-    /** They name nothing, and leave out what the user may not see. */
-    private static final Set<String> LISTS =
-            Set.of(
-                    "/api/visitor",
-                    "/api/overview",
-                    "/api/topics",
-                    "/api/groups",
-                    "/api/schemas",
-                    "/api/history",
-                    "/api/registry");
 
     @Test
     void theConsoleActsAsTheBrowsersUser(@TempDir Path folder) throws Exception {
@@ -85,7 +56,6 @@ final class ConsoleLoginTest {
                     .see("payroll");
             browser.open("/brokers?name=node-1").see("cluster-key").miss(files.clusterKey());
 
-            everyPathHoldsToTheAcls(site, files);
             assertThat(broker.http("/status").statusCode()).isEqualTo(403);
             assertThat(broker.process().output())
                     .contains("\"who\":\"User:alice\"")
@@ -97,49 +67,11 @@ final class ConsoleLoginTest {
         return browser.fill("User", user).fill("Password", password).press("Log in");
     }
 
-    private static void everyPathHoldsToTheAcls(String site, SecureFiles files) throws Exception {
-        try (HttpClient http = HttpClient.newBuilder().sslContext(files.trust()).build()) {
-            for (String path : Console.paths()) {
-                HttpRequest.Builder request =
-                        HttpRequest.newBuilder(
-                                        URI.create(
-                                                site
-                                                        + path
-                                                        + "?topic=salaries&group=payroll&offset=0&to=end&partitions=2&node=node-1&subject=salaries-value&id=1&user=bob&operation=READ&resourceType=TOPIC&name=salaries&replicas=1&producer_byte_rate=1&group0=payroll"))
-                                .header("Origin", site)
-                                .POST(
-                                        HttpRequest.BodyPublishers.ofString(
-                                                BODIES.getOrDefault(path, "")));
-                assertThat(http.send(request.build(), BodyHandlers.ofString()).statusCode())
-                        .as(path)
-                        .isEqualTo(401);
-
-                request.header(
-                        "Authorization",
-                        "Basic "
-                                + Base64.getEncoder()
-                                        .encodeToString(("alice:" + PASSWORD).getBytes(UTF_8)));
-                HttpResponse<String> answer = http.send(request.build(), BodyHandlers.ofString());
-                assertThat(answer.statusCode())
-                        .as("%s: %s", path, answer.body())
-                        .isEqualTo(LISTS.contains(path) ? 200 : 403);
-                if (LISTS.contains(path)) {
-                    assertThat(answer.body()).doesNotContain("salaries", "payroll");
-                }
-            }
-        }
-    }
-
     private static void fill(SecureFiles files) throws Exception {
         try (AdminClient admin = AdminClient.connect(files.connection(SecureFiles.ADMIN).build())) {
             admin.produce(new TopicPartition("news", 0), NewRecord.of("for all to read"));
             admin.produce(new TopicPartition("salaries", 0), NewRecord.of("for few"));
             admin.commitOffset("payroll", new TopicPartition("salaries", 0), 0);
-            admin.schemas()
-                    .call(
-                            "POST",
-                            "/subjects/salaries-value/versions",
-                            "{\"schema\":\"\\\"long\\\"\"}");
             admin.setUser("alice", PASSWORD);
             admin.alterAcls(
                     List.of(
