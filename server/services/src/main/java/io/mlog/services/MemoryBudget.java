@@ -261,7 +261,11 @@ public final class MemoryBudget {
         for (MemoryKind kind : MemoryKind.values()) {
             free -= kind.lends() ? usedBytes(kind) : 0;
         }
-        return free;
+        // A mirror can fill the index of the registry beyond its share, and the index cannot be
+        // evicted.
+        return stateFullness(MemoryKind.SCHEMAS) > 1
+                ? free - excessBytes(MemoryKind.SCHEMAS)
+                : free;
     }
 
     /** Held by the one piece of work that exceeds the share. */

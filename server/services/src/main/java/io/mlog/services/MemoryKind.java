@@ -24,7 +24,7 @@ public enum MemoryKind {
     SCHEMAS(5, "schemas", "permanently delete unused subjects with 'mlog schema delete'"),
     /** The records in flight in share groups, the stored state of these, and share sessions. */
     SHARE_GROUPS(4, "share groups", "run fewer share groups at a time or on fewer partitions"),
-    /** Fetch sessions of consumers. */
+    /** Fetch sessions of consumers, and what HTTP followers borrow. */
     FETCH_SESSIONS(2, "fetch sessions", "run fewer consumers"),
     /** Requests that wait for their response, and responses that wait for earlier ones. */
     WAITING_REQUESTS(5, "waiting requests", "run fewer clients"),
