@@ -11,6 +11,7 @@ import io.mlog.fixtures.Unused;
 import io.mlog.model.ScramMechanism;
 import io.mlog.protocol.Authenticate;
 import io.mlog.protocol.ErrorResponse;
+import io.mlog.protocol.FetchBatch;
 import io.mlog.protocol.ListTopics;
 import io.mlog.protocol.NodeLogin;
 import io.mlog.protocol.ScramClient;
@@ -350,13 +351,20 @@ final class LoginTest {
         try (var brief = new SecuredBroker(folder, "login=required", "login-lifetime-ms=1000");
                 var producer = brief.producer("admin", Map.of());
                 Wire lazy = brief.plain()) {
+            brief.topic("idle");
             lazy.logIn("admin", password("admin"));
+            lazy.send(new FetchBatch.Request("idle", 0, 0, 1, 1000, 30_000, false));
             while (producer.metrics().values().stream()
                     .noneMatch(metric ->
                             metric.metricName().name().equals("successful-reauthentication-total")
                                     && (double) metric.metricValue() >= 3)) {
                 producer.send(new ProducerRecord<>("orders", new byte[1])).get();
             }
+            producer.send(new ProducerRecord<>("idle", new byte[1])).get();
+            assertThat(lazy.response())
+                    .as("a waiting fetch")
+                    .asString()
+                    .contains("authenticate again");
             assertThat(lazy.ask(LIST)).asString().contains("authenticate again");
         }
     }

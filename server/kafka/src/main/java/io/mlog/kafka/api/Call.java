@@ -67,9 +67,9 @@ public final class Call {
         return connection.login().caller();
     }
 
-    /** Whether the caller may have lost access since the request arrived. */
-    public boolean needsRecheck() {
-        return connection.login().needsRecheck(checked);
+    /** The users and ACLs at the arrival of the request. */
+    public AccessImage checkedAccess() {
+        return checked;
     }
 
     /** False, with an audit line, once the user is deleted or the session has expired. */

@@ -125,7 +125,10 @@ final class FetchAnswer {
 
     /** Fills the waiting entries, in the command's order, and answers. */
     void fillAndSend(List<PartitionFetched> found, RecordService records) {
-        List<PartitionFetched> fetched = call.needsRecheck() ? stillAllowed(found) : found;
+        List<PartitionFetched> fetched =
+                call.connection().login().needsRecheck(call.checkedAccess())
+                        ? stillAllowed(found)
+                        : found;
         KafkaReply reply;
         try {
             fill(fetched);

@@ -1,5 +1,6 @@
 package io.mlog.kafka.shares;
 
+import io.mlog.core.access.AccessImage;
 import io.mlog.core.metadata.image.MetadataImage;
 import io.mlog.core.metadata.image.TopicImage;
 import io.mlog.kafka.api.Call;
@@ -14,6 +15,7 @@ import io.mlog.model.Operation;
 import io.mlog.model.ResourceType;
 import io.mlog.model.TopicPartition;
 import io.mlog.services.Acknowledgement;
+import io.mlog.services.Login;
 import io.mlog.services.Services;
 import io.mlog.services.ShareService;
 import java.util.ArrayList;
@@ -36,6 +38,7 @@ final class ShareCall {
     private final MetadataImage image;
     private final Map<String, Boolean> readable = new HashMap<>();
     private volatile boolean revoked;
+    private volatile AccessImage checked;
 
     /** The result of a partition's acknowledgements; empty if they are stored. */
     record Outcome(PartitionKey key, Optional<Refusal> refusal) {}
@@ -60,6 +63,7 @@ final class ShareCall {
         }
         this.request = request;
         this.call = call;
+        this.checked = call.checkedAccess();
         this.member = new Member(group, memberId);
         this.image = services.topics().metadata();
         try {
@@ -107,8 +111,14 @@ final class ShareCall {
 
     /** Whether a fetch that was allowed to read these partitions still is. Any thread. */
     boolean isStillAllowed(List<TopicPartition> partitions) {
-        if (!revoked && call.needsRecheck() && !mayRead(partitions)) {
-            revoked = true;
+        Login login = call.connection().login();
+        if (!revoked && login.needsRecheck(checked)) {
+            AccessImage current = login.access();
+            if (mayRead(partitions)) {
+                checked = current;
+            } else {
+                revoked = true;
+            }
         }
         return !revoked;
     }

@@ -6,17 +6,34 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import io.mlog.client.AdminClient;
+import io.mlog.console.clients.ClientPool;
 import io.mlog.fixtures.Await;
+import io.mlog.fixtures.FakeCaller;
+import io.mlog.fixtures.ManualTimer;
+import io.mlog.fixtures.Unused;
 import io.mlog.model.Acl;
+import io.mlog.model.HostPort;
+import io.mlog.model.MlogException;
 import io.mlog.model.Operation;
 import io.mlog.model.ResourceType;
+import io.mlog.protocol.AlterConfigs;
+import io.mlog.rest.RestApi;
+import io.mlog.services.Frontends;
+import io.mlog.services.Http;
+import io.mlog.services.HttpSender;
+import io.mlog.services.MemoryBudget;
+import io.mlog.services.Pages;
+import io.mlog.services.RequestUri;
 import io.mlog.systemtests.harness.BrokerProcess;
 import io.mlog.systemtests.harness.SecureFiles;
 import io.mlog.systemtests.http.Web;
 import java.net.http.HttpClient;
+import java.nio.ByteBuffer;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.FutureTask;
 import java.util.stream.Stream;
 import org.apache.kafka.clients.admin.Admin;
@@ -77,9 +94,7 @@ final class QueuePermissionsTest {
         var receive = new FutureTask<>(() -> receive(user, name, name));
         Thread.startVirtualThread(read);
         Thread.startVirtualThread(receive);
-        Await.eventually(
-                "the worker's first fetch",
-                () -> files.mlog("why", "group", name).out().contains("backlog is 0"));
+        Await.eventually("the worker's first fetch", () -> why(name).contains("backlog is 0"));
 
         switch (name) {
             case "deleted" -> admin.deleteUser(name);
@@ -90,6 +105,61 @@ final class QueuePermissionsTest {
 
         receive.get().expect(status);
         read.get().expect(status);
+        assertFirstDelivery(name);
+    }
+
+    /** The handler runs in this JVM, so that the credentials end at exactly that moment. */
+    @Test
+    void aRecordThatIsLockedJustBeforeTheCredentialsEndUsesNoDelivery() throws Exception {
+        produceAndReject(superUser, "late", "late");
+        superUser.post(records("late", ""), "secret").expect(200);
+        var network =
+                new Pages.Network(
+                        HostPort.parse(broker.address()),
+                        address -> address,
+                        Optional.of(client::sslContext),
+                        List.of(files.clusterKey()));
+        var context =
+                new Frontends.Context(
+                        network, MemoryBudget.ofWholeHeap(), Unused.workers(), new ManualTimer());
+        var sender =
+                new HttpSender(
+                        new FakeCaller("User:admin", (_, _, _) -> true, List.of()),
+                        "127.0.0.1",
+                        true,
+                        true,
+                        false,
+                        new CompletableFuture<>(),
+                        () -> false,
+                        () -> !why("late").contains("1 in flight"));
+        var uri = new RequestUri("/v1/groups/late/topics/late/receive?wait=60s");
+
+        try (ClientPool pool = new ClientPool(context);
+                RestApi api = new RestApi(pool, context.memory())) {
+            var request = new Http.Request("POST", uri, Map.of(), ByteBuffer.allocate(0), sender);
+            assertThat(api.call(request).get().status()).isEqualTo(401);
+        }
+
+        assertThat(why("late")).contains("0 in flight");
+        assertFirstDelivery("late");
+    }
+
+    /** What {@code mlog why group} prints. */
+    private static String why(String group) {
+        try {
+            return String.join("\n", admin.whyGroup(group));
+        } catch (MlogException notCreatedYet) {
+            return notCreatedYet.reason();
+        }
+    }
+
+    private static void setAsAdmin(String group, String name, String value) {
+        admin.alterConfigs(
+                new AlterConfigs.Request(
+                        Optional.empty(), Optional.of(group), Map.of(name, Optional.of(value))));
+    }
+
+    private static void assertFirstDelivery(String name) throws Exception {
         assertThat(receive(superUser, name, name).records())
                 .extracting(job -> job.required("deliveryCount").asInt())
                 .containsExactly(1);
@@ -120,9 +190,7 @@ final class QueuePermissionsTest {
                 user("recruiter", "READ GROUP hiring", "READ TOPIC offers"), "hiring", "offers");
 
         String command = "acl add --user bob --operation READ --topic offers";
-        Await.eventually(
-                "the explanation",
-                () -> files.mlog("why", "group", "hiring").out().contains(command));
+        Await.eventually("the explanation", () -> why("hiring").contains(command));
         assertThat(bob.get(records("dlq.bob", "")).values()).isEmpty();
         files.mlog(command.split(" ")).ok();
         assertThat(bob.get(records("dlq.bob", "wait=60s")).values()).containsExactly("offers");
@@ -132,8 +200,8 @@ final class QueuePermissionsTest {
     void aUserCannotFeedTheDeadLetterTopicOfAnotherTeamFromAnOwnTopic() throws Exception {
         createDeadLetterTopic("dlq.team");
         admin.createTopic("own");
-        files.mlog("config", "--group=team", "--set", TOPIC + "=dlq.team", "--set", COPY + "=true")
-                .ok();
+        setAsAdmin("team", TOPIC, "dlq.team");
+        setAsAdmin("team", COPY, "true");
         Web cem =
                 user("cem", "ALL TOPIC own", "ALL GROUP own", "READ GROUP team", "READ TOPIC jobs");
         produceAndReject(cem, "team", "jobs");
@@ -150,7 +218,7 @@ final class QueuePermissionsTest {
                                     .get(),
                     acl);
         }
-        assertThat(files.mlog("why", "group", "team").out()).containsOnlyOnce(acl);
+        assertThat(why("team")).containsOnlyOnce(acl);
 
         // A topic that the group already has needs no WRITE on the dead-letter topic.
         produceAndReject(user("dana", "READ GROUP team", "ALL TOPIC jobs"), "team", "jobs");
@@ -165,16 +233,12 @@ final class QueuePermissionsTest {
 
     @Test
     void theTopicOfTheSchemaRegistryGetsNoDeadLetters() throws Exception {
-        files.mlog("config", "--group=schemas", "--set", TOPIC + "=_schemas").ok();
+        setAsAdmin("schemas", TOPIC, "_schemas");
 
         produceAndReject(superUser, "schemas", "drafts");
 
         Await.eventually(
-                "the explanation",
-                () ->
-                        files.mlog("why", "group", "schemas")
-                                .out()
-                                .contains("stores the schema registry"));
+                "the explanation", () -> why("schemas").contains("stores the schema registry"));
     }
 
     private static void assertDenied(ThrowingCallable request, String acl) {
@@ -183,9 +247,9 @@ final class QueuePermissionsTest {
                 .hasMessageContaining("mlog acl add " + acl);
     }
 
-    private static void createDeadLetterTopic(String name) throws Exception {
-        files.mlog("topic", "create", name, "--config", "errors.deadletterqueue.group.enable=true")
-                .ok();
+    private static void createDeadLetterTopic(String name) {
+        admin.createTopic(name);
+        admin.alterTopic(name, Map.of("errors.deadletterqueue.group.enable", Optional.of("true")));
     }
 
     private static void configure(String user, String group, String topic) throws Exception {
@@ -203,7 +267,7 @@ final class QueuePermissionsTest {
 
     /** The value of the record is the name of its topic. */
     private static void produceAndReject(Web worker, String group, String topic) throws Exception {
-        files.mlog("config", "--group", group, "--set", "share.auto.offset.reset=earliest").ok();
+        setAsAdmin(group, "share.auto.offset.reset", "earliest");
         superUser.post(records(topic, ""), topic).expect(200);
         JsonNode job = receive(worker, group, topic).records().getFirst();
         worker.post(
