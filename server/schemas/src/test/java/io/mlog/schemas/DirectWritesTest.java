@@ -67,7 +67,7 @@ class DirectWritesTest extends RegistryFixture {
     private void assertDenied(String action, NewRecord... records) {
         producer.audit().clear();
         assertThatThrownBy(() -> authorize(records))
-                .hasMessageContainingAll(action, "--user 'ann' --operation write --topic _schemas");
+                .hasMessageContainingAll(action, "--user ann --operation WRITE --topic _schemas");
         assertThat(producer.audit()).containsExactly("denied WRITE _schemas");
     }
 

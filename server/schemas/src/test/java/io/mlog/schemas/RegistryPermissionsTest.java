@@ -123,7 +123,7 @@ class RegistryPermissionsTest extends RegistryFixture {
         grant("WRITE pay-eu", "WRITE team-common");
 
         assertThat(assertFails(40301, "POST /subjects/" + subject + "/versions", body(V1)))
-                .contains("--operation write --topic pay");
+                .contains("--operation WRITE --topic pay");
         assertThat(audit).containsExactly("denied WRITE pay");
         register("pay-eu-value", V1);
         register("team-common", V1);

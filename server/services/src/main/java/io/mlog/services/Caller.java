@@ -5,6 +5,7 @@ import io.mlog.model.MlogException;
 import io.mlog.model.Operation;
 import io.mlog.model.Principals;
 import io.mlog.model.ResourceType;
+import io.mlog.services.text.ShellWord;
 import java.util.concurrent.CompletableFuture;
 import org.jspecify.annotations.Nullable;
 
@@ -145,6 +146,15 @@ public interface Caller {
                 type.refusal(),
                 "%s is not allowed to %s %s; an administrator can add an ACL for that"
                         .formatted(principal(), operation, resource(type, name)));
+    }
+
+    /** The command that grants the caller an operation on a topic. */
+    default String aclCommand(Operation operation, String topic) {
+        return "mlog acl add --user %s --operation %s --topic %s"
+                .formatted(
+                        ShellWord.of(Principals.userOf(principal())),
+                        operation,
+                        ShellWord.of(topic));
     }
 
     /** The same future, after a success has left its audit line. */

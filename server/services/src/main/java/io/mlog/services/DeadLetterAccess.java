@@ -2,7 +2,6 @@ package io.mlog.services;
 
 import io.mlog.core.metadata.image.DeadLetterConfigs;
 import io.mlog.model.Operation;
-import io.mlog.model.Principals;
 import io.mlog.model.ResourceType;
 import io.mlog.services.text.ShellWord;
 import java.util.Optional;
@@ -31,7 +30,7 @@ public final class DeadLetterAccess {
                                 .formatted(
                                         caller.principal(),
                                         target,
-                                        aclCommand(caller, Operation.WRITE, target)));
+                                        caller.aclCommand(Operation.WRITE, target)));
     }
 
     /**
@@ -84,7 +83,7 @@ public final class DeadLetterAccess {
                                         author.principal(),
                                         operation,
                                         topic,
-                                        aclCommand(author, operation, topic)));
+                                        author.aclCommand(operation, topic)));
     }
 
     private static String setAgain(DeadLetterConfigs configs) {
@@ -92,14 +91,5 @@ public final class DeadLetterAccess {
                 .filter(configs::isEnabled)
                 .map(name -> " --set " + name + "=" + ShellWord.of(configs.value(name)))
                 .collect(Collectors.joining());
-    }
-
-    /** The command that grants the caller an operation on a topic. */
-    public static String aclCommand(Caller caller, Operation operation, String topic) {
-        return "mlog acl add --user %s --operation %s --topic %s"
-                .formatted(
-                        ShellWord.of(Principals.userOf(caller.principal())),
-                        operation,
-                        ShellWord.of(topic));
     }
 }

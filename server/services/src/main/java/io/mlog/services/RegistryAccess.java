@@ -3,7 +3,6 @@ package io.mlog.services;
 import io.mlog.model.ErrorCode;
 import io.mlog.model.MlogException;
 import io.mlog.model.Operation;
-import io.mlog.model.Principals;
 import io.mlog.model.ResourceType;
 
 /**
@@ -57,12 +56,12 @@ public final class RegistryAccess {
         if (!caller.isOnTrial(Operation.WRITE)) {
             throw new MlogException(
                     ErrorCode.TOPIC_AUTHORIZATION_FAILED,
-                    "%s stores the schema registry, and %s is not allowed to %s; an administrator can add an ACL with the topic's exact name: mlog acl add --user '%s' --operation write --topic %1$s"
+                    "%s stores the schema registry, and %s is not allowed to %s; an administrator can add an ACL with the topic's exact name: %s"
                             .formatted(
                                     topic,
                                     caller.principal(),
                                     action,
-                                    Principals.userOf(caller.principal())));
+                                    caller.aclCommand(Operation.WRITE, topic)));
         }
     }
 }

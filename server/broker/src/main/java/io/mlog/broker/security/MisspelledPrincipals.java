@@ -7,6 +7,7 @@ import io.mlog.model.Acl;
 import io.mlog.model.Principals;
 import io.mlog.services.Feature;
 import io.mlog.services.FindingReport;
+import io.mlog.services.text.ShellWord;
 import java.util.List;
 import java.util.Optional;
 import java.util.stream.Stream;
@@ -54,14 +55,14 @@ public final class MisspelledPrincipals implements Feature {
         return sentence(
                 image.acls().stream().map(Acl::principal).map(Principals::userOf),
                 Use.PERMISSION,
-                "The ACLs for '%s' match no client: %s.%s Add them with that name, and remove the old ones. To see them, run mlog acl list --user 'User:%1$s'.");
+                "The ACLs for '%s' match no client: %s.%s Add them with that name, and remove the old ones. To see them, run mlog acl list --user %s.");
     }
 
     private Optional<String> ofQuotas(AccessImage image) {
         return sentence(
                 image.quotas().keySet().stream().flatMap(entity -> entity.user().stream()),
                 Use.QUOTA,
-                "The quotas for '%s' match no client: %s.%s Set them with that name, and run mlog quota remove --user 'User:%1$s'.");
+                "The quotas for '%s' match no client: %s.%s Set them with that name, and run mlog quota remove --user %s.");
     }
 
     private Optional<String> ofSuperUsers() {
@@ -84,6 +85,7 @@ public final class MisspelledPrincipals implements Feature {
                         format.formatted(
                                 first.given(),
                                 first.advice(),
-                                mistakes.size() > 1 ? " Further names are misspelled." : ""));
+                                mistakes.size() > 1 ? " Further names are misspelled." : "",
+                                ShellWord.of(Principals.ofUser(first.given()))));
     }
 }

@@ -10,7 +10,6 @@ import io.mlog.model.MlogException;
 import io.mlog.model.Operation;
 import io.mlog.model.ResourceType;
 import io.mlog.services.Caller;
-import io.mlog.services.DeadLetterAccess;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -114,7 +113,7 @@ final class DeadLetterChange {
                                 caller.principal(),
                                 need.operation,
                                 what,
-                                DeadLetterAccess.aclCommand(caller, need.operation, topic)));
+                                caller.aclCommand(need.operation, topic)));
     }
 
     /** Setting them again could undo a concurrent change, which the caller is not allowed to do. */

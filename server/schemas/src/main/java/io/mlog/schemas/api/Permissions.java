@@ -2,7 +2,6 @@ package io.mlog.schemas.api;
 
 import io.mlog.model.MlogException;
 import io.mlog.model.Operation;
-import io.mlog.model.Principals;
 import io.mlog.model.ResourceType;
 import io.mlog.schemas.state.RegistryException;
 import io.mlog.schemas.state.RegistryException.Code;
@@ -79,12 +78,12 @@ public final class Permissions {
         if (topic != null && !caller.check(Operation.WRITE, ResourceType.TOPIC, topic)) {
             throw new RegistryException(
                     Code.FORBIDDEN,
-                    "the subject '%s' holds schemas for the topic %s (TopicRecordNameStrategy), which %s is not allowed to WRITE: use the subject '%1$s-value', or an administrator can run mlog acl add --user '%s' --operation write --topic %2$s"
+                    "the subject '%s' holds schemas for the topic %s (TopicRecordNameStrategy), which %s is not allowed to WRITE: use the subject '%1$s-value', or an administrator can run %s"
                             .formatted(
                                     subject,
                                     topic,
                                     caller.principal(),
-                                    Principals.userOf(caller.principal())));
+                                    caller.aclCommand(Operation.WRITE, topic)));
         }
     }
 

@@ -130,7 +130,7 @@ final class IndirectAccessTest {
         }
         assertThatThrownBy(() -> anonymous.produce(SCHEMAS, tombstone))
                 .hasMessageContaining(
-                        "mlog acl add --user 'ANONYMOUS' --operation write --topic _schemas");
+                        "mlog acl add --user ANONYMOUS --operation WRITE --topic _schemas");
         try (HttpClient http = HttpClient.newHttpClient()) {
             URI uri =
                     URI.create(
@@ -141,7 +141,7 @@ final class IndirectAccessTest {
                             .POST(HttpRequest.BodyPublishers.ofString("{}"))
                             .build();
             assertThat(http.send(post, HttpResponse.BodyHandlers.ofString()).body())
-                    .contains("--operation write --topic _schemas");
+                    .contains("--operation WRITE --topic _schemas");
         }
         assertThatThrownBy(() -> anonymous.deleteRecords(SCHEMAS, 1))
                 .hasMessageContaining("not allowed");
@@ -187,7 +187,7 @@ final class IndirectAccessTest {
     @Test
     void writeOnOneTopicRegistersNoSchemaForAnother() {
         assertThat(register(billing, "pay-eu").body())
-                .contains("40301", "--operation write --topic pay");
+                .contains("40301", "--operation WRITE --topic pay");
         assertThat(register(billing, "pay-eu-value").status()).isEqualTo(200);
         assertThat(register(anonymous, "pay-shop.Payment").status()).isEqualTo(200);
     }
